@@ -234,7 +234,6 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.10.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
