@@ -152,17 +152,10 @@ final class Inbound {
   Map<String, CommsMessage.CriticalAck> handled(List<Long> numbers) {
     Map<String, CriticalReceiver> progressed = new LinkedHashMap<>();
     for (Long number : numbers) {
-      Open message = open.remove(number);
+      Open message = release(number, SendOutcome.DELIVERED);
       if (message == null) {
         continue;
       }
-      if (message.last() != null) {
-        openToSelf--;
-        openBytesToSelf -= message.bytes();
-        message.last().complete(SendOutcome.DELIVERED);
-        continue;
-      }
-      openBytes -= message.bytes();
       CriticalReceiver receiver = receivers.get(message.from());
       if (receiver != null
           && receiver.handled(
@@ -178,14 +171,8 @@ final class Inbound {
   /** Drops messages that no listener has handled. They are never acknowledged. */
   void unhandled(List<Long> numbers) {
     for (Long number : numbers) {
-      Open message = open.remove(number);
+      Open message = release(number, SendOutcome.dropped(Reason.EXPIRED));
       if (message == null) {
-        continue;
-      }
-      if (message.last() != null) {
-        openToSelf--;
-        openBytesToSelf -= message.bytes();
-        message.last().complete(SendOutcome.dropped(Reason.EXPIRED));
         continue;
       }
       CriticalReceiver receiver = receivers.get(message.from());
@@ -193,6 +180,26 @@ final class Inbound {
         receiver.giveUp(message.session(), message.receiver(), message.number(), message.bytes());
       }
     }
+  }
+
+  /**
+   * Frees the space of a message, and returns it if it came from another node.
+   *
+   * @param outcome reported if this node sent the message to itself
+   */
+  private @Nullable Open release(Long number, SendOutcome outcome) {
+    Open message = open.remove(number);
+    if (message == null) {
+      return null;
+    }
+    if (message.last() == null) {
+      openBytes -= message.bytes();
+      return message;
+    }
+    openToSelf--;
+    openBytesToSelf -= message.bytes();
+    message.last().complete(outcome);
+    return null;
   }
 
   /** Drops all messages that this node has sent to itself. */

@@ -214,6 +214,20 @@ class CommsManagerTest {
   }
 
   @Test
+  void unhandledMessagesFreeTheirMemory() {
+    Pair.Node b = world.node("b", 20, CommsConfig.DEFAULT.withMemory(1 << 20, 2_500));
+    world.connect(a, b);
+    for (int i = 0; i < 5; i++) {
+      send(Value.of("x".repeat(1_000)), Priority.CRITICAL, last -> {});
+      world.deliver();
+      assertEquals(i + 1, b.received.size());
+      b.comms.handleUnhandled(List.of(b.received.get(i).number()));
+      world.advance(60_000);
+      world.deliver();
+    }
+  }
+
+  @Test
   void aMessageThatExpiresInFlightDoesNotBlockLaterOnes() {
     Pair.Node b = world.node("b", 20, CommsConfig.DEFAULT);
     world.connect(a, b);
