@@ -277,7 +277,7 @@ public final class SessionManager implements Timed {
       incarnation.sendHello(node);
     }
     session.kind = PeerKind.STARLING;
-    session.features = Set.copyOf(hello.features());
+    session.features = Feature.named(hello.features());
     join(now, session, now.nanos());
     monitor.handleIdentified(node, PeerKind.STARLING, hello.incarnation());
     if (!session.sharesOverlay && session.supports(Feature.OVERLAY)) {

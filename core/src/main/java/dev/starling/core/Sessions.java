@@ -31,7 +31,7 @@ final class Sessions {
     PeerKind kind = PeerKind.BEAM;
 
     /** The features in the peer's hello; null before it. */
-    @Nullable Set<String> features;
+    @Nullable Set<Feature> features;
 
     boolean member;
     boolean sharesOverlay;
@@ -50,7 +50,7 @@ final class Sessions {
 
     /** Returns whether the peer has announced that feature. */
     boolean supports(Feature feature) {
-      return features != null && features.contains(feature.wireName());
+      return features != null && features.contains(feature);
     }
 
     /** Returns false if the peer has announced its features and lacks the one of that message. */
@@ -93,6 +93,12 @@ final class Sessions {
 
   boolean contains(String node) {
     return sessions.containsKey(node);
+  }
+
+  /** Returns whether a node is connected and has announced a feature. */
+  boolean supports(String node, Feature feature) {
+    Session session = sessions.get(node);
+    return session != null && session.supports(feature);
   }
 
   Collection<Session> all() {

@@ -333,12 +333,15 @@ public final class SwarmCore implements Timed {
     @Override
     public boolean areMembersComplete(Now now) {
       return monitor.snapshot(now).stream()
-          .allMatch(member -> member.kind() != PeerKind.STARLING || shares(member.node()));
+          .allMatch(
+              member ->
+                  member.kind() != PeerKind.STARLING
+                      || peers.supports(member.node(), Feature.OVERLAY));
     }
 
-    private boolean shares(String node) {
-      Session session = peers.get(node);
-      return session != null && session.supports(Feature.OVERLAY);
+    @Override
+    public boolean readsSummaries(String node) {
+      return peers.supports(node, Feature.SUMMARIES);
     }
 
     @Override
@@ -366,8 +369,7 @@ public final class SwarmCore implements Timed {
 
     @Override
     public boolean readsBatches(String node) {
-      Session session = peers.get(node);
-      return session != null && session.supports(Feature.BATCHES);
+      return peers.supports(node, Feature.BATCHES);
     }
 
     @Override

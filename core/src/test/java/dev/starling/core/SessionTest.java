@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.SessionMessage;
@@ -238,7 +239,7 @@ class SessionTest {
     Message vote = new VoteMessage.TermReleased(1);
     assertTrue(session.understands(vote), "its hello has not arrived");
 
-    session.features = Set.of("overlay", "later");
+    session.features = Feature.named(List.of("overlay", "later"));
     assertFalse(session.understands(vote));
     assertTrue(session.understands(new OverlayMessage.Offer()));
     assertTrue(session.understands(new SessionMessage.Ping(1)));

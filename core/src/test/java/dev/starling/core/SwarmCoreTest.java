@@ -64,7 +64,14 @@ class SwarmCoreTest {
                 OptionalLong.empty(),
                 "test",
                 List.of(
-                    "feature", "overlay", "expiry", "compact", "comms", "batches", "topology"))),
+                    "feature",
+                    "overlay",
+                    "expiry",
+                    "compact",
+                    "summaries",
+                    "comms",
+                    "batches",
+                    "topology"))),
         bench.sentTo(B));
   }
 

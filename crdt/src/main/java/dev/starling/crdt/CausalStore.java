@@ -4,10 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -399,42 +397,13 @@ public final class CausalStore<K, V> {
 
   /** Passes the newest write of each key to {@code action}, in no particular order. */
   public void forEach(Consumer<Write<K, V>> action) {
-    Iterator<Write<K, V>> writes = newestWrites();
-    while (writes.hasNext()) {
-      action.accept(writes.next());
-    }
-  }
-
-  private Iterator<Write<K, V>> newestWrites() {
     LeafIterator leaves = live.iterator(0);
-    return new Iterator<>() {
-      private @Nullable Leaf next = findNext();
-
-      private @Nullable Leaf findNext() {
-        while (leaves.hasNext()) {
-          Leaf leaf = leaves.next();
-          if (newest(live.leavesAt(leaf.hash), leaf.key) == leaf) {
-            return leaf;
-          }
-        }
-        return null;
+    while (leaves.hasNext()) {
+      Leaf leaf = leaves.next();
+      if (newest(live.leavesAt(leaf.hash), leaf.key) == leaf) {
+        action.accept(write(leaf));
       }
-
-      @Override
-      public boolean hasNext() {
-        return next != null;
-      }
-
-      @Override
-      public Write<K, V> next() {
-        Leaf leaf = next;
-        if (leaf == null) {
-          throw new NoSuchElementException();
-        }
-        next = findNext();
-        return write(leaf);
-      }
-    };
+    }
   }
 
   /**

@@ -48,6 +48,9 @@ public final class Replica implements Comparable<Replica> {
   /** By node, then by incarnation. */
   @Override
   public int compareTo(Replica that) {
+    if (equals(that)) {
+      return 0;
+    }
     int order = node.compareTo(that.node);
     return order != 0 ? order : Long.compare(incarnation, that.incarnation);
   }

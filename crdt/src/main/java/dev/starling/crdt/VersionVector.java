@@ -1,6 +1,7 @@
 package dev.starling.crdt;
 
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -42,6 +43,9 @@ public final class VersionVector {
    */
   private final long[] counters;
 
+  /** 0 until it is known. */
+  private volatile long digest;
+
   private VersionVector(Replica[] replicas, long[] counters) {
     this.replicas = replicas;
     this.counters = counters;
@@ -59,6 +63,9 @@ public final class VersionVector {
    * @throws IllegalArgumentException if a counter is negative or {@link #ALL}
    */
   public static VersionVector of(Map<Replica, Long> counters, Map<String, Long> retired) {
+    if (counters.isEmpty() && retired.isEmpty()) {
+      return EMPTY;
+    }
     Replica[] given = new Replica[counters.size()];
     int size = 0;
     for (Map.Entry<Replica, Long> entry : counters.entrySet()) {
@@ -302,6 +309,9 @@ public final class VersionVector {
 
   /** Returns whether this vector knows every change that {@code that} knows. */
   public boolean covers(VersionVector that) {
+    if (counters == that.counters) {
+      return true;
+    }
     int ours = 0;
     for (int i = 0; i < that.replicas.length; i++) {
       Replica replica = that.replicas[i];
@@ -396,9 +406,24 @@ public final class VersionVector {
     return new VersionVector(shared, counters);
   }
 
+  /**
+   * Returns a digest. Equal vectors have equal digests on every machine; different vectors almost
+   * certainly have different ones.
+   */
+  public long digest() {
+    long sum = digest;
+    if (sum == 0) {
+      for (int i = 0; i < replicas.length; i++) {
+        sum += Digests.finish(Digests.step(replicas[i].digest(), counters[i]));
+      }
+      digest = sum;
+    }
+    return sum;
+  }
+
   /** Returns the counters of all replicas that are not {@link #retired}. A copy, ascending. */
   public Map<Replica, Long> toMap() {
-    Map<Replica, Long> map = new TreeMap<>();
+    Map<Replica, Long> map = new LinkedHashMap<>();
     for (int i = 0; i < replicas.length; i++) {
       if (counters[i] != ALL) {
         map.put(replicas[i], counters[i]);

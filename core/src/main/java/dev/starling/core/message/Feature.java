@@ -1,8 +1,10 @@
 package dev.starling.core.message;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * A protocol that a Starling node may not support, because its release is older. Each node
@@ -15,6 +17,8 @@ public enum Feature {
   EXPIRY,
   /** Reads {@linkplain OverlayMessage.Changes#compact compact} changes. */
   COMPACT,
+  /** Reads {@linkplain OverlayMessage.Summary summaries} of version vectors. */
+  SUMMARIES,
   /** Receives and relays messages of users. */
   COMMS,
   /** Reads several {@linkplain CommsMessage.Critical critical messages} in one. */
@@ -27,6 +31,17 @@ public enum Feature {
   /** Returns the name of this feature in {@link SessionMessage.Hello#features}. */
   public String wireName() {
     return wireName;
+  }
+
+  /** Returns the features with these names. Ignores the names of later releases. */
+  public static Set<Feature> named(List<String> wireNames) {
+    Set<Feature> named = EnumSet.noneOf(Feature.class);
+    for (Feature feature : values()) {
+      if (wireNames.contains(feature.wireName)) {
+        named.add(feature);
+      }
+    }
+    return named;
   }
 
   /** Returns the names of all features of this release. */

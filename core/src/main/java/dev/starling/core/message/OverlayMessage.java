@@ -30,6 +30,10 @@ public sealed interface OverlayMessage extends Message {
   interface Handler {
     void handle(State state);
 
+    void handle(Summary summary);
+
+    void handle(StateRequest request);
+
     void handle(Changes changes);
 
     void handle(Ack ack);
@@ -60,6 +64,55 @@ public sealed interface OverlayMessage extends Message {
       check.vector(vector);
       check.clock("clock", clockMillis);
     }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * A complete {@link State} with a digest in place of its vector. A receiver with another vector
+   * answers with {@link StateRequest}.
+   *
+   * @param vectorDigest {@link VersionVector#digest} of the sender's vector
+   */
+  record Summary(long vectorDigest, long digest, long clockMillis) implements OverlayMessage {
+    @Override
+    public Feature feature() {
+      return Feature.SUMMARIES;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.clock("clock", clockMillis);
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** Requests the complete {@link State} of the receiver. */
+  record StateRequest() implements OverlayMessage {
+    @Override
+    public Feature feature() {
+      return Feature.SUMMARIES;
+    }
+
+    @Override
+    public void check(MessageCheck check) {}
 
     @Override
     public @Nullable Right right() {

@@ -88,7 +88,7 @@ final class DeltaSender {
 
   /** Sends the changes of a node to the members that receive them directly from this one. */
   void sendToTargets(Now now, String origin) {
-    for (String node : List.copyOf(fanout.targets(origin))) {
+    for (String node : fanout.targets(origin)) {
       SyncPeer peer = peers.get(node);
       if (peer != null && pending.add(peer)) {
         pump(now, peer);

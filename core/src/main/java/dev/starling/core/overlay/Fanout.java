@@ -2,10 +2,11 @@ package dev.starling.core.overlay;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -27,6 +28,9 @@ final class Fanout {
 
   /** The sorted names of all members, including this node; empty if it has to be rebuilt. */
   private final List<String> ring = new ArrayList<>();
+
+  /** The index of each name in {@link #ring}. */
+  private final Map<String, Integer> indexes = new HashMap<>();
 
   Fanout(String self) {
     this.self = self;
@@ -78,7 +82,9 @@ final class Fanout {
   }
 
   private List<String> others() {
-    return ring().stream().filter(node -> !node.equals(self)).toList();
+    List<String> others = new ArrayList<>(ring());
+    others.remove(self);
+    return others;
   }
 
   private List<String> ring() {
@@ -86,12 +92,17 @@ final class Fanout {
       ring.addAll(peers);
       ring.add(self);
       ring.sort(Comparator.naturalOrder());
+      indexes.clear();
+      for (String node : ring) {
+        indexes.put(node, indexes.size());
+      }
     }
     return ring;
   }
 
   /** Returns the index of a node in the ring; negative if it is not a member. */
   private int indexOf(String node) {
-    return Collections.binarySearch(ring(), node);
+    ring();
+    return indexes.getOrDefault(node, -1);
   }
 }

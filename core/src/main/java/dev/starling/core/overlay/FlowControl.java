@@ -10,7 +10,7 @@ final class FlowControl {
   private static final long MIN_GAP_NANOS = 10_000_000;
 
   /** The same while there are more than {@link #BUSY} changes per {@link #BUSY_WINDOW_NANOS}. */
-  private static final long BUSY_GAP_NANOS = 50_000_000;
+  private static final long BUSY_GAP_NANOS = 60_000_000;
 
   private static final int BUSY = 20;
   private static final long BUSY_WINDOW_NANOS = 500_000_000;

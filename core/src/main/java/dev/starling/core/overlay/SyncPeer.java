@@ -18,6 +18,9 @@ final class SyncPeer {
   /** The version vector of this node that was last sent to it. */
   VersionVector sentVector = VersionVector.EMPTY;
 
+  /** The same as {@link #sentVector}, or a later one of which only a summary was sent. */
+  VersionVector announcedVector = VersionVector.EMPTY;
+
   /** When it last sent its version vector. */
   long theirVectorNanos;
 

@@ -216,6 +216,21 @@ final class Synchronizer {
     }
 
     @Override
+    public void handle(OverlayMessage.Summary summary) {
+      VersionVector ours = replica.vector();
+      if (ours.digest() == summary.vectorDigest()) {
+        handle(new OverlayMessage.State(true, ours, summary.digest(), summary.clockMillis()));
+      } else {
+        effects.send(peer.node, new OverlayMessage.StateRequest());
+      }
+    }
+
+    @Override
+    public void handle(OverlayMessage.StateRequest request) {
+      vectors.send(now, peer.node, true);
+    }
+
+    @Override
     public void handle(OverlayMessage.Changes changes) {
       handleChanges(now, peer, changes);
     }

@@ -6,6 +6,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
@@ -62,6 +63,11 @@ public final class TacticalOverlay implements Timed {
      */
     default boolean mayWrite(String node) {
       return true;
+    }
+
+    /** Returns whether a connected member has announced {@link Feature#SUMMARIES}. */
+    default boolean readsSummaries(String node) {
+      return false;
     }
 
     /** Returns the incarnation of a connected node; empty if it is not connected. */

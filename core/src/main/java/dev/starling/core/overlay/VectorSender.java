@@ -3,7 +3,6 @@ package dev.starling.core.overlay;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.ProtocolEffects;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +16,12 @@ final class VectorSender {
   /** Number of members that receive the version vector per sync interval. */
   static final int STATES_PER_INTERVAL = 4;
 
+  /** A longer vector takes more bytes than its summary and a request together. */
+  private static final int SHORT_VECTOR = 8;
+
   private final OverlayReplica replica;
   private final Map<String, SyncPeer> peers;
-  private final ProtocolEffects effects;
+  private final TacticalOverlay.Effects effects;
   private final long syncNanos;
   private final long antiEntropyNanos;
 
@@ -40,7 +42,7 @@ final class VectorSender {
       OverlayConfig config,
       OverlayReplica replica,
       Map<String, SyncPeer> peers,
-      ProtocolEffects effects) {
+      TacticalOverlay.Effects effects) {
     this.replica = replica;
     this.peers = peers;
     this.effects = effects;
@@ -92,7 +94,7 @@ final class VectorSender {
       }
     }
     for (SyncPeer peer : due) {
-      send(now, peer.node, peer.stateDue);
+      announce(now, peer);
       peers.remove(peer.node);
       peers.put(peer.node, peer);
     }
@@ -100,11 +102,30 @@ final class VectorSender {
     nextStatesNanos = now.nanos() + syncNanos;
   }
 
+  /**
+   * Sends the vector, or a summary if it is long. A vector has an entry for each writer, and most
+   * members have the same one already.
+   */
+  private void announce(Now now, SyncPeer peer) {
+    VersionVector vector = replica.vector();
+    if (vector.size() <= SHORT_VECTOR || peer.newsDue || !effects.readsSummaries(peer.node)) {
+      send(now, peer.node, peer.stateDue);
+      return;
+    }
+    peer.announcedVector = vector;
+    peer.stateDue = false;
+    effects.send(
+        peer.node,
+        new OverlayMessage.Summary(vector.digest(), replica.store().digest(), now.epochMillis()));
+  }
+
   private boolean isDue(SyncPeer peer) {
     VersionVector vector = replica.vector();
     return peer.stateDue
         || peer.newsDue
-        || (peer.known && !peer.sentVector.equals(vector) && !peer.expectedVector.covers(vector));
+        || (peer.known
+            && !peer.announcedVector.equals(vector)
+            && !peer.expectedVector.covers(vector));
   }
 
   /**
@@ -120,6 +141,7 @@ final class VectorSender {
     VersionVector vector = replica.vector();
     VersionVector news = full ? vector : vector.newerThan(peer.sentVector);
     peer.sentVector = vector;
+    peer.announcedVector = vector;
     peer.stateDue &= !full;
     peer.newsDue = false;
     effects.send(

@@ -66,6 +66,24 @@ final class OverlayCodec {
                   new OverlayMessage.State(
                       in.bool("full"), readVector(in), in.integer("digest"), in.integer("clock"))),
           MessageType.of(
+              OverlayMessage.Summary.class,
+              "overlay_summary",
+              Lane.STATE,
+              (summary, out) -> {
+                out.put("vector_digest", summary.vectorDigest());
+                out.put("digest", summary.digest());
+                out.put("clock", summary.clockMillis());
+              },
+              in ->
+                  new OverlayMessage.Summary(
+                      in.integer("vector_digest"), in.integer("digest"), in.integer("clock"))),
+          MessageType.of(
+              OverlayMessage.StateRequest.class,
+              "overlay_state_request",
+              Lane.STATE,
+              (request, out) -> {},
+              in -> new OverlayMessage.StateRequest()),
+          MessageType.of(
               OverlayMessage.Changes.class,
               "overlay_changes",
               Lane.STATE,
@@ -136,15 +154,14 @@ final class OverlayCodec {
 
   private static void putVector(FieldWriter out, VersionVector vector) {
     List<Term> counters = new ArrayList<>(vector.size());
-    vector
-        .toMap()
-        .forEach(
-            (replica, counter) ->
-                counters.add(
-                    TupleTerm.of(
-                        BinaryTerm.utf8(replica.node()),
-                        IntegerTerm.of(replica.incarnation()),
-                        IntegerTerm.of(counter))));
+    vector.forEachNewerThan(
+        VersionVector.EMPTY,
+        (replica, none, counter) ->
+            counters.add(
+                TupleTerm.of(
+                    BinaryTerm.utf8(replica.node()),
+                    IntegerTerm.of(replica.incarnation()),
+                    IntegerTerm.of(counter))));
     List<Term> retired = new ArrayList<>();
     vector
         .retired()

@@ -57,53 +57,57 @@ class OverlayCodecTest {
 
   /** The expected content of the examples in the documentation. */
   private static final Map<String, Message> MEANING =
-      Map.of(
-          "overlay_state",
-          new OverlayMessage.State(true, VECTOR, -42, 1795358139000L),
-          "overlay_changes",
-          new OverlayMessage.Changes(
-              3,
-              false,
-              new Delta<>(
-                  List.of(new Delta.Span(A, 6, 8)),
+      Map.ofEntries(
+          Map.entry("overlay_state", new OverlayMessage.State(true, VECTOR, -42, 1795358139000L)),
+          Map.entry(
+              "overlay_changes",
+              new OverlayMessage.Changes(
+                  3,
+                  false,
+                  new Delta<>(
+                      List.of(new Delta.Span(A, 6, 8)),
+                      List.of(
+                          new Delta.Entry<>(
+                              UNIT,
+                              List.of(new Dot(B, 4)),
+                              List.of(write("heading", Value.of(45.0)))),
+                          new Delta.Entry<>(
+                              new OverlayKey(OverlayKind.WAYPOINT, "w"),
+                              List.of(new Dot(A, 2)),
+                              List.of()))))),
+          Map.entry(
+              "overlay_changes_compact",
+              new OverlayMessage.Changes(
+                  4,
+                  false,
+                  new Delta<>(
+                      List.of(new Delta.Span(A, 8, 10)),
+                      List.of(moved("unit-1", 9), moved("unit-2", 10))),
+                  true)),
+          Map.entry("overlay_ack", new OverlayMessage.Ack(3, true)),
+          Map.entry("overlay_nack", new OverlayMessage.Nack(3, VersionVector.EMPTY)),
+          Map.entry("overlay_offer", new OverlayMessage.Offer()),
+          Map.entry("overlay_summary", new OverlayMessage.Summary(4711, -42, 1795358139000L)),
+          Map.entry("overlay_state_request", new OverlayMessage.StateRequest()),
+          Map.entry("overlay_pull", new OverlayMessage.Pull(0, 0)),
+          Map.entry(
+              "overlay_range",
+              new OverlayMessage.Range(
+                  99,
+                  VECTOR,
+                  0,
+                  0xf000_0000,
                   List.of(
-                      new Delta.Entry<>(
-                          UNIT, List.of(new Dot(B, 4)), List.of(write("heading", Value.of(45.0)))),
-                      new Delta.Entry<>(
-                          new OverlayKey(OverlayKind.WAYPOINT, "w"),
-                          List.of(new Dot(A, 2)),
-                          List.of())))),
-          "overlay_changes_compact",
-          new OverlayMessage.Changes(
-              4,
-              false,
-              new Delta<>(
-                  List.of(new Delta.Span(A, 8, 10)),
-                  List.of(moved("unit-1", 9), moved("unit-2", 10))),
-              true),
-          "overlay_ack",
-          new OverlayMessage.Ack(3, true),
-          "overlay_nack",
-          new OverlayMessage.Nack(3, VersionVector.EMPTY),
-          "overlay_offer",
-          new OverlayMessage.Offer(),
-          "overlay_pull",
-          new OverlayMessage.Pull(0, 0),
-          "overlay_range",
-          new OverlayMessage.Range(
-              99,
-              VECTOR,
-              0,
-              0xf000_0000,
-              List.of(new KnownWrite(new OverlayKey(OverlayKind.ANNOTATION, "n"), new Dot(A, 1))),
-              List.of(write("tag", new Value.Bytes(new byte[] {0, -1})))),
-          "overlay_lives",
-          new OverlayMessage.RemainingLives(
-              List.of(
-                  new RemainingLife(
-                      new SharedKey(SharedKind.MAP, "prices", "ACME").toOverlayKey(),
-                      STAMP,
-                      298_000))));
+                      new KnownWrite(new OverlayKey(OverlayKind.ANNOTATION, "n"), new Dot(A, 1))),
+                  List.of(write("tag", new Value.Bytes(new byte[] {0, -1}))))),
+          Map.entry(
+              "overlay_lives",
+              new OverlayMessage.RemainingLives(
+                  List.of(
+                      new RemainingLife(
+                          new SharedKey(SharedKind.MAP, "prices", "ACME").toOverlayKey(),
+                          STAMP,
+                          298_000)))));
 
   @Test
   void examplesInTheDocumentationAreCorrect() throws Exception {

@@ -36,7 +36,8 @@ class PeerInputTest {
   private static final long STAMP = NOW_MILLIS << 16;
 
   /** Fields in which any number is valid. */
-  private static final Set<String> ANY = Set.of("digest", "exchange", "body", "versions", "voters");
+  private static final Set<String> ANY =
+      Set.of("digest", "vector_digest", "exchange", "body", "versions", "voters");
 
   private static MessageCodec.Decoded receive(Term term) {
     return MessageCodec.receive(term, NOW_MILLIS);
