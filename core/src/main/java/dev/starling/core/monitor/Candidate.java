@@ -1,6 +1,7 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.port.DialFailure;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** What the connector knows about a node that is a member, was one, or may become one. */
@@ -50,6 +51,9 @@ final class Candidate {
   long nextDialNanos;
   @Nullable DialFailure lastFailure;
 
+  /** Null unless it waits for a dial. */
+  DialQueue.@Nullable Place place;
+
   Candidate(String node) {
     this.node = node;
   }
@@ -66,7 +70,12 @@ final class Candidate {
     return !urgent && !listed && !remembered;
   }
 
-  boolean isDue(long nowNanos) {
-    return state == State.IDLE && nowNanos - nextDialNanos >= 0 && isWanted(nowNanos);
+  /** A report of this node counts for that long from now on. */
+  void sight(long nowNanos, Duration holds) {
+    long untilNanos = nowNanos + (holds.isNegative() ? 0 : holds.toNanos());
+    if (!sighted || untilNanos - sightedUntilNanos > 0) {
+      sighted = true;
+      sightedUntilNanos = untilNanos;
+    }
   }
 }

@@ -5,9 +5,6 @@ import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,6 +59,9 @@ public final class Connector implements Timed {
    */
   private static final Duration MENTION_HOLDS = Duration.ofMinutes(1);
 
+  /** Minimum time between two searches for unwanted candidates. */
+  private static final long SWEEP_NANOS = 1_000_000_000L;
+
   private static final Duration FOREVER = Duration.ofDays(36_525);
 
   /** Effects on the outside. */
@@ -96,6 +96,11 @@ public final class Connector implements Timed {
 
   /** Forgotten members that are still dialed, in the order in which they were forgotten. */
   private final Set<Candidate> remembered = new LinkedHashSet<>();
+
+  private final DialQueue queue = new DialQueue();
+
+  /** When unwanted candidates were last removed. */
+  private long sweptNanos;
 
   private boolean completesMesh;
   private boolean left;
@@ -143,7 +148,7 @@ public final class Connector implements Timed {
       candidate.sightedForever = true;
       return;
     }
-    sight(now, candidate, holds);
+    candidate.sight(now.nanos(), holds);
   }
 
   /**
@@ -162,7 +167,7 @@ public final class Connector implements Timed {
       }
       candidate = add(now, node);
     }
-    sight(now, candidate, MENTION_HOLDS);
+    candidate.sight(now.nanos(), MENTION_HOLDS);
   }
 
   /** This node dials every node that others have links to, until all are connected. */
@@ -174,14 +179,6 @@ public final class Connector implements Timed {
   public void handleReachable(Now now, String node) {
     if (completesMesh) {
       handleReported(now, node);
-    }
-  }
-
-  private static void sight(Now now, Candidate candidate, Duration holds) {
-    long untilNanos = now.nanos() + (holds.isNegative() ? 0 : holds.toNanos());
-    if (!candidate.sighted || untilNanos - candidate.sightedUntilNanos > 0) {
-      candidate.sighted = true;
-      candidate.sightedUntilNanos = untilNanos;
     }
   }
 
@@ -224,6 +221,7 @@ public final class Connector implements Timed {
     Candidate candidate = candidates.computeIfAbsent(node, Candidate::new);
     enter(candidate, Candidate.State.CONNECTED);
     candidate.connectedNanos = now.nanos();
+    candidate.nextDialNanos = now.nanos();
     candidate.urgent = false;
     candidate.lastFailure = null;
     effects.noLongerFailing(node);
@@ -301,7 +299,7 @@ public final class Connector implements Timed {
     if (candidate.urgent) {
       makeUrgent(now, candidate);
     }
-    dropUnwanted(now);
+    dropIfUnwanted(now, candidate);
   }
 
   /** A node was removed from the list of members. */
@@ -319,11 +317,13 @@ public final class Connector implements Timed {
         stopRemembering(remembered.iterator().next());
       }
     }
+    queue.update(candidate);
   }
 
   private void stopRemembering(Candidate candidate) {
     candidate.remembered = false;
     remembered.remove(candidate);
+    queue.update(candidate);
   }
 
   /** This node leaves the swarm. It accepts no further candidates. */
@@ -341,52 +341,37 @@ public final class Connector implements Timed {
       candidate.urgent = false;
       stopRemembering(candidate);
       pause(now, candidate);
-      dropUnwanted(now);
+      dropIfUnwanted(now, candidate);
     }
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    if (dials >= MAX_DIALS) {
-      return Long.MAX_VALUE;
-    }
-    long until = Long.MAX_VALUE;
-    for (Candidate candidate : unconnected) {
-      if (candidate.state == Candidate.State.IDLE && mayDial(candidate)) {
-        until = Math.min(until, Math.max(candidate.nextDialNanos - now.nanos(), 0));
-      }
-    }
-    return until;
+    return dials >= MAX_DIALS
+        ? Long.MAX_VALUE
+        : queue.untilDueNanos(now.nanos(), mayDialStrangers());
   }
 
-  /**
-   * Dials the candidates that are due: urgent ones first, then members, then the others, and the
-   * longest overdue first.
-   */
+  /** Dials the candidates that are due, in the order of the {@link DialQueue}. */
   @Override
   public void advance(Now now) {
-    dropUnwanted(now);
-    if (dials >= MAX_DIALS) {
-      return;
-    }
-    List<Candidate> due = new ArrayList<>();
-    for (Candidate candidate : unconnected) {
-      if (candidate.isDue(now.nanos())) {
-        due.add(candidate);
+    if (!unconnected.isEmpty() && Math.abs(now.nanos() - sweptNanos) >= SWEEP_NANOS) {
+      sweptNanos = now.nanos();
+      for (Candidate candidate : List.copyOf(unconnected)) {
+        dropIfUnwanted(now, candidate);
       }
     }
-    due.sort(
-        Comparator.comparing((Candidate candidate) -> !candidate.urgent)
-            .thenComparing(Candidate::isStranger)
-            .thenComparingLong(candidate -> candidate.nextDialNanos - now.nanos()));
-    for (Candidate candidate : due) {
-      if (dials >= MAX_DIALS || !mayDial(candidate)) {
-        break; // Only strangers follow.
+    while (dials < MAX_DIALS) {
+      Candidate candidate = queue.due(now.nanos(), mayDialStrangers());
+      if (candidate == null) {
+        return;
       }
-      enter(candidate, Candidate.State.DIALING);
-      candidate.urgent = false;
-      startedDials++;
-      effects.dial(candidate.node);
+      if (!dropIfUnwanted(now, candidate)) {
+        enter(candidate, Candidate.State.DIALING);
+        candidate.urgent = false;
+        startedDials++;
+        effects.dial(candidate.node);
+      }
     }
   }
 
@@ -427,7 +412,7 @@ public final class Connector implements Timed {
     Candidate candidate = new Candidate(node);
     candidate.nextDialNanos = now.nanos();
     candidates.put(node, candidate);
-    unconnected.add(candidate);
+    enter(candidate, Candidate.State.IDLE);
     return candidate;
   }
 
@@ -462,19 +447,19 @@ public final class Connector implements Timed {
     if (failedMost == null) {
       return false;
     }
-    unconnected.remove(failedMost);
+
     drop(failedMost);
     return true;
   }
 
-  /** Returns whether the limit on dials to strangers allows to dial this candidate. */
-  private boolean mayDial(Candidate candidate) {
-    return strangerDials < MAX_STRANGER_DIALS || !candidate.isStranger();
+  private boolean mayDialStrangers() {
+    return strangerDials < MAX_STRANGER_DIALS;
   }
 
-  private static void makeUrgent(Now now, Candidate candidate) {
+  private void makeUrgent(Now now, Candidate candidate) {
     candidate.urgent = true;
     candidate.nextDialNanos = now.nanos();
+    queue.update(candidate);
   }
 
   private void enter(Candidate candidate, Candidate.State state) {
@@ -488,6 +473,7 @@ public final class Connector implements Timed {
       strangerDials += candidate.dialedAsStranger ? 1 : 0;
     }
     candidate.state = state;
+    queue.update(candidate);
     if (state == Candidate.State.CONNECTED) {
       unconnected.remove(candidate);
     } else {
@@ -502,20 +488,20 @@ public final class Connector implements Timed {
         candidate.remembered ? LONGEST_PAUSE_OF_REMEMBERED_NANOS : LONGEST_PAUSE_NANOS;
     long pauseNanos = Math.min(FIRST_PAUSE_NANOS << doublings, longestNanos);
     candidate.nextDialNanos = now.nanos() + pauseNanos / 2 + random.nextLong(pauseNanos / 2 + 1);
+    queue.update(candidate);
   }
 
-  private void dropUnwanted(Now now) {
-    Iterator<Candidate> each = unconnected.iterator();
-    while (each.hasNext()) {
-      Candidate candidate = each.next();
-      if (candidate.state == Candidate.State.IDLE && !candidate.isWanted(now.nanos())) {
-        each.remove();
-        drop(candidate);
-      }
+  private boolean dropIfUnwanted(Now now, Candidate candidate) {
+    boolean unwanted = candidate.state == Candidate.State.IDLE && !candidate.isWanted(now.nanos());
+    if (unwanted) {
+      drop(candidate);
     }
+    return unwanted;
   }
 
   private void drop(Candidate candidate) {
+    unconnected.remove(candidate);
+    queue.remove(candidate);
     candidates.remove(candidate.node);
     effects.noLongerFailing(candidate.node);
   }

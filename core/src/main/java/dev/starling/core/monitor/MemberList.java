@@ -2,7 +2,8 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.port.Now;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** All members by name, and an immutable list of them that is rebuilt only after a change. */
 final class MemberList {
   private final Map<String, MonitoredNode> members = new HashMap<>();
+
+  /** Sorted by name, except for those that were added last. Sorting that takes linear time. */
+  private final List<MonitoredNode> inOrder = new ArrayList<>();
 
   /** The members sorted by name; null if the list has to be rebuilt. */
   private @Nullable List<MonitoredNode> sorted;
@@ -27,13 +31,17 @@ final class MemberList {
 
   /** Adds a member. It replaces one with the same name. */
   void put(MonitoredNode member) {
-    members.put(member.node, member);
+    MonitoredNode replaced = members.put(member.node, member);
+    if (replaced != null) {
+      inOrder.remove(replaced);
+    }
+    inOrder.add(member);
     sorted = null;
     snapshot = null;
   }
 
   void remove(MonitoredNode member) {
-    members.remove(member.node);
+    inOrder.remove(members.remove(member.node));
     sorted = null;
     snapshot = null;
   }
@@ -47,7 +55,8 @@ final class MemberList {
   List<MonitoredNode> sorted() {
     List<MonitoredNode> current = sorted;
     if (current == null) {
-      current = members.values().stream().sorted(Comparator.comparing(m -> m.node)).toList();
+      inOrder.sort((a, b) -> a.node.compareTo(b.node));
+      current = List.copyOf(inOrder);
       sorted = current;
     }
     return current;
@@ -69,7 +78,11 @@ final class MemberList {
   List<NodeHealth> snapshot(Now now) {
     List<NodeHealth> current = snapshot;
     if (current == null) {
-      current = sorted().stream().map(m -> m.snapshot(now.nanos())).toList();
+      List<NodeHealth> all = new ArrayList<>(size());
+      for (MonitoredNode member : sorted()) {
+        all.add(member.snapshot(now.nanos()));
+      }
+      current = Collections.unmodifiableList(all);
       snapshot = current;
     }
     return current;

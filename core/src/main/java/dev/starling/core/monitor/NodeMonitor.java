@@ -127,21 +127,31 @@ public final class NodeMonitor implements MembershipView, Timed {
       ping(now, known);
       return true;
     }
-    if (known == null && members.size() >= config.maxMembers() && !forgetOldest(now)) {
-      refusedMembers++;
-      return false;
-    }
     MonitoredNode member = new MonitoredNode(peer, kind, now);
+    member.silentSinceNanos = silentSinceNanos;
+    boolean added = add(now, member);
+    if (added) {
+      ping(now, member);
+    }
+    return added;
+  }
+
+  /**
+   * Adds a member in place of an earlier process of that node. Returns false if there is no room.
+   */
+  private boolean add(Now now, MonitoredNode member) {
+    MonitoredNode known = members.get(member.node);
     if (known != null) {
       member.follow(known);
       schedule.remove(known);
+    } else if (members.size() >= config.maxMembers() && !forgetOldest(now)) {
+      refusedMembers++;
+      return false;
     }
     members.put(member);
     schedule.memberChanged(member);
-    member.silentSinceNanos = silentSinceNanos;
     emitStatus(now, member, null);
     effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), member.node, member.kind));
-    ping(now, member);
     return true;
   }
 
@@ -261,25 +271,15 @@ public final class NodeMonitor implements MembershipView, Timed {
   }
 
   private void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
-    if (members.get(node) == null && members.size() >= config.maxMembers() && !forgetOldest(now)) {
-      refusedMembers++;
-      return;
-    }
+
     MonitoredNode member =
         new MonitoredNode(new ConnectedPeer(node, creation, true, true), PeerKind.STARLING, now);
-    MonitoredNode known = members.get(node);
-    if (known != null) {
-      member.follow(known);
-      schedule.remove(known);
-    }
     member.connected = false;
     member.via = relay;
-    member.identified(incarnation);
     member.silentSinceNanos = now.nanos();
-    members.put(member);
-    schedule.memberChanged(member);
-    emitStatus(now, member, null);
-    effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), node, member.kind));
+    if (add(now, member)) {
+      handleIdentified(node, PeerKind.STARLING, incarnation);
+    }
   }
 
   /**
@@ -441,7 +441,7 @@ public final class NodeMonitor implements MembershipView, Timed {
 
   private void ping(Now now, MonitoredNode member) {
     long sequence = ++lastSequence;
-    member.nextPingNanos = now.nanos() + schedule.pauseNanos(now.nanos(), member);
+    member.nextPingNanos = schedule.nextPingNanos(now.nanos(), member);
     member.pinged(sequence, now.nanos());
     changed(member);
     effects.ping(member.node, member.kind, sequence);

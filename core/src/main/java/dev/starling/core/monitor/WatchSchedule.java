@@ -13,6 +13,11 @@ final class WatchSchedule {
   /** If a timer fires later than this, this process itself was delayed. */
   static final long LATE_NANOS = 50_000_000L;
 
+  /** Among more nodes than this, pings are sent at {@link #SLOTS} moments of each interval. */
+  private static final int MANY = 16;
+
+  private static final int SLOTS = 2;
+
   private final Deadlines deadlines;
   private final WatchRing ring;
   private final DeadlineQueue queue = new DeadlineQueue(this::dueNanos);
@@ -60,10 +65,15 @@ final class WatchSchedule {
         || member.silentNanos(nowNanos) > deadlines.intervalNanos;
   }
 
-  /** Returns the time from a ping to the next one. */
-  long pauseNanos(long nowNanos, MonitoredNode member) {
+  /**
+   * Returns when to ping a member again that is pinged now. The pings to many members are sent
+   * together, a few times per interval, because waking for one takes longer than sending it.
+   */
+  long nextPingNanos(long nowNanos, MonitoredNode member) {
     long pace = isWatched(nowNanos, member) ? 1 : ring.unwatchedPace();
-    return pace * deadlines.intervalNanos;
+    long nextNanos = nowNanos + pace * deadlines.intervalNanos;
+    long slotNanos = ring.size() > MANY ? Math.max(1, deadlines.intervalNanos / SLOTS) : 1;
+    return nextNanos - Math.floorMod(nextNanos, slotNanos);
   }
 
   boolean isPingDue(Now now, MonitoredNode member) {
