@@ -43,8 +43,10 @@ public final class Rights {
    * @throws IllegalArgumentException if {@code nodes} is no such pattern
    */
   public Rights grant(String nodes, Right... rights) {
+    Set<Right> granted = EnumSet.noneOf(Right.class);
+    Collections.addAll(granted, rights);
     List<Grant> more = new ArrayList<>(grants);
-    more.add(Grant.of(nodes, Set.copyOf(Arrays.asList(rights))));
+    more.add(Grant.of(nodes, Collections.unmodifiableSet(granted)));
     return new Rights(List.copyOf(more));
   }
 
@@ -94,6 +96,9 @@ public final class Rights {
 
   /** Returns the rights of a node. */
   public Set<Right> of(String node) {
+    if (this == ALL) {
+      return grants.get(0).rights;
+    }
     Set<Right> rights = EnumSet.noneOf(Right.class);
     for (Grant grant : grants) {
       if (grant.matches(node)) {
@@ -105,7 +110,7 @@ public final class Rights {
 
   /** Returns whether a node has a right. */
   public boolean allows(String node, Right right) {
-    return of(node).contains(right);
+    return this == ALL || of(node).contains(right);
   }
 
   /** The rights of the nodes with matching names. */

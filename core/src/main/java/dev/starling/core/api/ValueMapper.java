@@ -162,7 +162,9 @@ final class ValueMapper {
     } else if (value instanceof Value.Null && !declared.isPrimitive()) {
       return null;
     } else {
-      return readClass(value, MethodType.methodType(declared).wrap().returnType(), depth);
+      Class<?> boxed =
+          declared.isPrimitive() ? MethodType.methodType(declared).wrap().returnType() : declared;
+      return readClass(value, boxed, depth);
     }
   }
 

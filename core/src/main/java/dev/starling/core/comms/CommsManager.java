@@ -246,7 +246,7 @@ public final class CommsManager implements Timed {
       return;
     }
     if (effects.hasAnsweredRecently(now, node)) {
-      relays.changed(now);
+      relays.gained(now);
     } else if (peer.gauge.isMeasured()) {
       // Others were informed of a link only after it was measured.
       relays.lost();
@@ -299,7 +299,7 @@ public final class CommsManager implements Timed {
     peer.gauge.sample(LinkQuality.of(rttNanos, loss));
     peers.changed();
     if (first) {
-      relays.changed(now);
+      relays.gained(now);
     }
     emitQuality(now, peer, before);
     if (peer.quality() != before) {

@@ -8,6 +8,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import java.util.ArrayDeque;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -20,11 +21,9 @@ final class CommsPeer {
   final LinkGauge gauge = new LinkGauge();
   final CriticalSender critical;
   final PlainSender plain = new PlainSender();
-  final Map<Priority, Queue<QueuedMessage>> waiting =
-      Map.of(
-          Priority.HIGH, new ArrayDeque<>(),
-          Priority.NORMAL, new ArrayDeque<>(),
-          Priority.LOW, new ArrayDeque<>());
+
+  /** Created on demand, since a node of a large swarm sends messages to few others. */
+  private final Map<Priority, Queue<QueuedMessage>> waiting = new EnumMap<>(Priority.class);
 
   boolean connected;
   PeerKind kind = PeerKind.STARLING;
@@ -139,7 +138,9 @@ final class CommsPeer {
   }
 
   void reachable() {
-    queue(Priority.HIGH).forEach(message -> message.patient = true);
+    if (!isIdle()) {
+      queue(Priority.HIGH).forEach(message -> message.patient = true);
+    }
   }
 
   void dropLower(Reason reason) {
@@ -170,11 +171,7 @@ final class CommsPeer {
   }
 
   Queue<QueuedMessage> queue(Priority priority) {
-    Queue<QueuedMessage> queue = waiting.get(priority);
-    if (queue == null) {
-      throw new IllegalArgumentException("no queue for " + priority);
-    }
-    return queue;
+    return waiting.computeIfAbsent(priority, none -> new ArrayDeque<>(0));
   }
 
   long untilNextNanos(long nowNanos) {

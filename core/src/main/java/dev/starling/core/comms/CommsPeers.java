@@ -2,7 +2,6 @@ package dev.starling.core.comms;
 
 import dev.starling.core.api.Link;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** All nodes that messages are sent to, and an immutable list of the links to them. */
 final class CommsPeers {
   private final Map<String, CommsPeer> peers = new HashMap<>();
+
+  /** Sorted by name, except for those that were added last. Sorting that takes linear time. */
+  private final List<CommsPeer> inOrder = new ArrayList<>();
 
   /** The peers sorted by name; null if the list has to be rebuilt. */
   private @Nullable List<CommsPeer> sorted;
@@ -33,6 +35,7 @@ final class CommsPeers {
     if (peer == null) {
       peer = new CommsPeer(node, unusedNumber, queued);
       peers.put(node, peer);
+      inOrder.add(peer);
       sorted = null;
     }
     links = null;
@@ -46,6 +49,7 @@ final class CommsPeers {
   void remove(CommsPeer peer) {
     unusedNumber = Math.max(unusedNumber, peer.critical.next());
     peers.remove(peer.node, peer);
+    inOrder.remove(peer);
     sorted = null;
   }
 
@@ -53,7 +57,8 @@ final class CommsPeers {
   List<CommsPeer> all() {
     List<CommsPeer> current = sorted;
     if (current == null) {
-      current = peers.values().stream().sorted(Comparator.comparing(peer -> peer.node)).toList();
+      inOrder.sort((a, b) -> a.node.compareTo(b.node));
+      current = List.copyOf(inOrder);
       sorted = current;
     }
     return current;

@@ -29,8 +29,8 @@ final class CriticalSender {
   private static final long FIRST_PAUSE_NANOS = 1_000_000_000;
   private static final long LONGEST_PAUSE_NANOS = 8_000_000_000L;
 
-  private final Deque<QueuedMessage> inFlight = new ArrayDeque<>();
-  private final Deque<QueuedMessage> waiting = new ArrayDeque<>();
+  private final Deque<QueuedMessage> inFlight = new ArrayDeque<>(0);
+  private final Deque<QueuedMessage> waiting = new ArrayDeque<>(0);
   private long session;
   private long receiver;
   private long inFlightBytes;
@@ -196,7 +196,10 @@ final class CriticalSender {
     QueuedMessage first = batch.get(0);
     cursor = first.number + batch.size();
     askNanos = nowNanos + pauseNanos;
-    List<Value> bodies = batch.stream().map(message -> message.body).toList();
+    List<Value> bodies = new ArrayList<>(batch.size());
+    for (QueuedMessage message : batch) {
+      bodies.add(message.body);
+    }
     return new CommsMessage.Critical(session, receiver, first.number, floor(), first.again, bodies);
   }
 

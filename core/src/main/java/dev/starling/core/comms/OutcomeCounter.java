@@ -41,7 +41,7 @@ final class OutcomeCounter {
 
   /** Returns the counts of all priorities that were used. Immutable. */
   Map<Priority, MessageCounts> counts() {
-    if (snapshot.isEmpty()) {
+    if (snapshot.isEmpty() && !counts.isEmpty()) {
       Map<Priority, MessageCounts> all = new EnumMap<>(Priority.class);
       counts.forEach(
           (priority, of) ->

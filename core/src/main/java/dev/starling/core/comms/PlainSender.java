@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * delivered when the node answers a ping that was sent after it.
  */
 final class PlainSender {
-  private final Deque<QueuedMessage> inFlight = new ArrayDeque<>();
-  private final Deque<QueuedMessage> waiting = new ArrayDeque<>();
+  private final Deque<QueuedMessage> inFlight = new ArrayDeque<>(0);
+  private final Deque<QueuedMessage> waiting = new ArrayDeque<>(0);
 
   boolean isEmpty() {
     return inFlight.isEmpty() && waiting.isEmpty();

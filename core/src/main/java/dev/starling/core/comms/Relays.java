@@ -24,12 +24,12 @@ final class Relays {
   static final int MAX_HOPS = 3;
 
   /** Maximum number of neighbors that are informed of changed links in one step. */
-  static final int TOLD_AT_ONCE = 8;
+  static final int INFORMED_AT_ONCE = 8;
 
   /**
    * With more neighbors than this, few of them are asked in one step, and only for what differs.
    */
-  private static final int CROWD = 64;
+  private static final int CROWD = 16;
 
   private static final int ASKED_AT_ONCE = 8;
 
@@ -49,6 +49,9 @@ final class Relays {
   private static final long RTT_INTERVAL_NANOS = 10_000_000_000L;
 
   private static final int MAX_LAST_HOPS = 5_120;
+
+  /** So long after many new links, more are expected. Gossip finds each node within this time. */
+  private static final long GROWTH_NANOS = 5_000_000_000L;
 
   /** Relayed messages are dropped while more bytes than this are pending in the connection. */
   private static final long MAX_PENDING_BYTES = 1 << 20;
@@ -90,6 +93,10 @@ final class Relays {
   private int grownNeighbors;
 
   private long grownNanos;
+
+  /** False after the loss of a link, for which a relay has to be found at once. */
+  private boolean growing;
+
   private long nextNanos;
   private long number;
   private long drops;
@@ -108,6 +115,12 @@ final class Relays {
 
   long drops() {
     return drops;
+  }
+
+  /** A link was added. Among many neighbors that happens often, and others hardly ever need it. */
+  void gained(Now now) {
+    outdated = true;
+    due(now, isCrowd() ? INTERVAL_NANOS : SOON_NANOS);
   }
 
   /** Links have changed. Schedules an update soon. */
@@ -136,7 +149,12 @@ final class Relays {
 
   void handleConnected(Now now, String node) {
     uninformed.add(node);
-    changed(now);
+    gained(now);
+  }
+
+  /** Counts new neighbors, too, whose links are not measured yet. */
+  private boolean isCrowd() {
+    return Math.max(neighbors, uninformed.size()) > CROWD;
   }
 
   private void due(Now now, long inNanos) {
@@ -196,10 +214,12 @@ final class Relays {
   private void refresh(Now now) {
     refreshedNanos = now.nanos();
     List<Neighbor> links = links(now);
+    growing &= links.size() >= neighbors;
     neighbors = links.size();
     if (neighbors > grownNeighbors + grownNeighbors / 8) {
       grownNeighbors = neighbors;
       grownNanos = now.nanos();
+      growing = true;
     }
     grownNeighbors = Math.min(grownNeighbors, neighbors);
     long digest = routes.digest().digest();
@@ -222,9 +242,9 @@ final class Relays {
    */
   private boolean ask(Now now) {
     List<String> wanted = routes.wanted();
-    boolean crowd = neighbors > CROWD;
+    boolean crowd = isCrowd();
     int most = crowd ? ASKED_AT_ONCE : wanted.size();
-    if (crowd && now.nanos() - grownNanos < INTERVAL_NANOS) {
+    if (crowd && growing && now.nanos() - grownNanos < GROWTH_NANOS) {
       // While a large swarm forms, all lists differ and soon become equal.
       most = 0;
     }
@@ -255,7 +275,7 @@ final class Relays {
   private int inform(Predicate<String> which, int before) {
     int informed = before;
     Iterator<String> each = uninformed.iterator();
-    while (informed < TOLD_AT_ONCE && each.hasNext()) {
+    while (informed < INFORMED_AT_ONCE && each.hasNext()) {
       String node = each.next();
       if (which.test(node)) {
         each.remove();
@@ -271,7 +291,7 @@ final class Relays {
 
   void handleDigest(Now now, String from, CommsMessage.LinksDigest digest) {
     if (routes.handleDigest(from, digest)) {
-      if (neighbors > CROWD) {
+      if (isCrowd()) {
         due(now, INTERVAL_NANOS);
       } else {
         effects.send(from, routes.request(from, false));

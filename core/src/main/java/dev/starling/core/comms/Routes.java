@@ -2,8 +2,10 @@ package dev.starling.core.comms;
 
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Neighbor;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ final class Routes {
   static final int LINKS_IN_A_PIECE = 128;
 
   private static final int PREFERENCE = 4;
+  private static final int MAX_OWN_DIGESTS = 32;
 
   /** Minimum time before a correct list is replaced because there are more links. */
   private static final long GROWTH_INTERVAL_NANOS = 1_000_000_000;
@@ -49,6 +52,12 @@ final class Routes {
   private boolean hasUnannouncedLinks;
   private long version;
   private LinkHashes hashes;
+
+  /**
+   * The latest digests of this node since it last lost a link. A neighbor with one of them has no
+   * link that this node lacks.
+   */
+  private final Deque<Long> ownDigests = new ArrayDeque<>();
 
   /** Whether the links of a neighbor are those of its last announced version. */
   private enum Freshness {
@@ -96,8 +105,8 @@ final class Routes {
   }
 
   private boolean isWanted(String neighbor, NeighborLinks known) {
-    if (known.digest == hashes.all()) {
-      // It has the same links as this node. Those that it reported before may be outdated.
+    if (known.digest == hashes.all() || ownDigests.contains(known.digest)) {
+      // It has no other links than this node. Those that it reported before may be outdated.
       known.freshness = Freshness.OUTDATED;
       known.links = Map.of();
       return false;
@@ -198,6 +207,9 @@ final class Routes {
     Map<String, Neighbor> direct = new LinkedHashMap<>();
     links.forEach(link -> direct.put(link.node(), link));
     boolean lost = !direct.keySet().containsAll(heard);
+    if (lost) {
+      ownDigests.clear();
+    }
     heard = direct.keySet();
     reports.forEach(
         (neighbor, known) -> {
@@ -307,6 +319,10 @@ final class Routes {
     listNanos = nowNanos;
     version++;
     hashes = new LinkHashes(self, direct.keySet());
+    ownDigests.addFirst(hashes.all());
+    if (ownDigests.size() > MAX_OWN_DIGESTS) {
+      ownDigests.removeLast();
+    }
     return true;
   }
 

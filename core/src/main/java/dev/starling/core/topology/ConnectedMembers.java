@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 /** The connected members with the feature {@code topology}. */
 final class ConnectedMembers {
   /** From this number of members on, work that takes time for each of them is done less often. */
-  private static final int MANY = 64;
+  private static final int MANY = 16;
 
   /** Number of members that receive what the others usually know already. */
   private static final int FEW = 8;

@@ -23,7 +23,6 @@ import dev.starling.core.port.Timed;
 import dev.starling.core.port.VoteStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -38,14 +37,12 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #advance} is due after each input, and after {@link #untilNextNanos}. Not thread-safe.
  */
 public final class TopologyManager implements Timed {
-  /** Minimum time between two states sent to the members, in nanoseconds. */
-  static final long STATE_GAP_NANOS = 20_000_000;
 
   /**
    * Minimum time between two decisions in a large swarm, since each takes time for every member.
    * Votes are always processed at once.
    */
-  private static final long DECISION_GAP_NANOS = 10_000_000;
+  private static final long DECISION_GAP_NANOS_PER_MEMBER = 250_000;
 
   private final String self;
   private final TopologyConfig config;
@@ -63,6 +60,7 @@ public final class TopologyManager implements Timed {
   private @Nullable Running running;
 
   private final ConnectedMembers connected;
+  private final StateSender sender;
 
   /** State that needs the current time, and so is created at the first input. */
   private final class Running {
@@ -71,8 +69,6 @@ public final class TopologyManager implements Timed {
     final Election election;
     final ShownTopology shown;
     LeaderView view = LeaderView.NOBODY;
-    TopologyMessage.@Nullable State sent;
-    long sentNanos;
 
     /** Whether there was an input since the last decision. */
     boolean dirty = true;
@@ -126,6 +122,7 @@ public final class TopologyManager implements Timed {
     this.peers = new PeerStates(self, members);
     this.roles = new RoleTable(self);
     this.connected = new ConnectedMembers(peers, random);
+    this.sender = new StateSender(connected, effects);
   }
 
   /**
@@ -342,38 +339,8 @@ public final class TopologyManager implements Timed {
     run.joinOrder.advance(now);
     run.view = run.election.advance(now);
     run.shown.update(now, run.view.commanding());
-    sendState(now, run);
-    run.dueNanos = now.nanos() + untilChangeNanos(now, run);
-  }
-
-  private void sendState(Now now, Running run) {
-    TopologyMessage.State next = state(now, run);
-    boolean due = run.sent == null || now.nanos() - run.sentNanos >= STATE_GAP_NANOS;
-    if (due && isChanged(next, run.sent)) {
-      // Each new member changes the highest birth. Usually it informs all members itself.
-      boolean known = run.sent != null && isSameButForHighest(next, run.sent);
-      run.sent = next;
-      run.sentNanos = now.nanos();
-      (known ? connected.some() : connected.all()).forEach(node -> effects.send(node, next));
-    }
-  }
-
-  private static boolean isChanged(
-      TopologyMessage.State next, TopologyMessage.@Nullable State sent) {
-    return sent == null || next.highest() != sent.highest() || !isSameButForHighest(next, sent);
-  }
-
-  /** Ignores the age, too, which changes all the time. */
-  private static boolean isSameButForHighest(
-      TopologyMessage.State next, TopologyMessage.State sent) {
-    return next.incarnation() == sent.incarnation()
-        && next.birth() == sent.birth()
-        && next.standing() == sent.standing()
-        && next.role() == sent.role()
-        && next.memory() == sent.memory()
-        && Objects.equals(next.token(), sent.token())
-        && Objects.equals(next.commander(), sent.commander())
-        && next.path().equals(sent.path());
+    long untilNanos = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));
+    run.dueNanos = now.nanos() + Math.min(untilNanos, sender.update(now, state(now, run)));
   }
 
   private TopologyMessage.State state(Now now, Running run) {
@@ -409,17 +376,10 @@ public final class TopologyManager implements Timed {
       return 0;
     }
     long untilDueNanos = run.dueNanos - now.nanos();
+    long gapNanos = connected.all().size() * DECISION_GAP_NANOS_PER_MEMBER;
     return run.dirty
-        ? Math.min(untilDueNanos, run.decidedNanos + DECISION_GAP_NANOS - now.nanos())
+        ? Math.min(untilDueNanos, run.decidedNanos + gapNanos - now.nanos())
         : untilDueNanos;
-  }
-
-  private long untilChangeNanos(Now now, Running run) {
-    long until = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));
-    if (isChanged(state(now, run), run.sent)) {
-      until = Math.min(until, run.sentNanos + STATE_GAP_NANOS - now.nanos());
-    }
-    return until;
   }
 
   /** The commander of the last event; null if there is none. */
