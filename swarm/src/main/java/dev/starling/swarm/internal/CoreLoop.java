@@ -1,7 +1,6 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.Commander;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.NodeHealth;
@@ -21,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -33,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the core on the event loop: passes it inputs with their time, wakes it when it is due, and
- * publishes snapshots for readers on other threads in volatile fields.
+ * publishes {@link CoreSnapshots} for readers on other threads.
  *
  * <p>One turn of the loop may process dozens of inputs. Work that takes time in proportion to the
- * number of members is therefore done once at the end of each turn.
+ * number of members is therefore done at most once, at the end of the turn.
  */
 final class CoreLoop implements CoreAccess {
   private static final int EVENTS_PER_TURN = 256;
@@ -65,18 +63,13 @@ final class CoreLoop implements CoreAccess {
   private @Nullable ScheduledFuture<?> wake;
   private long wakeNanos;
 
-  private volatile List<NodeHealth> nodes = List.of();
-  private volatile OverlaySnapshot overlay = OverlaySnapshot.EMPTY;
   private final SharedIndex shared = new SharedIndex();
-  private volatile List<Link> links = List.of();
-  private volatile Map<Priority, MessageCounts> messageCounts = Map.of();
-  private volatile TopologySnapshot topology;
-  private @Nullable Commander commander;
-  private volatile long incarnation;
-  private volatile Map<String, Long> counters = Map.of();
-  private volatile Map<String, Long> gauges = Map.of();
-  private volatile List<Problem> problems = List.of();
-  private volatile List<StrategyStatus> strategies = List.of();
+  private final CoreSnapshots snapshots;
+
+  /** Whether one of the {@link #events} waits for the next update of all snapshots. */
+  private boolean eventsWait;
+
+  private boolean updateScheduled;
 
   /**
    * Creates the core and its loop.
@@ -90,21 +83,17 @@ final class CoreLoop implements CoreAccess {
     this.listeners = listeners;
     this.core = core.apply(this::handleEvent);
     shared.load(this.core.overlay().snapshot());
-    this.incarnation = this.core.incarnation();
-    this.topology = this.core.topology().snapshot(now());
-    this.overlay = this.core.overlay().snapshot();
-    this.counters = CoreMetrics.counters(this.core);
-    this.gauges = CoreMetrics.gauges(this.core);
+    this.snapshots = new CoreSnapshots(this.core, now());
   }
 
   /** Returns the other nodes after the latest turn of the loop. */
   List<NodeHealth> nodes() {
-    return nodes;
+    return snapshots.nodes;
   }
 
   /** Returns whether a node is a connected BEAM node without Starling. */
   boolean isConnectedBeam(String node) {
-    return nodes.stream()
+    return nodes().stream()
         .anyMatch(
             member ->
                 member.node().equals(node) && member.connected() && member.kind() == PeerKind.BEAM);
@@ -112,7 +101,7 @@ final class CoreLoop implements CoreAccess {
 
   @Override
   public OverlaySnapshot overlay() {
-    return overlay;
+    return snapshots.overlay;
   }
 
   @Override
@@ -122,41 +111,41 @@ final class CoreLoop implements CoreAccess {
 
   @Override
   public List<Link> links() {
-    return links;
+    return snapshots.links;
   }
 
   @Override
   public Map<Priority, MessageCounts> messageCounts() {
-    return messageCounts;
+    return snapshots.messageCounts;
   }
 
   @Override
   public TopologySnapshot topology() {
-    return topology;
+    return snapshots.topology;
   }
 
   long incarnation() {
-    return incarnation;
+    return snapshots.incarnation;
   }
 
   /** Returns the counters of the core after the latest turn of the loop. */
   Map<String, Long> counters() {
-    return counters;
+    return snapshots.metrics.counters();
   }
 
   /** Returns the gauges of the core after the latest turn of the loop. */
   Map<String, Long> gauges() {
-    return gauges;
+    return snapshots.metrics.gauges();
   }
 
   /** Returns the current problems after the latest turn of the loop. */
   List<Problem> problems() {
-    return problems;
+    return snapshots.problems;
   }
 
   /** Returns the state of the discovery strategies after the latest turn of the loop. */
   List<StrategyStatus> strategies() {
-    return strategies;
+    return snapshots.strategies;
   }
 
   /** Runs immediately if called on the event loop, but after pending inputs. */
@@ -206,9 +195,7 @@ final class CoreLoop implements CoreAccess {
     long startNanos = System.nanoTime();
     try {
       for (BiConsumer<SwarmCore, Now> next = inputs.poll(); next != null; next = inputs.poll()) {
-        BiConsumer<SwarmCore, Now> current = next;
-        guard(() -> core.handle(now(), current));
-        guard(this::publishUrgent);
+        run(next);
         for (Runnable after = afterInput.poll(); after != null; after = afterInput.poll()) {
           guard(after);
         }
@@ -220,6 +207,19 @@ final class CoreLoop implements CoreAccess {
     if (!endScheduled) {
       endScheduled = true;
       eventLoop.execute(this::endTurn);
+    }
+  }
+
+  private void run(BiConsumer<SwarmCore, Now> input) {
+    Now now = now();
+    try {
+      try {
+        core.handle(now, input);
+      } finally {
+        snapshots.updateUrgent(now);
+      }
+    } catch (Throwable t) {
+      health.recordFailure(t);
     }
   }
 
@@ -239,15 +239,10 @@ final class CoreLoop implements CoreAccess {
     } else {
       shared.apply(event);
       events.add(event);
-    }
-  }
-
-  private void publishUrgent() {
-    overlay = core.overlay().snapshot();
-    if (!Objects.equals(commander, core.topology().commander())) {
-      // Not at the end of the turn: another node may take command as soon as this one yields.
-      commander = core.topology().commander();
-      topology = core.topology().snapshot(now());
+      eventsWait |=
+          !(event instanceof SwarmEvent.OverlayChanged
+              || event instanceof SwarmEvent.SharedChanged
+              || event instanceof SwarmEvent.MessageReceived);
     }
   }
 
@@ -287,21 +282,24 @@ final class CoreLoop implements CoreAccess {
     guard(() -> scheduleWake(now));
   }
 
+  /** Updates the snapshots, now or as soon as their rate allows it. */
   private void publish(Now now) {
-    nodes = core.monitor().snapshot(now);
-    links = core.comms().links();
-    messageCounts = core.comms().counts();
-    topology = core.topology().snapshot(now);
-    incarnation = core.incarnation();
-    counters = CoreMetrics.counters(core);
-    gauges = CoreMetrics.gauges(core);
-    reportClock(now, core.overlay().clockOffsetMillis(now));
-    strategies = core.discovery().strategies();
-    reportFailures(now);
-    List<Problem> latest = core.problems().all();
-    if (latest != problems) {
-      ProblemLog.log(problems, latest);
-      problems = latest;
+    long untilNanos = snapshots.untilAllowedNanos(now);
+    if (untilNanos <= 0) {
+      eventsWait = false;
+      reportClock(now, core.overlay().clockOffsetMillis(now));
+      reportFailures(now);
+      snapshots.update(now);
+    } else if (!updateScheduled) {
+      updateScheduled = true;
+      var unused =
+          eventLoop.schedule(
+              () -> {
+                updateScheduled = false;
+                endTurn();
+              },
+              untilNanos,
+              TimeUnit.NANOSECONDS);
     }
   }
 
@@ -328,7 +326,7 @@ final class CoreLoop implements CoreAccess {
    * event per key, does not block other work.
    */
   private void emitEvents() {
-    if (emitting) {
+    if (emitting || eventsWait) {
       return;
     }
     for (int i = 0; i < EVENTS_PER_TURN; i++) {

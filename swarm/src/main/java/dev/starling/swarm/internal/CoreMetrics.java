@@ -1,42 +1,87 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.overlay.TacticalOverlay;
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 
-/** Reads the counters and gauges of the core. */
+/**
+ * The counters and gauges of the core at one moment. Immutable. They are copied far more often than
+ * read, so the reader builds the maps.
+ */
 final class CoreMetrics {
-  private CoreMetrics() {}
+  private enum Counter {
+    CANDIDATES_REFUSED,
+    DIALS,
+    DIALS_FAILED,
+    DISCOVERY_FAILURES,
+    JOURNAL_FAILURES,
+    OVERLAY_DIVERGENCES,
+    OVERLAY_CONTRADICTIONS,
+    OVERLAY_CROWDED_WRITES,
+    OVERLAY_STAMPS_AHEAD,
+    OVERLAY_NACKS,
+    REFUSED_BY_RIGHTS,
+    STORE_MEMORY_REFUSALS,
+    RELAY_DROPPED
+  }
+
+  private static final Counter[] COUNTERS = Counter.values();
+
+  private final long[] counts = new long[COUNTERS.length];
+  private final long candidates;
+  private final long unsettledMembers;
+  private final StoreMemory memory;
+
+  CoreMetrics(SwarmCore core) {
+    candidates = core.connector().candidates();
+    unsettledMembers = core.overlay().unsettledMembers();
+    memory = core.overlay().memory();
+    for (int i = 0; i < counts.length; i++) {
+      counts[i] = read(core, COUNTERS[i]);
+    }
+  }
+
+  private static long read(SwarmCore core, Counter counter) {
+    TacticalOverlay overlay = core.overlay();
+    return switch (counter) {
+      case CANDIDATES_REFUSED -> core.connector().refusedCandidates();
+      case DIALS -> core.connector().startedDials();
+      case DIALS_FAILED -> core.connector().failedDials();
+      case DISCOVERY_FAILURES -> core.discovery().failures();
+      case JOURNAL_FAILURES -> core.storage().failures();
+      case OVERLAY_DIVERGENCES -> overlay.divergences();
+      case OVERLAY_CONTRADICTIONS -> overlay.contradictions();
+      case OVERLAY_CROWDED_WRITES -> overlay.crowdedWrites();
+      case OVERLAY_STAMPS_AHEAD -> overlay.stampsAhead();
+      case OVERLAY_NACKS -> overlay.nacks();
+      case REFUSED_BY_RIGHTS -> core.sessions().refusals();
+      case STORE_MEMORY_REFUSALS -> overlay.memory().refusals();
+      case RELAY_DROPPED -> core.comms().relayDrops();
+    };
+  }
 
   /** Returns values that rise and fall. */
-  static Map<String, Long> gauges(SwarmCore core) {
+  Map<String, Long> gauges() {
     return Map.of(
         "candidates",
-        (long) core.connector().candidates(),
+        candidates,
         "overlay_unsettled_members",
-        (long) core.overlay().unsettledMembers(),
+        unsettledMembers,
         "store_bytes",
-        core.overlay().memory().usedBytes(),
+        memory.usedBytes(),
         "store_limit_bytes",
-        core.overlay().memory().limits().limitBytes());
+        memory.limits().limitBytes());
   }
 
   /** Returns how often something has happened since the start. */
-  static Map<String, Long> counters(SwarmCore core) {
-    TacticalOverlay state = core.overlay();
-    return Map.ofEntries(
-        Map.entry("candidates_refused", core.connector().refusedCandidates()),
-        Map.entry("dials", core.connector().startedDials()),
-        Map.entry("dials_failed", core.connector().failedDials()),
-        Map.entry("discovery_failures", core.discovery().failures()),
-        Map.entry("journal_failures", core.storage().failures()),
-        Map.entry("overlay_divergences", state.divergences()),
-        Map.entry("overlay_contradictions", state.contradictions()),
-        Map.entry("overlay_crowded_writes", state.crowdedWrites()),
-        Map.entry("overlay_stamps_ahead", state.stampsAhead()),
-        Map.entry("overlay_nacks", state.nacks()),
-        Map.entry("refused_by_rights", core.sessions().refusals()),
-        Map.entry("store_memory_refusals", state.memory().refusals()),
-        Map.entry("relay_dropped", core.comms().relayDrops()));
+  Map<String, Long> counters() {
+    Map<String, Long> byName = new HashMap<>();
+    for (int i = 0; i < counts.length; i++) {
+      byName.put(COUNTERS[i].name().toLowerCase(Locale.ROOT), counts[i]);
+    }
+    return byName;
   }
 }

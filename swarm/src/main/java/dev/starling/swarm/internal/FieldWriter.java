@@ -47,6 +47,6 @@ final class FieldWriter {
   }
 
   MapTerm toMap() {
-    return MapTerm.wrap(keysAndValues.toArray(Term[]::new));
+    return MapTerm.wrap(keysAndValues.toArray(new Term[keysAndValues.size()]));
   }
 }

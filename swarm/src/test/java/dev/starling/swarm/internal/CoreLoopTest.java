@@ -8,18 +8,25 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Rights;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
+import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +39,7 @@ class CoreLoopTest {
     executor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
-  private CoreLoop loop() {
+  private CoreLoop loop(EventSink listeners) {
     CoreConfig config =
         new CoreConfig(
             "a@h",
@@ -54,14 +61,16 @@ class CoreLoopTest {
                 RandomGenerator.getDefault(),
                 new NoTransport(),
                 sink),
-        event -> {
-          throw new AssertionError("on purpose");
-        });
+        listeners);
   }
 
   @Test
   void continuesAfterAStepThrows() throws Exception {
-    CoreLoop loop = loop();
+    CoreLoop loop =
+        loop(
+            event -> {
+              throw new AssertionError("on purpose");
+            });
     CountDownLatch beats = new CountDownLatch(2);
     loop.start(
         () -> {
@@ -79,6 +88,33 @@ class CoreLoopTest {
     assertTrue(beats.await(10, TimeUnit.SECONDS), "the periodic task must run again");
     assertTrue(loop.health().failures() >= 2);
     assertEquals("event loop", loop.problems().get(0).subject());
+  }
+
+  @Test
+  void eventsOfABusyLoopFollowTheSnapshotsThatShowThem() throws Exception {
+    AtomicReference<CoreLoop> running = new AtomicReference<>();
+    BlockingQueue<Boolean> shown = new LinkedBlockingQueue<>();
+    CoreLoop loop =
+        loop(
+            event -> {
+              if (event instanceof SwarmEvent.NodeUp up) {
+                shown.add(
+                    running.get().nodes().stream().anyMatch(node -> node.node().equals(up.node())));
+              }
+            });
+    running.set(loop);
+
+    // Far more turns than the rate of snapshots allows.
+    for (int i = 0; i < 200; i++) {
+      ConnectedPeer peer = new ConnectedPeer("n" + i + "@h", 1, true, true);
+      loop.input(
+          (core, now) -> core.monitor().handleConnected(now, peer, PeerKind.BEAM, now.nanos()));
+      loop.when(core -> true).get(10, TimeUnit.SECONDS);
+    }
+
+    for (int i = 0; i < 200; i++) {
+      assertEquals(true, shown.poll(10, TimeUnit.SECONDS));
+    }
   }
 
   @Test

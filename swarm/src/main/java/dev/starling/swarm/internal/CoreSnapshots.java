@@ -1,0 +1,87 @@
+package dev.starling.swarm.internal;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.Link;
+import dev.starling.core.api.MessageCounts;
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.StrategyStatus;
+import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.port.Now;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Immutable views of the core. The event loop replaces them, and any thread may read them.
+ *
+ * <p>Replacing all of them takes time for each member. A busy loop therefore does so at a limited
+ * rate: every 2 ms among 3 nodes, and every 50 ms among 100 nodes.
+ */
+final class CoreSnapshots {
+  private static final long GAP_NANOS = 1_000_000;
+  private static final long GAP_NANOS_PER_MEMBER = 500_000;
+
+  /** After a quiet time, the updates that are allowed in this time may follow without gaps. */
+  private static final long BURST_NANOS = 50_000_000;
+
+  volatile OverlaySnapshot overlay;
+  volatile TopologySnapshot topology;
+  volatile List<NodeHealth> nodes = List.of();
+  volatile List<Link> links = List.of();
+  volatile Map<Priority, MessageCounts> messageCounts = Map.of();
+  volatile long incarnation;
+  volatile CoreMetrics metrics;
+  volatile List<Problem> problems = List.of();
+  volatile List<StrategyStatus> strategies = List.of();
+
+  private final SwarmCore core;
+  private @Nullable Commander commander;
+  private long allowedNanos;
+
+  CoreSnapshots(SwarmCore core, Now now) {
+    this.core = core;
+    this.overlay = core.overlay().snapshot();
+    this.topology = core.topology().snapshot(now);
+    this.incarnation = core.incarnation();
+    this.metrics = new CoreMetrics(core);
+    this.allowedNanos = now.nanos() - BURST_NANOS;
+  }
+
+  /** Updates what readers must see after each input. */
+  void updateUrgent(Now now) {
+    overlay = core.overlay().snapshot();
+    if (!Objects.equals(commander, core.topology().commander())) {
+      // Another node may take command as soon as this one yields.
+      commander = core.topology().commander();
+      topology = core.topology().snapshot(now);
+    }
+  }
+
+  /** Returns the nanoseconds until the rate allows {@link #update}; 0 or less if it does now. */
+  long untilAllowedNanos(Now now) {
+    return allowedNanos - now.nanos();
+  }
+
+  /** Updates all other views. */
+  void update(Now now) {
+    long gapNanos = GAP_NANOS + nodes.size() * GAP_NANOS_PER_MEMBER;
+    allowedNanos = now.nanos() + Math.max(untilAllowedNanos(now), -BURST_NANOS) + gapNanos;
+    nodes = core.monitor().snapshot(now);
+    links = core.comms().links();
+    messageCounts = core.comms().counts();
+    topology = core.topology().snapshot(now);
+    incarnation = core.incarnation();
+    metrics = new CoreMetrics(core);
+    strategies = core.discovery().strategies();
+    List<Problem> latest = core.problems().all();
+    if (latest != problems) {
+      ProblemLog.log(problems, latest);
+      problems = latest;
+    }
+  }
+}
