@@ -18,15 +18,25 @@ import io.netty.buffer.Unpooled;
 public final class TermDecoder {
   private final TermLimits limits;
 
-  /** Reused for each term, since most terms are small. */
-  private final TermInput in;
-
-  private final TermReader reader;
+  private final byte[] window = new byte[TermInput.WINDOW_BYTES];
+  private final AtomTable atoms = new AtomTable();
 
   public TermDecoder(TermLimits limits) {
     this.limits = limits;
-    this.in = new TermInput(limits.maxElements());
-    this.reader = new TermReader(in, new AtomTable(), limits.maxDepth());
+  }
+
+  /**
+   * Each term has an input of its own. A new object costs less than the write barriers of the
+   * garbage collector for an old one.
+   */
+  private TermInput open(ByteBuf bytes) {
+    return new TermInput(bytes, window, limits.maxElements());
+  }
+
+  private Term read(TermInput in) throws TermFormatException {
+    Term term = new TermReader(in, atoms, limits.maxDepth()).read();
+    in.finish();
+    return term;
   }
 
   /**
@@ -34,12 +44,7 @@ public final class TermDecoder {
    * the reader index is unspecified.
    */
   public Term decode(ByteBuf bytes) throws TermFormatException {
-    in.open(bytes);
-    try {
-      return reader.read();
-    } finally {
-      in.close();
-    }
+    return read(open(bytes));
   }
 
   /**
@@ -47,34 +52,26 @@ public final class TermDecoder {
    * index past them. After an error, the reader index is unspecified.
    */
   public Term decodeExternal(ByteBuf bytes) throws TermFormatException {
-    byte[] inflated;
-    in.open(bytes);
-    try {
-      int version = in.u8();
-      if (version != Tag.VERSION) {
-        throw in.fail("a term begins with the version byte 131, not with " + version);
-      }
-      if (!in.nextIs(Tag.COMPRESSED)) {
-        return reader.read();
-      }
-      in.tag();
-      inflated = Inflation.inflate(in, limits.maxInflatedBytes());
-    } finally {
-      in.close();
+    TermInput in = open(bytes);
+    int version = in.u8();
+    if (version != Tag.VERSION) {
+      throw in.fail("a term begins with the version byte 131, not with " + version);
     }
+    if (!in.nextIs(Tag.COMPRESSED)) {
+      return read(in);
+    }
+    in.tag();
+    byte[] inflated = Inflation.inflate(in, limits.maxInflatedBytes());
+    in.finish();
     return readInflated(inflated);
   }
 
   private Term readInflated(byte[] inflated) throws TermFormatException {
-    in.open(Unpooled.wrappedBuffer(inflated));
-    try {
-      Term term = reader.read();
-      if (in.remaining() > 0) {
-        throw in.fail(in.remaining() + " bytes follow the compressed term");
-      }
-      return term;
-    } finally {
-      in.close();
+    TermInput in = open(Unpooled.wrappedBuffer(inflated));
+    Term term = read(in);
+    if (in.remaining() > 0) {
+      throw in.fail(in.remaining() + " bytes follow the compressed term");
     }
+    return term;
   }
 }

@@ -3,8 +3,8 @@ package dev.starling.erldist.codec;
 import dev.starling.erldist.bytes.BigEndian;
 import dev.starling.erldist.term.Atom;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * The input of a decoder. Every read first checks that enough bytes are available.
@@ -19,22 +19,19 @@ import java.nio.ByteBuffer;
  * are copied without the window.
  */
 final class TermInput {
-  private static final int WINDOW_BYTES = 8 * 1024;
+  static final int WINDOW_BYTES = 8 * 1024;
 
   private final int maxElements;
 
-  /** Used for sources without an array. */
-  private final byte[] ownWindow = new byte[WINDOW_BYTES];
-
-  private ByteBuf source = Unpooled.EMPTY_BUFFER;
+  private final ByteBuf source;
 
   /** The index in the source of the first byte. Offsets are relative to it. */
-  private int sourceStart;
+  private final int sourceStart;
 
   /** The offset after the last readable byte. */
-  private int end;
+  private final int end;
 
-  private byte[] window = ownWindow;
+  private final byte[] window;
 
   /** The offset of the byte at index 0 of the window. */
   private int windowOffset;
@@ -46,41 +43,35 @@ final class TermInput {
   private int tagOffset;
 
   /** The number of elements that open containers still expect. Initially 1, for the term itself. */
-  private long expectedElements;
+  private long expectedElements = 1;
 
   private long elements;
 
-  TermInput(int maxElements) {
+  /**
+   * Begins to read the readable bytes of {@code source}, which contain one term.
+   *
+   * @param spare the window if the source has no array
+   */
+  TermInput(ByteBuf source, byte[] spare, int maxElements) {
+    this.source = source;
     this.maxElements = maxElements;
-  }
-
-  /** Begins to read the readable bytes of {@code next}, which contain one term. */
-  void open(ByteBuf next) {
-    source = next;
-    sourceStart = next.readerIndex();
-    end = next.readableBytes();
-    if (next.hasArray()) {
-      window = next.array();
-      position = next.arrayOffset() + sourceStart;
+    sourceStart = source.readerIndex();
+    end = source.readableBytes();
+    if (source.hasArray()) {
+      window = source.array();
+      position = source.arrayOffset() + sourceStart;
       windowEnd = position + end;
       windowOffset = -position;
     } else {
-      window = ownWindow;
-      position = 0;
-      windowEnd = 0;
-      windowOffset = 0;
+      window = spare;
+      windowEnd = Math.min(spare.length, end);
+      source.getBytes(sourceStart, spare, 0, windowEnd);
     }
-    tag = TermFormatException.NO_TAG;
-    tagOffset = 0;
-    expectedElements = 1;
-    elements = 0;
   }
 
-  /** Releases the source, and skips the bytes that were read. */
-  void close() {
-    source.skipBytes(offset());
-    source = Unpooled.EMPTY_BUFFER;
-    window = ownWindow;
+  /** Advances the source past the bytes that were read. */
+  void finish() {
+    source.readerIndex(sourceStart + offset());
   }
 
   /** Returns the number of bytes read. */
@@ -173,15 +164,18 @@ final class TermInput {
   }
 
   byte[] bytes(long length) throws TermFormatException {
+    if (length <= windowEnd - position) {
+      int from = position;
+      position += (int) length;
+      return Arrays.copyOfRange(window, from, position);
+    }
     if (length > remaining()) {
       throw cutShort(length);
     }
     byte[] bytes = new byte[(int) length];
-    int inWindow = Math.min(bytes.length, windowEnd - position);
+    int inWindow = windowEnd - position;
     System.arraycopy(window, position, bytes, 0, inWindow);
-    if (inWindow < bytes.length) {
-      source.getBytes(sourceStart + offset() + inWindow, bytes, inWindow, bytes.length - inWindow);
-    }
+    source.getBytes(sourceStart + offset() + inWindow, bytes, inWindow, bytes.length - inWindow);
     skipChecked(bytes.length);
     return bytes;
   }

@@ -34,7 +34,7 @@ final class TermReader {
   }
 
   Term read() throws TermFormatException {
-    funDepth = 0;
+
     return read(0);
   }
 

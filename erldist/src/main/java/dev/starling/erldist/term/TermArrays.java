@@ -10,11 +10,13 @@ final class TermArrays {
   private TermArrays() {}
 
   static Term[] copyOf(List<? extends Term> elements) {
-    return checked(elements.toArray(new Term[0]));
+    return checked(elements.toArray(new Term[elements.size()]));
   }
 
   static Term[] copyOf(Term[] elements) {
-    return checked(Arrays.copyOf(elements, elements.length, Term[].class));
+    Term[] copy = new Term[elements.length];
+    System.arraycopy(elements, 0, copy, 0, copy.length);
+    return checked(copy);
   }
 
   private static Term[] checked(Term[] elements) {
