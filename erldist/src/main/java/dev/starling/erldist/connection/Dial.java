@@ -49,6 +49,11 @@ final class Dial implements HandshakeHandler.Listener {
   /** Whether TLS failed, so that this dial continues without. */
   private boolean plain;
 
+  /** Whether the current attempt uses an address that may be outdated. */
+  private boolean guessed;
+
+  private boolean mayGuess;
+
   /** The cookies that the peer has not refused. */
   private List<Cookie> cookies;
 
@@ -64,6 +69,7 @@ final class Dial implements HandshakeHandler.Listener {
    */
   Dial(String node, PeerTable table, DistSettings settings, boolean isProbe) {
     this.isProbe = isProbe;
+    this.mayGuess = !isProbe;
     this.node = node;
     this.table = table;
     this.settings = settings;
@@ -105,7 +111,9 @@ final class Dial implements HandshakeHandler.Listener {
     }
     state = State.CONNECTING;
     int current = ++attempt;
-    resolve()
+    InetSocketAddress guess = mayGuess ? settings.resolver().guess(node) : null;
+    guessed = guess != null;
+    (guess != null ? CompletableFuture.completedStage(guess) : resolve())
         .whenCompleteAsync(
             (address, problem) -> {
               if (state == State.CONNECTING && attempt == current) {
@@ -275,7 +283,7 @@ final class Dial implements HandshakeHandler.Listener {
     }
     if (failure == ConnectFailure.ALREADY_CONNECTED) {
       yieldToPeer();
-    } else if (failure == ConnectFailure.TLS && settings.plainAllowed() && !plain) {
+    } else if (failure == ConnectFailure.TLS && settings.plainAllowed() && !plain && !guessed) {
       table.tlsFailed(node, message);
       plain = true;
       connectAgain();
@@ -294,6 +302,7 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   private void timedOut() {
+    guessed = false;
     if (state == State.GAVE_WAY) {
       end(
           ConnectFailure.ALREADY_CONNECTED,
@@ -308,6 +317,13 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   private void end(ConnectFailure failure, String message, List<String> nodesThere) {
+    if (guessed) {
+      mayGuess = false;
+      state = State.GAVE_WAY;
+      abandonChannel();
+      attempt();
+      return;
+    }
     table.dialEnded(this);
     fail(failure, message, nodesThere);
   }

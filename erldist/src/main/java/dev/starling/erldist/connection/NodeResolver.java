@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the socket address of a node, through EPMD or from a table of fixed ports. */
 public interface NodeResolver {
@@ -11,4 +12,12 @@ public interface NodeResolver {
    * ConnectException} if there is none.
    */
   CompletionStage<InetSocketAddress> resolve(String node);
+
+  /**
+   * Returns an address that is worth trying before a lookup, or null. If the node does not answer
+   * there, that proves nothing, and {@link #resolve} follows. Called on the event loop.
+   */
+  default @Nullable InetSocketAddress guess(String node) {
+    return null;
+  }
 }

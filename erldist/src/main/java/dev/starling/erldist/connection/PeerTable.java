@@ -218,7 +218,9 @@ final class PeerTable implements TcpConnection.Table {
     // The resolver remembers the last address of each node. A node that has only dialed us is
     // looked up now: if its EPMD dies together with it, the refused port is the only proof that it
     // is down.
-    settings.resolver().resolve(peer.node());
+    if (settings.resolver().guess(peer.node()) == null) {
+      settings.resolver().resolve(peer.node());
+    }
   }
 
   void inboundFailed(InboundHandshake from, ConnectFailure failure, String message) {

@@ -3,6 +3,7 @@ package dev.starling.erldist.epmd;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,7 +16,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +36,16 @@ final class EmbeddedEpmd {
 
   /** How often to look for addresses that are new, or that another process has released. */
   private static final long CLAIM_INTERVAL_MS = 1_000;
+
+  /** One thread for all nodes of the process. It ends soon after the last of them. */
+  private static final Executor LISTING =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          2 * CLAIM_INTERVAL_MS,
+          TimeUnit.MILLISECONDS,
+          new LinkedBlockingQueue<>(),
+          new DefaultThreadFactory("erl-addresses", true));
 
   private final EventLoop loop;
   private final int port;
@@ -113,7 +127,7 @@ final class EmbeddedEpmd {
   /** Runs on another thread, because listing many addresses takes milliseconds. */
   private void claimRest() {
     var unused =
-        CompletableFuture.supplyAsync(ownAddresses)
+        CompletableFuture.supplyAsync(ownAddresses, LISTING)
             .handle((own, failure) -> failure == null ? own : List.<InetAddress>of())
             .thenAcceptAsync(this::claim, loop);
   }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the port of a node by asking the EPMD of its host. Must be used on the event loop.
@@ -33,11 +34,23 @@ final class EpmdResolver implements NodeResolver {
   /** Maximum number of registered names that an error message lists. */
   private static final int MAX_LISTED_NAMES = 8;
 
+  /** Ports are only guessed on hosts with more nodes than this. */
+  private static final int MANY_NODES = 16;
+
+  /** How long a list of nodes is used to guess their ports. */
+  private static final long LISTING_NANOS = 30_000_000_000L;
+
   private final EpmdClient client;
   private final PortLookups lookups;
   private final HostResolver hosts;
   private final int epmdPort;
   private final Map<String, InetSocketAddress> lastKnown = new BoundedMap<>(MAX_REMEMBERED, true);
+
+  /** The latest list of all nodes of a host. */
+  private @Nullable Listing listing;
+
+  private record Listing(
+      String host, InetAddress address, Map<String, Integer> ports, long atNanos) {}
 
   EpmdResolver(EpmdClient client, HostResolver hosts, int epmdPort) {
     this.client = client;
@@ -69,6 +82,27 @@ final class EpmdResolver implements NodeResolver {
               }
             });
     return result;
+  }
+
+  /**
+   * Takes the port of a node from a recent list. Many nodes that start on one host would otherwise
+   * keep its EPMD so busy that their lookups time out.
+   */
+  @Override
+  public @Nullable InetSocketAddress guess(String node) {
+    Listing recent = listing;
+    if (recent == null
+        || System.nanoTime() - recent.atNanos() > LISTING_NANOS
+        || !node.endsWith("@" + recent.host())) {
+      return null;
+    }
+    Integer port = recent.ports().get(node.substring(0, node.indexOf('@')));
+    if (port == null) {
+      return null;
+    }
+    InetSocketAddress listed = new InetSocketAddress(recent.address(), port);
+    // A later lookup may have found another port.
+    return listed.equals(lastKnown.computeIfAbsent(node, first -> listed)) ? listed : null;
   }
 
   private void ask(
@@ -128,7 +162,10 @@ final class EpmdResolver implements NodeResolver {
       CompletableFuture<InetSocketAddress> result) {
     String node = name.toString();
     InetSocketAddress epmd = new InetSocketAddress(address, epmdPort);
-    List<String> registered = answer.registered();
+    Map<String, Integer> registered = answer.registered();
+    if (registered != null && registered.size() > MANY_NODES) {
+      listing = new Listing(name.host(), address, registered, System.nanoTime());
+    }
     if (answer.port().isPresent()) {
       InetSocketAddress found = new InetSocketAddress(address, answer.port().getAsInt());
       lastKnown.put(node, found);
@@ -137,7 +174,7 @@ final class EpmdResolver implements NodeResolver {
     }
     lastKnown.remove(node);
     if (registered != null) {
-      result.completeExceptionally(notRegistered(name, epmd, registered));
+      result.completeExceptionally(notRegistered(name, epmd, List.copyOf(registered.keySet())));
       return;
     }
     client

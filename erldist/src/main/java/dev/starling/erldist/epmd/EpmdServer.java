@@ -5,7 +5,9 @@ import dev.starling.erldist.internal.Eviction;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
@@ -22,6 +24,9 @@ import java.util.function.Predicate;
  * used on the event loop.
  */
 final class EpmdServer {
+  /** With Netty's default of 16, clients wait for many turns of a busy loop, and time out. */
+  private static final int ACCEPTS_PER_TURN = 256;
+
   private final EventLoop loop;
   private final EpmdDirectory directory;
   private final EpmdLimits limits;
@@ -59,6 +64,9 @@ final class EpmdServer {
     new ServerBootstrap()
         .group(loop, loop)
         .channel(SocketTransport.of(loop).serverSocket())
+        .option(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN))
         .childHandler(
             new ChannelInitializer<SocketChannel>() {
               @Override

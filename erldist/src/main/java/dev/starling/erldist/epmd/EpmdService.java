@@ -111,6 +111,11 @@ public final class EpmdService implements NodeResolver {
     return result;
   }
 
+  @Override
+  public @Nullable InetSocketAddress guess(String node) {
+    return resolver.guess(node);
+  }
+
   /**
    * Suggests an address for the host of a node. It is tried after the addresses to which the host
    * name resolves.

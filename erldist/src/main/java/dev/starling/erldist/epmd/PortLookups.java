@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,10 @@ final class PortLookups {
    * An answer for one name.
    *
    * @param port the node's distribution port; empty when the EPMD does not know the name
-   * @param registered all names that the EPMD knows; null when it was asked for this name only
+   * @param registered the ports of all names that the EPMD knows; null when it was asked for this
+   *     name only
    */
-  record Answer(OptionalInt port, @Nullable List<String> registered) {}
+  record Answer(OptionalInt port, @Nullable Map<String, Integer> registered) {}
 
   private final EpmdClient client;
 
@@ -75,7 +77,7 @@ final class PortLookups {
   }
 
   private static Map<String, Integer> portsOf(List<RegisteredName> names) {
-    Map<String, Integer> ports = new HashMap<>();
+    Map<String, Integer> ports = new TreeMap<>();
     names.forEach(name -> ports.put(name.name(), name.port()));
     return ports;
   }
@@ -108,7 +110,7 @@ final class PortLookups {
     if (!next.isEmpty()) {
       ask(epmd, next);
     }
-    List<String> registered = complete ? ports.keySet().stream().sorted().toList() : null;
+    Map<String, Integer> registered = complete ? ports : null;
     wanted.forEach(
         (name, result) -> {
           Integer port = ports.get(name);

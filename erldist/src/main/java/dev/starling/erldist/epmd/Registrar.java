@@ -44,6 +44,9 @@ final class Registrar {
    */
   private static final int MAX_TIMEOUTS = 3;
 
+  /** Only this retry is logged if it fails: earlier ones may have lost the race for the port. */
+  private static final int QUIET_RETRIES = 3;
+
   private final EventLoop loop;
   private final EpmdClient client;
   private final InetSocketAddress epmd;
@@ -102,7 +105,7 @@ final class Registrar {
     if (first.isDone()) {
       // If the node that served the EPMD has ended, all others register again within milliseconds.
       // The first entry of a log takes longer than that, and would delay the election of a leader.
-      Level level = failures > 1 ? Level.INFO : Level.DEBUG;
+      Level level = failures > QUIET_RETRIES ? Level.INFO : Level.DEBUG;
       LOG.log(level, "{0} is registered in EPMD again", entry.name());
     }
     failures = 0;
@@ -158,7 +161,7 @@ final class Registrar {
       first.completeExceptionally(withAdvice(failure));
       return;
     }
-    if (first.isDone() && failures == 1) {
+    if (first.isDone() && failures == QUIET_RETRIES) {
       LOG.log(
           Level.WARNING,
           "{0} is not registered in EPMD, trying again: {1}",

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests how two endpoints connect and disconnect over loopback. */
@@ -165,6 +166,35 @@ class ConnectTest {
     try (TestNode a = TestNode.startWithResolver("a@127.0.0.1", resolver, o -> o)) {
       for (String node : List.of("throws@nowhere", "x@nowhere")) {
         assertEquals(ConnectFailure.UNREACHABLE, Await.failure(a.endpoint.connect(node)).failure());
+      }
+    }
+  }
+
+  @Test
+  void wrongGuessesAreFollowedByALookup() {
+    try (TestNode b = TestNode.start("b@127.0.0.1");
+        TestNode other = TestNode.start("other@127.0.0.1")) {
+      int closedPort = 1;
+      for (int guessed : List.of(closedPort, other.endpoint.port(), b.endpoint.port())) {
+        AtomicInteger lookups = new AtomicInteger();
+        NodeResolver resolver =
+            new NodeResolver() {
+              @Override
+              public InetSocketAddress guess(String node) {
+                return TestNode.loopback(guessed);
+              }
+
+              @Override
+              public CompletableFuture<InetSocketAddress> resolve(String node) {
+                lookups.incrementAndGet();
+                return CompletableFuture.completedFuture(TestNode.loopback(b.endpoint.port()));
+              }
+            };
+        try (TestNode a =
+            TestNode.startWithResolver("a" + guessed + "@127.0.0.1", resolver, o -> o)) {
+          assertEquals("b@127.0.0.1", a.connect(b).peer().node());
+          assertEquals(guessed == b.endpoint.port() ? 0 : 1, lookups.get());
+        }
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.starling.erldist.epmd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.bytes.Addresses;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +54,27 @@ class EpmdResolverTest {
     Host.assumeIpv6();
     EpmdService service = host.member(EpmdPolicy.AUTO).register("a", 5001).service();
     assertEquals(new InetSocketAddress("::1", 5001), Loop.await(service.resolve("a@::1")));
+  }
+
+  @Test
+  void guessesPortsFromTheListOfAHostWithManyNodes() {
+    EpmdService service = host.member(EpmdPolicy.AUTO).register("n0", 5000).service();
+    for (int i = 1; i <= 16; i++) {
+      host.member(EpmdPolicy.AUTO).register("n" + i, 5000 + i);
+    }
+    assertNull(service.guess("n16@127.0.0.1"));
+
+    // Lookups that wait for another one are answered from the list.
+    for (int round = 0; round < 100 && service.guess("n16@127.0.0.1") == null; round++) {
+      Stream.of("n1", "n2", "n3")
+          .map(name -> service.resolve(name + "@127.0.0.1"))
+          .toList()
+          .forEach(Loop::await);
+    }
+
+    assertEquals(new InetSocketAddress("127.0.0.1", 5016), service.guess("n16@127.0.0.1"));
+    assertNull(service.guess("n17@127.0.0.1"));
+    assertNull(service.guess("n16@127.0.0.2"));
   }
 
   @Test
