@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-erldist</artifactId>
     </dependency>
     <dependency>

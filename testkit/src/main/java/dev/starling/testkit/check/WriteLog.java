@@ -4,6 +4,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import java.util.ArrayList;
@@ -20,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 /** All operations in a world and the nodes that may have them. All overlay checkers share it. */
 public final class WriteLog {
   private static final Value NUMBER = Value.of("n");
+  private static final int MAX_RECENT_VECTORS = 256;
 
   private final OperationLog log = new OperationLog();
   private final Map<Long, OverlayChecker> checkers = new LinkedHashMap<>();
   private final Set<OperationLog.Operation> possiblyLost = new HashSet<>();
   private final Map<Replica, String> names = new HashMap<>();
+  private final Map<VersionVector, KnownOperations> recentVectors = new HashMap<>();
   private final RetiredOperations retired = new RetiredOperations();
   private final Set<String> abandoned = new HashSet<>();
 
@@ -187,9 +190,17 @@ public final class WriteLog {
   }
 
   KnownOperations known(OverlaySnapshot snapshot) {
+    // Many nodes reach the same vector one after the other.
+    if (recentVectors.size() == MAX_RECENT_VECTORS) {
+      recentVectors.clear();
+    }
+    return recentVectors.computeIfAbsent(snapshot.vector(), this::known);
+  }
+
+  private KnownOperations known(VersionVector vector) {
     Map<String, Long> counters = new HashMap<>();
-    snapshot.vector().toMap().forEach((replica, counter) -> counters.put(name(replica), counter));
-    return new KnownOperations(counters, snapshot.vector().retired(), retired);
+    vector.toMap().forEach((replica, counter) -> counters.put(name(replica), counter));
+    return new KnownOperations(counters, vector.retired(), retired);
   }
 
   /**

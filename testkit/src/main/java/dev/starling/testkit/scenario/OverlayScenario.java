@@ -31,7 +31,7 @@ public final class OverlayScenario {
   private static final int[] MAX_RECORDS = {4, 16, 256, 65_536};
   private static final int FEW_NODES = 7;
 
-  /** Larger swarms know all names from the start, since gossip would take most of the time. */
+  /** From this size on, nodes know all names at the start, since gossip would take too long. */
   private static final int MANY_NODES = 100;
 
   /** Larger than a usual range, so that a snapshot needs many ranges. */
@@ -72,7 +72,7 @@ public final class OverlayScenario {
         new World(
             new WorldSettings(
                 seed,
-                nodes > MANY_NODES || random.nextInt(3) == 0,
+                nodes >= MANY_NODES || random.nextInt(3) == 0,
                 printed,
                 config,
                 kinds.contains(Fault.STORAGE),
@@ -86,8 +86,8 @@ public final class OverlayScenario {
     }
     this.faults = new FaultSource(world, random.split(), kinds);
     this.faultFree = kinds.isEmpty();
-    long gapNanos = nodes > MANY_NODES ? 200_000_000 : 400_000_000;
-    this.large = nodes <= MANY_NODES && random.nextInt(5) == 0;
+    long gapNanos = nodes >= MANY_NODES ? 200_000_000 : 400_000_000;
+    this.large = nodes < MANY_NODES && random.nextInt(5) == 0;
     int ids = (large ? 8 : 2) + random.nextInt(2 + nodes / 10);
     this.workload =
         new Workload(world, writeLog, random.split(), ids, large ? LARGE_BYTES : 100, gapNanos);
@@ -135,7 +135,7 @@ public final class OverlayScenario {
 
   private void makeLinksDiffer() {
     boolean alike = !large && random.nextInt(3) > 0;
-    if (alike || world.nodes().size() > MANY_NODES) {
+    if (alike || world.nodes().size() >= MANY_NODES) {
       return;
     }
     for (String a : world.nodes()) {
@@ -150,7 +150,7 @@ public final class OverlayScenario {
   private void startAll() {
     for (String node : world.nodes()) {
       world.start(node);
-      if (world.nodes().size() <= MANY_NODES) {
+      if (world.nodes().size() < MANY_NODES) {
         world.advance(Duration.ofMillis(random.nextInt(2_000 / world.nodes().size() + 2)));
       }
     }

@@ -25,11 +25,6 @@ final class Bench implements AutoCloseable {
   private static final Duration WORK_TIMEOUT = Duration.ofMinutes(4);
   private static final Duration SHORT_TIMEOUT = Duration.ofMinutes(2);
 
-  /** In a network that only the cluster uses. */
-  private static final int CLUSTER_PORT = 25_000;
-
-  private static final int CLUSTER_EPMD = 24_369;
-
   private final Commands commands;
   private final Effort effort;
   private final Path folder;
@@ -70,6 +65,7 @@ final class Bench implements AutoCloseable {
       case WRITES -> writes(row, contender, measurements);
       case CLUSTER -> cluster(row, contender, measurements);
       case NODE -> add(row, contender, measurements, nodes());
+      case LARGE -> add(row, contender, measurements, large(row));
     }
   }
 
@@ -286,7 +282,7 @@ final class Bench implements AutoCloseable {
       PrivateNetwork network, Contender contender, int size, String classes) {
     return new ClusterRun(
         node -> {
-          ClusterSettings settings = new ClusterSettings(node, size, CLUSTER_PORT, CLUSTER_EPMD);
+          ClusterSettings settings = ClusterRun.settings(node, size);
           String option = classes.replace("%d", Integer.toString(node));
           List<String> command = network.inside(commands.cluster(contender, settings, option));
           return start(command, "cluster-" + contender + "-" + node);
@@ -299,6 +295,20 @@ final class Bench implements AutoCloseable {
 
   private List<Double> nodes() throws IOException, MeasurementException, InterruptedException {
     return NodeRun.measure(commands, effort.steady(), command -> start(command, "node"));
+  }
+
+  private List<Double> large(Row row)
+      throws IOException, MeasurementException, InterruptedException {
+    try (PrivateNetwork network = PrivateNetwork.open(folder.resolve("network.log"))) {
+      sharedLoopback |= !network.isPrivate();
+      LargeSwarms swarms =
+          new LargeSwarms(commands, effort, network, command -> start(command, row.toString()));
+      return switch (row) {
+        case SWARM_OF_100 -> swarms.hundred();
+        case SWARM_OF_300 -> swarms.threeHundred();
+        default -> swarms.simulated();
+      };
+    }
   }
 
   private static void add(

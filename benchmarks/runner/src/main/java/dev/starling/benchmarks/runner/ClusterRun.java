@@ -1,6 +1,7 @@
 package dev.starling.benchmarks.runner;
 
 import dev.starling.benchmarks.workload.ClusterProcess;
+import dev.starling.benchmarks.workload.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,14 @@ import java.util.concurrent.TimeUnit;
 /** Starts the members of one cluster, and measures how fast they agree on a leader. */
 final class ClusterRun implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
-  private static final int POLL_MILLIS = 5;
+
+  /** Members report their own times, so frequent polls would only take their processor. */
+  private static final int POLL_MILLIS = 200;
+
+  /** In a network that only the cluster uses. */
+  private static final int PORT = 25_000;
+
+  private static final int EPMD_PORT = 24_369;
 
   /** Starts one member. */
   interface Starter {
@@ -25,6 +33,11 @@ final class ClusterRun implements AutoCloseable {
 
   ClusterRun(Starter starter) {
     this.starter = starter;
+  }
+
+  /** Returns the settings of one member. */
+  static ClusterSettings settings(int node, int size) {
+    return new ClusterSettings(node, size, PORT, EPMD_PORT);
   }
 
   /**

@@ -94,6 +94,25 @@ record Commands(Path benchmarks, Path java) {
     return command;
   }
 
+  /** Returns the command of a process with many nodes of one swarm. */
+  List<String> manyNodes(ClusterSettings settings, int nodes) {
+    List<String> command =
+        new ArrayList<>(List.of(java.toString(), HEAP, "-Dstarling.nodes=" + nodes));
+    command.addAll(
+        List.of("-cp", classPath(Contender.STARLING), Contender.STARLING.className("Many")));
+    command.addAll(settings.toArguments());
+    return command;
+  }
+
+  /** Returns the command that simulates a swarm. Its heap holds all nodes. */
+  List<String> simulation(int nodes) {
+    List<String> command =
+        new ArrayList<>(List.of(java.toString(), "-Xms8g", "-Xmx8g", "-XX:+UseParallelGC"));
+    command.addAll(List.of("-cp", classPath(Contender.STARLING)));
+    command.addAll(List.of(Contender.STARLING.className("Simulation"), Integer.toString(nodes)));
+    return command;
+  }
+
   /** Returns the command that writes a class archive from a list of classes. */
   List<String> classArchive(Contender contender, Path list, Path archive) {
     List<String> command = new ArrayList<>(List.of(java.toString(), HEAP, "-Xshare:dump"));

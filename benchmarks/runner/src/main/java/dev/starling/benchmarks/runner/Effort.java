@@ -25,6 +25,7 @@ import java.time.Duration;
  *     minute
  * @param busy duration of the warm-up with ten times the measured update rate
  * @param updating duration of the measurement with 100 updates a second
+ * @param swarmPercent size of large swarms, in percent of the size that the table names
  */
 record Effort(
     int pairs,
@@ -42,7 +43,8 @@ record Effort(
     Duration settle,
     Duration idle,
     Duration busy,
-    Duration updating) {
+    Duration updating,
+    int swarmPercent) {
 
   static Effort full(int pairs) {
     return new Effort(
@@ -61,7 +63,8 @@ record Effort(
         Duration.ofSeconds(20),
         Duration.ofSeconds(60),
         Duration.ofSeconds(10),
-        Duration.ofSeconds(30));
+        Duration.ofSeconds(30),
+        100);
   }
 
   /** Returns an effort for daily use. */
@@ -82,7 +85,8 @@ record Effort(
         Duration.ofSeconds(5),
         Duration.ofSeconds(10),
         Duration.ofSeconds(5),
-        Duration.ofSeconds(10));
+        Duration.ofSeconds(10),
+        100);
   }
 
   /** Returns the smallest effort that runs everything. The results are meaningless. */
@@ -103,7 +107,13 @@ record Effort(
         Duration.ofSeconds(1),
         Duration.ofSeconds(2),
         Duration.ofSeconds(1),
-        Duration.ofSeconds(2));
+        Duration.ofSeconds(2),
+        10);
+  }
+
+  /** Returns the number of nodes to start for a swarm that has this size in the table. */
+  int nodes(int size) {
+    return size * swarmPercent / 100;
   }
 
   /** Returns the number of critical messages in each round, and of their round trips. */
@@ -112,12 +122,12 @@ record Effort(
   }
 
   /**
-   * Returns how often to measure. Replication mostly waits, and other clusters need up to a minute
-   * to agree, so these are measured once.
+   * Returns how often to measure. Replication mostly waits, large swarms take minutes, and other
+   * clusters need up to a minute to agree, so these are measured once.
    */
   int pairs(Row row, Contender contender) {
     return switch (row.kind()) {
-      case REPLICATION -> 1;
+      case REPLICATION, LARGE -> 1;
       case CLUSTER -> contender == Contender.STARLING ? pairs : 1;
       default -> pairs;
     };

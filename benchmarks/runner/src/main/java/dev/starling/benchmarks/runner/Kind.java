@@ -27,6 +27,8 @@ enum Kind {
   CLUSTER,
   /** Starts nodes with the command line. */
   NODE,
+  /** Starts or simulates swarms of many nodes. */
+  LARGE,
   /** Writes to a single node: in memory, to the operating system, and to the disk. */
   WRITES;
 
@@ -36,7 +38,7 @@ enum Kind {
       case MESSAGES -> contender != PEKKO_MAP && contender != HAZELCAST;
       case STATE, HEAP -> contender == STARLING || contender == PEKKO;
       case MAP -> contender == STARLING || contender == HAZELCAST;
-      case WRITES, NODE -> contender == STARLING;
+      case WRITES, NODE, LARGE -> contender == STARLING;
       case CLUSTER ->
           contender == STARLING
               || contender == PEKKO

@@ -52,8 +52,8 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--short",
       description =
-          "For daily use: one pair with less work, without clusters of 9, in less than 15 minutes;"
-              + " no table written.")
+          "For daily use: one pair with less work, without the three slowest rows, in less than 15"
+              + " minutes; no table written.")
   private boolean brief;
 
   @Option(
@@ -95,7 +95,7 @@ final class Main implements Callable<Integer> {
     Commands commands = new Commands(benchmarks, java);
     Effort effort = quick ? Effort.quick() : brief ? Effort.brief() : Effort.full(pairs);
     if (brief) {
-      rows.remove(Row.CLUSTER_OF_9);
+      rows.removeAll(Set.of(Row.CLUSTER_OF_9, Row.SWARM_OF_300, Row.SIMULATION));
     }
     History history = History.read(benchmarks.resolve("history.tsv"));
     try (Bench bench = new Bench(commands, effort, benchmarks.resolve("target"))) {

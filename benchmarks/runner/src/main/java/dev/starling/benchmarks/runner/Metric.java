@@ -52,6 +52,14 @@ enum Metric {
   NODE_START("`./starling node`, until HTTP answers", "s", "", 1e3, false),
   NODE_MEMORY("resident memory of an idle `./starling node`", "MB"),
   NODE_FORMATION("3 of them at once, until all agree on a leader", "s", "", 1e3, false),
+  FORMATION_OF_100("100 nodes in one JVM, until all see all and agree", "s", "", 1e3, false),
+  IDLE_AMONG_10("traffic of an idle node among 10", "kB/s"),
+  IDLE_AMONG_100("traffic of an idle node among 100", "kB/s"),
+  FORMATION_OF_300("300 nodes in six JVMs, until all see all and agree", "s", "", 1e3, false),
+  SIMULATION("1,000 simulated nodes, one virtual minute", "s"),
+  SIMULATION_BYTES("all messages of that simulation", "MB"),
+  LOAD_AMONG_100("traffic of a simulated node among 100", "kB/s"),
+  LOAD_AMONG_1000("traffic of a simulated node among 1,000", "kB/s"),
   WRITES_MEMORY("writes, 64 at a time, in memory", "k/s", "memory_per_second", 1e3, true),
   WRITES_OS("writes, 64 at a time, `--fsync os`", "k/s", "os_per_second", 1e3, true),
   WRITES_ALWAYS("writes, 64 at a time, `--fsync always`", "k/s", "always_per_second", 1e3, true),
@@ -136,13 +144,14 @@ enum Metric {
       case PING_PONG_P99 -> List.of(Goal.figure(300));
       case ONE_WAY_CRITICAL -> List.of(Goal.figure(200));
       case PING_PONG_CRITICAL -> List.of(Goal.figure(60));
-      case SET_MERGE_100K, MAP_MERGE -> List.of(Goal.against(PEKKO, 20));
+      case SET_MERGE_100K -> List.of(Goal.against(PEKKO, 20), Goal.figure(1_000));
+      case MAP_MERGE -> List.of(Goal.against(PEKKO, 20));
       case SET_EQUAL -> List.of(Goal.figure(1));
       case SET_DELTA_1K, SET_DELTA_10K, SET_DELTA_100K, MAP_DELTA -> List.of(Goal.figure(5));
       case SET_ADD -> List.of(Goal.against(PEKKO, 1));
       case HEAP_LOCAL, HEAP_TRANSFERRED -> List.of(Goal.figure(150));
-      case UPDATE_P50 -> List.of(Goal.figure(5));
-      case UPDATE_P99 -> List.of(Goal.figure(20));
+      case UPDATE_P50 -> List.of(Goal.figure(1));
+      case UPDATE_P99 -> List.of(Goal.figure(5));
       case FILL -> List.of(Goal.figure(0.4));
       case IDLE, IDLE_MANY -> List.of(Goal.figure(4));
       case UPDATES_TRAFFIC -> List.of(Goal.figure(50));
@@ -155,7 +164,15 @@ enum Metric {
       case NODE_START -> List.of(Goal.figure(0.5));
       case NODE_MEMORY -> List.of(Goal.figure(90));
       case NODE_FORMATION -> List.of(Goal.figure(1.5));
+      case FORMATION_OF_100 -> List.of(Goal.figure(5));
+      case FORMATION_OF_300 -> List.of(Goal.figure(30));
+      case SIMULATION -> List.of(Goal.figure(60));
       case SET_MERGE_1K,
+          IDLE_AMONG_10,
+          IDLE_AMONG_100,
+          SIMULATION_BYTES,
+          LOAD_AMONG_100,
+          LOAD_AMONG_1000,
           SET_MERGE_10K,
           HEAP_BARE,
           MAP_WRITES,

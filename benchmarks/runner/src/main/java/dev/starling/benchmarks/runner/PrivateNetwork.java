@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,20 @@ final class PrivateNetwork implements AutoCloseable {
     List<String> all = new ArrayList<>(entry);
     all.addAll(command);
     return all;
+  }
+
+  /** Waits, and returns the traffic in that time. */
+  double kilobytesPerSecond(Duration time) throws IOException, InterruptedException {
+    long before = bytes();
+    long start = System.nanoTime();
+    TimeUnit.MILLISECONDS.sleep(time.toMillis());
+    return kilobytesPerSecond(before, start);
+  }
+
+  /** Returns the traffic since a time at which {@link #bytes} returned {@code before}. */
+  double kilobytesPerSecond(long before, long startNanos) throws IOException {
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
+    return (bytes() - before) / 1e3 / seconds;
   }
 
   /** Returns the number of bytes received so far, including headers. */

@@ -17,7 +17,6 @@ final class Replication {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration FILL_TIMEOUT = Duration.ofMinutes(4);
   private static final int NANOS_PER_MILLI = 1_000_000;
-  private static final double BYTES_PER_KILOBYTE = 1e3;
 
   /** Upper limit for the pause between two updates. */
   private static final int MAX_MILLIS_PER_UPDATE = 50;
@@ -88,10 +87,7 @@ final class Replication {
   /** Returns the traffic without writes, in kilobytes per second. */
   double idle() throws IOException, MeasurementException, InterruptedException {
     TimeUnit.MILLISECONDS.sleep(effort.settle().toMillis());
-    long bytes = network.bytes();
-    long start = System.nanoTime();
-    TimeUnit.MILLISECONDS.sleep(effort.idle().toMillis());
-    return kilobytesPerSecond(bytes, start);
+    return network.kilobytesPerSecond(effort.idle());
   }
 
   /**
@@ -106,7 +102,7 @@ final class Replication {
     long cpuMillis = cpuMillis();
     long start = System.nanoTime();
     update(UPDATES_PER_SECOND, effort.updating(), entities);
-    double traffic = kilobytesPerSecond(bytes, start);
+    double traffic = network.kilobytesPerSecond(bytes, start);
     double millis = (double) (System.nanoTime() - start) / NANOS_PER_MILLI;
     return List.of(traffic, 100 * (cpuMillis() - cpuMillis) / millis);
   }
@@ -115,11 +111,6 @@ final class Replication {
       throws IOException, MeasurementException, InterruptedException {
     commandWriter("rate %d %d %d", perSecond, time.toSeconds(), entities);
     writer().awaitResult("written", time.plus(ANSWER_TIMEOUT));
-  }
-
-  private double kilobytesPerSecond(long bytesBefore, long start) throws IOException {
-    double seconds = (System.nanoTime() - start) / 1e9;
-    return (network.bytes() - bytesBefore) / BYTES_PER_KILOBYTE / seconds;
   }
 
   private long cpuMillis() throws MeasurementException {

@@ -30,6 +30,9 @@ enum Row {
   CLUSTER(Kind.CLUSTER),
   CLUSTER_OF_9(Kind.CLUSTER),
   NODE(Kind.NODE),
+  SWARM_OF_100(Kind.LARGE),
+  SWARM_OF_300(Kind.LARGE),
+  SIMULATION(Kind.LARGE),
   WRITES(Kind.WRITES);
 
   private final Kind kind;
@@ -74,6 +77,15 @@ enum Row {
       case CLUSTER -> List.of(Metric.JOIN, Metric.MEMBER_MEMORY, Metric.FORMATION, Metric.FAILOVER);
       case CLUSTER_OF_9 -> List.of(Metric.FAILOVER_OF_9);
       case NODE -> List.of(Metric.NODE_START, Metric.NODE_MEMORY, Metric.NODE_FORMATION);
+      case SWARM_OF_100 ->
+          List.of(Metric.FORMATION_OF_100, Metric.IDLE_AMONG_10, Metric.IDLE_AMONG_100);
+      case SWARM_OF_300 -> List.of(Metric.FORMATION_OF_300);
+      case SIMULATION ->
+          List.of(
+              Metric.SIMULATION,
+              Metric.SIMULATION_BYTES,
+              Metric.LOAD_AMONG_100,
+              Metric.LOAD_AMONG_1000);
       case WRITES ->
           List.of(
               Metric.WRITES_MEMORY,

@@ -16,20 +16,27 @@ public final class StarlingCluster {
   }
 
   private static void start(ClusterSettings settings, ClusterProcess.View view) {
-    Swarm swarm =
-        Swarm.builder()
-            .name(NAME.formatted(settings.node()))
-            .cookie("benchmark")
-            .epmdPort(settings.epmdPort())
-            .discovery("gossip", Map.of("gossip-port", Integer.toString(settings.port())))
-            .start();
+    Swarm swarm = startNode(settings.node(), settings);
     swarm.subscribe(event -> report(swarm, view));
     report(swarm, view);
   }
 
+  static Swarm startNode(int number, ClusterSettings settings) {
+    return Swarm.builder()
+        .name(NAME.formatted(number))
+        .cookie("benchmark")
+        .epmdPort(settings.epmdPort())
+        .discovery("gossip", Map.of("gossip-port", Integer.toString(settings.port())))
+        .start();
+  }
+
   private static void report(Swarm swarm, ClusterProcess.View view) {
+    view.changed(leader(swarm), 1 + swarm.monitor().healthy().size());
+  }
+
+  /** Returns the number of the node that leads; 0 if none does. */
+  static int leader(Swarm swarm) {
     String leader = swarm.topology().commander().map(each -> each.node()).orElse("node-0@");
-    int number = Integer.parseInt(leader.substring("node-".length(), leader.indexOf('@')));
-    view.changed(number, 1 + swarm.monitor().healthy().size());
+    return Integer.parseInt(leader.substring("node-".length(), leader.indexOf('@')));
   }
 }

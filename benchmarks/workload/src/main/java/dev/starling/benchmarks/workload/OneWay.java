@@ -38,8 +38,8 @@ final class OneWay implements Consumer<byte[]> {
   }
 
   void run(Duration warmUp, int rounds, ObjDoubleConsumer<String> results) throws Exception {
-    long warm = System.nanoTime() + warmUp.toNanos();
-    while (System.nanoTime() - warm < 0) {
+    WarmUp warm = new WarmUp(warmUp);
+    while (!warm.isOver(System.nanoTime())) {
       round();
     }
     for (int i = 0; i < rounds; i++) {

@@ -19,7 +19,7 @@ final class PingPong implements Consumer<byte[]> {
   private final long[] roundTripNanos;
   private final CountDownLatch done = new CountDownLatch(1);
 
-  private long measureFrom;
+  private WarmUp warm = new WarmUp(Duration.ZERO);
   private boolean measuring;
   private int measured;
   private long number;
@@ -31,7 +31,7 @@ final class PingPong implements Consumer<byte[]> {
   }
 
   void run(Duration warmUp, ObjDoubleConsumer<String> results) throws InterruptedException {
-    measureFrom = System.nanoTime() + warmUp.toNanos();
+    warm = new WarmUp(warmUp);
     ping();
     if (!done.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw new IllegalStateException("not done within " + TIMEOUT + ": was a message lost?");
@@ -59,7 +59,7 @@ final class PingPong implements Consumer<byte[]> {
         return;
       }
     } else {
-      measuring = now - measureFrom >= 0;
+      measuring = warm.isOver(now);
     }
     ping();
   }
