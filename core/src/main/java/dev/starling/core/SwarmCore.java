@@ -70,7 +70,7 @@ public final class SwarmCore implements Timed {
   private final Sessions peers = new Sessions();
   private final OwnIncarnation incarnation;
   private final SessionManager sessions;
-  private final Storage storage;
+  private final JournalStatus storage;
 
   /**
    * Everything with timers, in the order in which it advances. Only the topology is missing, which
@@ -152,7 +152,7 @@ public final class SwarmCore implements Timed {
     this.sessions =
         new SessionManager(config, transport, peers, this.incarnation, links, problems, protocols);
     topology.restrictLeaders(node -> sessions.rights().allows(node, Right.LEAD));
-    this.storage = new Storage(durability, this.incarnation, sessions, problems);
+    this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);
     this.timed = List.of(sessions, monitor, links, connector, overlay, comms, durability, problems);
   }
 
@@ -235,7 +235,7 @@ public final class SwarmCore implements Timed {
   }
 
   /** Returns the state of the journal. */
-  public Storage storage() {
+  public JournalStatus storage() {
     return storage;
   }
 

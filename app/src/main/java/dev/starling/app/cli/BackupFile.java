@@ -6,7 +6,7 @@ import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
-import dev.starling.server.json.ValueReader;
+import dev.starling.server.json.JsonValueReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ import java.util.Map;
  */
 record BackupFile(
     String node, Map<OverlayKey, Value.Dictionary> values, Map<String, Long> counters) {
-  private static final ValueReader READER = ValueReader.ofMessages();
+  private static final JsonValueReader READER = JsonValueReader.ofMessages();
   private static final Value ENTRIES = Value.of("entries");
   private static final Value TTL = Value.of("ttlMs");
 

@@ -1,7 +1,7 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.doctor.CheckResult;
 import dev.starling.app.doctor.Doctor;
-import dev.starling.app.doctor.Finding;
 import dev.starling.core.api.Role;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.swarm.Mesh;
@@ -67,7 +67,7 @@ final class DoctorCommand extends AppCommand {
         doctor.examine(node);
       }
     } catch (SwarmException e) {
-      print(new Finding(false, "this node", String.valueOf(e.getMessage())));
+      print(new CheckResult(false, "this node", String.valueOf(e.getMessage())));
     } catch (IllegalArgumentException e) {
       throw usageError(e);
     }
@@ -95,7 +95,7 @@ final class DoctorCommand extends AppCommand {
     return "doctor-" + Integer.toHexString(ThreadLocalRandom.current().nextInt(1 << 24, 1 << 28));
   }
 
-  private void print(Finding finding) {
+  private void print(CheckResult finding) {
     good &= finding.good();
     String mark = finding.good() ? "@|green ok    |@" : "@|red WRONG |@";
     out()

@@ -2,7 +2,7 @@ package dev.starling.app.cli;
 
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.erldist.connection.Causes;
-import dev.starling.server.json.ValueReader;
+import dev.starling.server.json.JsonValueReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -13,8 +13,8 @@ import picocli.CommandLine.TypeConversionException;
 /** A value given as JSON. It is validated before the request is sent. */
 final class JsonArgument {
   private static final String STANDARD_INPUT = "-";
-  private static final ValueReader READER = new ValueReader(OverlayLimits.DEFAULT);
-  private static final ValueReader MESSAGES = ValueReader.ofMessages();
+  private static final JsonValueReader READER = new JsonValueReader(OverlayLimits.DEFAULT);
+  private static final JsonValueReader MESSAGES = JsonValueReader.ofMessages();
 
   @Parameters(
       paramLabel = "JSON",
@@ -40,7 +40,7 @@ final class JsonArgument {
     return read(text, MESSAGES, MESSAGES::read);
   }
 
-  private static byte[] read(String text, ValueReader reader, Consumer<byte[]> check) {
+  private static byte[] read(String text, JsonValueReader reader, Consumer<byte[]> check) {
     byte[] json;
     if (text.equals(STANDARD_INPUT)) {
       try {

@@ -8,8 +8,8 @@ import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.server.json.JsonValueWriter;
 import dev.starling.server.json.PathId;
-import dev.starling.server.json.ValueWriter;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -37,20 +37,20 @@ final class OverlayChanges {
     SharedEntry entry = place == null ? null : SharedEntry.of(value);
     if (place != null && entry != null) {
       String ttl = entry.ttlMillis() == 0 ? "" : "?ttlMs=" + entry.ttlMillis();
-      byte[] json = ValueWriter.write(entry.value()).getBytes(StandardCharsets.UTF_8);
+      byte[] json = JsonValueWriter.write(entry.value()).getBytes(StandardCharsets.UTF_8);
       client.client().send("PUT", path(place) + ttl, json);
       return;
     }
     if (key.kind() == OverlayKind.WAYPOINT) {
       ByteArrayOutputStream json = new ByteArrayOutputStream();
-      try (JsonGenerator out = ValueWriter.generator(json)) {
-        ValueWriter.writeWithId(key.id(), value, out);
+      try (JsonGenerator out = JsonValueWriter.generator(json)) {
+        JsonValueWriter.writeWithId(key.id(), value, out);
       }
       client.client().send("POST", OVERLAY + "waypoints", json.toByteArray());
       return;
     }
     String kind = key.kind() == OverlayKind.ENTITY ? "entities" : "annotations";
-    byte[] json = ValueWriter.write(value).getBytes(StandardCharsets.UTF_8);
+    byte[] json = JsonValueWriter.write(value).getBytes(StandardCharsets.UTF_8);
     client.client().send("PUT", path(kind, key.id()), json);
   }
 

@@ -4,7 +4,7 @@ import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Value;
-import dev.starling.server.json.ValueWriter;
+import dev.starling.server.json.JsonValueWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
@@ -49,7 +49,8 @@ final class PromoteCommand extends AppCommand {
   @Override
   public Integer call() throws NotReachableException, ApiException {
     String body =
-        ValueWriter.write(Value.map(Map.of("node", Value.of(node), "role", Value.of(role.text()))));
+        JsonValueWriter.write(
+            Value.map(Map.of("node", Value.of(node), "role", Value.of(role.text()))));
     client.client().send("POST", "/api/v1/topology/promote", body.getBytes(StandardCharsets.UTF_8));
     return ExitCode.DONE;
   }

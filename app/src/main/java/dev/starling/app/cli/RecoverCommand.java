@@ -4,7 +4,7 @@ import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
-import dev.starling.server.json.ValueWriter;
+import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.SetAside;
 import dev.starling.swarm.SwarmException;
 import java.io.ByteArrayOutputStream;
@@ -105,7 +105,7 @@ final class RecoverCommand extends AppCommand {
                       file,
                       Restoration.kind(key),
                       Restoration.id(key),
-                      Printable.shorten(ValueWriter.write(value), MAX_VALUE_CHARS)));
+                      Printable.shorten(JsonValueWriter.write(value), MAX_VALUE_CHARS)));
     }
     if (!table.isEmpty()) {
       table.print(out());
@@ -121,7 +121,7 @@ final class RecoverCommand extends AppCommand {
 
   private void printJson(List<SetAside> found) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator generator = ValueWriter.generator(bytes)) {
+    try (JsonGenerator generator = JsonValueWriter.generator(bytes)) {
       generator.writeStartArray();
       for (SetAside each : found) {
         for (Map.Entry<OverlayKey, Value.Dictionary> entry :
@@ -131,7 +131,7 @@ final class RecoverCommand extends AppCommand {
           generator.writeStringProperty("kind", Restoration.kind(entry.getKey()));
           generator.writeStringProperty("id", Restoration.id(entry.getKey()));
           generator.writeName("value");
-          ValueWriter.write(entry.getValue(), generator);
+          JsonValueWriter.write(entry.getValue(), generator);
           generator.writeEndObject();
         }
       }

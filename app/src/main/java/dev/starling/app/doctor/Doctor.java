@@ -36,7 +36,7 @@ public final class Doctor {
   private static final long POLL_MILLIS = 20;
 
   private final Swarm swarm;
-  private final Consumer<Finding> findings;
+  private final Consumer<CheckResult> findings;
 
   /**
    * Creates a doctor.
@@ -44,7 +44,7 @@ public final class Doctor {
    * @param swarm a node that was started for this purpose
    * @param findings receives each result as soon as it is known
    */
-  public Doctor(Swarm swarm, Consumer<Finding> findings) {
+  public Doctor(Swarm swarm, Consumer<CheckResult> findings) {
     this.swarm = swarm;
     this.findings = findings;
   }
@@ -216,6 +216,6 @@ public final class Doctor {
   }
 
   private void report(boolean good, String subject, String text) {
-    findings.accept(new Finding(good, subject, text));
+    findings.accept(new CheckResult(good, subject, text));
   }
 }

@@ -181,9 +181,10 @@ public final class CommsManager implements Timed {
   /**
    * A connected node became a member. Called again when it sends its kind.
    *
-   * @param life the incarnation of a Starling node; 0 for others
+   * @param peerIncarnation the incarnation of a Starling node; 0 for others
    */
-  public void handleConnected(Now now, String node, PeerKind kind, long life, long creation) {
+  public void handleConnected(
+      Now now, String node, PeerKind kind, long peerIncarnation, long creation) {
     CommsPeer peer = peers.add(node);
     peer.forgotten = false;
     boolean fresh = !peer.connected;
@@ -196,7 +197,7 @@ public final class CommsManager implements Timed {
     }
     peer.setKind(kind);
     if (kind == PeerKind.STARLING) {
-      handleLife(peer, life, creation);
+      storeIncarnation(peer, peerIncarnation, creation);
     }
     if (fresh && kind == PeerKind.STARLING) {
       peer.critical.pathChanged(now.nanos());
@@ -209,17 +210,17 @@ public final class CommsManager implements Timed {
    * Stores the incarnation. A lower one than the known is ignored: the process has ended, or is
    * about to choose a higher one.
    */
-  private void handleLife(CommsPeer peer, long life, long creation) {
-    if (life < peer.incarnation) {
+  private void storeIncarnation(CommsPeer peer, long peerIncarnation, long creation) {
+    if (peerIncarnation < peer.incarnation) {
       return;
     }
-    if (life == peer.incarnation && peer.creation != 0 && peer.creation != creation) {
+    if (peerIncarnation == peer.incarnation && peer.creation != 0 && peer.creation != creation) {
       // Another process with the same incarnation. Messages of a process with a higher one may have
       // arrived through relays before.
       peer.critical.restart();
       inbound.forget(peer.node);
     }
-    peer.incarnation = life;
+    peer.incarnation = peerIncarnation;
     peer.creation = creation;
   }
 
@@ -274,8 +275,8 @@ public final class CommsManager implements Timed {
   }
 
   /** The incarnation of this node has changed. */
-  public void handleIncarnationChanged(Now now, long risen) {
-    incarnation = risen;
+  public void handleIncarnationChanged(Now now, long higher) {
+    incarnation = higher;
     for (CommsPeer peer : List.copyOf(busy)) {
       pump(now, peer);
     }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * answer to a probe contains the number from which to continue.
  */
 final class CriticalSender {
-  static final int MAX_FLYING = CriticalReceiver.MAX_OPEN;
-  static final long MAX_FLYING_BYTES = 256 << 10;
+  static final int MAX_IN_FLIGHT = CriticalReceiver.MAX_OPEN;
+  static final long MAX_IN_FLIGHT_BYTES = 256 << 10;
 
   /** Maximum size of several messages that are sent as one. Other messages cannot overtake it. */
   private static final long MAX_BATCH_BYTES = 8 << 10;
@@ -180,7 +180,8 @@ final class CriticalSender {
 
   private boolean hasSpaceFor(QueuedMessage message) {
     return inFlight.isEmpty()
-        || (inFlight.size() < MAX_FLYING && inFlightBytes + message.bytes <= MAX_FLYING_BYTES);
+        || (inFlight.size() < MAX_IN_FLIGHT
+            && inFlightBytes + message.bytes <= MAX_IN_FLIGHT_BYTES);
   }
 
   private QueuedMessage nextToResend() {

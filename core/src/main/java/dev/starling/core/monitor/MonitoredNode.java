@@ -81,8 +81,8 @@ final class MonitoredNode {
   }
 
   /** Takes over what is remembered from the previous process with the same node name. */
-  void follow(MonitoredNode formerLife) {
-    highestIncarnation = formerLife.highestIncarnation;
+  void follow(MonitoredNode previous) {
+    highestIncarnation = previous.highestIncarnation;
   }
 
   /**

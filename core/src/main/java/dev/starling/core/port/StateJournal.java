@@ -58,8 +58,8 @@ public interface StateJournal {
         return new Image(incarnation, vote, after);
       } else if (entry instanceof Voted promised) {
         return new Image(incarnation, promised.vote(), store);
-      } else if (entry instanceof IncarnationChanged life) {
-        return new Image(Math.max(incarnation, life.incarnation()), vote, store);
+      } else if (entry instanceof IncarnationChanged changed) {
+        return new Image(Math.max(incarnation, changed.incarnation()), vote, store);
       }
       return this;
     }

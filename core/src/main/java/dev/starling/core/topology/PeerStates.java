@@ -122,8 +122,9 @@ final class PeerStates {
     LeaderView best = own;
     for (PeerState peer : reachable()) {
       Commander reported = reportedBy(peer);
-      Commander sofar = best.commander();
-      if (reported != null && (sofar == null || reported.token().compareTo(sofar.token()) > 0)) {
+      Commander highest = best.commander();
+      if (reported != null
+          && (highest == null || reported.token().compareTo(highest.token()) > 0)) {
         best = new LeaderView(reported, pathThrough(peer));
       }
     }

@@ -224,8 +224,8 @@ final class SeniorityElection implements Election {
     LeaderView elected = LeaderView.NOBODY;
     for (PeerState peer : peers.live()) {
       Commander own = peer.usesVotes ? peer.ownCommand() : null;
-      Commander sofar = elected.commander();
-      if (own != null && (sofar == null || own.token().compareTo(sofar.token()) > 0)) {
+      Commander highest = elected.commander();
+      if (own != null && (highest == null || own.token().compareTo(highest.token()) > 0)) {
         elected = new LeaderView(own, List.of(peer.node));
       }
     }

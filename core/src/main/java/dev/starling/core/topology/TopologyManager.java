@@ -248,8 +248,8 @@ public final class TopologyManager implements Timed {
       throw new IllegalArgumentException(
           "node: " + node + " is no Starling node that is known here");
     }
-    long life = peer == null ? incarnation : peer.incarnation();
-    spread(roles.assign(now, node, life, role), "");
+    long nodeIncarnation = peer == null ? incarnation : peer.incarnation();
+    spread(roles.assign(now, node, nodeIncarnation, role), "");
     running(now).dirty = true;
   }
 

@@ -2,7 +2,7 @@ package dev.starling.erldist.tls;
 
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.InputFiles;
-import dev.starling.erldist.callback.ProblemLog;
+import dev.starling.erldist.callback.RetryLog;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
@@ -40,8 +40,8 @@ public final class TlsFiles implements TlsIdentity {
   private volatile Loaded loaded;
 
   /** Used by {@link #refresh} only. */
-  private final ProblemLog problems =
-      new ProblemLog(LOGGER, "the changed certificates are not used, the previous ones are");
+  private final RetryLog problems =
+      new RetryLog(LOGGER, "the changed certificates are not used, the previous ones are");
 
   private record Loaded(List<Object> versions, NodeKeyManager own, NodeTrustManager trusted) {}
 

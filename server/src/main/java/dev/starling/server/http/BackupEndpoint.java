@@ -7,7 +7,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.Write;
 import dev.starling.server.json.JsonNames;
-import dev.starling.server.json.ValueWriter;
+import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Swarm;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -99,7 +99,7 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
 
   private static void write(Writer out, Map<String, Value> fields) {
     try {
-      out.write(ValueWriter.write(Value.map(fields)));
+      out.write(JsonValueWriter.write(Value.map(fields)));
       out.write('\n');
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -17,7 +17,7 @@ record ConnectEndpoint(String path, NodeHandle node) implements Endpoint {
 
   @Override
   public void handle(Exchange exchange) throws InterruptedException, ExecutionException {
-    String name = OverlayWrites.text(OverlayWrites.body(exchange), "node");
+    String name = WriteRequests.text(WriteRequests.body(exchange), "node");
     CompletionStage<Void> connecting;
     try {
       connecting = node.swarm().connect(name);

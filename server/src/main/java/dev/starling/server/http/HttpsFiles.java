@@ -1,7 +1,7 @@
 package dev.starling.server.http;
 
 import dev.starling.erldist.callback.InputFiles;
-import dev.starling.erldist.callback.ProblemLog;
+import dev.starling.erldist.callback.RetryLog;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.tls.PemFiles;
 import io.netty.handler.ssl.SslContext;
@@ -20,8 +20,8 @@ public final class HttpsFiles {
   private final Path privateKey;
   private PemFiles.KeyPairWithChain loaded;
   private volatile SslContext context;
-  private final ProblemLog problems =
-      new ProblemLog(LOG, "the certificate of the HTTP server stays the same");
+  private final RetryLog problems =
+      new RetryLog(LOG, "the certificate of the HTTP server stays the same");
 
   /**
    * Loads certificate chain and key, and checks that they match.

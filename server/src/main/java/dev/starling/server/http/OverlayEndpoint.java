@@ -3,7 +3,7 @@ package dev.starling.server.http;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
-import dev.starling.server.json.ValueWriter;
+import dev.starling.server.json.JsonValueWriter;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
@@ -23,13 +23,13 @@ record OverlayEndpoint(NodeHandle node) implements Endpoint {
   public void handle(Exchange exchange) {
     Sorted all = Sorted.of(node.swarm().overlay().snapshot());
     exchange.contentType(JSON);
-    try (JsonGenerator out = ValueWriter.generator(exchange.output())) {
+    try (JsonGenerator out = JsonValueWriter.generator(exchange.output())) {
       out.writeStartObject();
       out.writeName("entities");
       writeById(out, all.entities);
       out.writeName("waypoints");
       out.writeStartArray();
-      all.waypoints.forEach((id, waypoint) -> ValueWriter.writeWithId(id, waypoint, out));
+      all.waypoints.forEach((id, waypoint) -> JsonValueWriter.writeWithId(id, waypoint, out));
       out.writeEndArray();
       out.writeName("annotations");
       writeById(out, all.annotations);
@@ -62,7 +62,7 @@ record OverlayEndpoint(NodeHandle node) implements Endpoint {
     values.forEach(
         (id, value) -> {
           out.writeName(id);
-          ValueWriter.write(value, out);
+          JsonValueWriter.write(value, out);
         });
     out.writeEndObject();
   }

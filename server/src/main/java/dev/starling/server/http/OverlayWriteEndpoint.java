@@ -64,18 +64,18 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
 
   private static void putEntity(Exchange exchange, Overlay overlay) {
     String id = id(exchange);
-    OverlayWrites.await(overlay.updateEntity(id, OverlayWrites.body(exchange)));
+    WriteRequests.await(overlay.updateEntity(id, WriteRequests.body(exchange)));
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
   private static void putAnnotation(Exchange exchange, Overlay overlay) {
     String id = id(exchange);
-    OverlayWrites.await(overlay.addAnnotation(id, OverlayWrites.body(exchange)));
+    WriteRequests.await(overlay.addAnnotation(id, WriteRequests.body(exchange)));
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
   private static void addWaypoint(Exchange exchange, Overlay overlay) {
-    String id = OverlayWrites.await(overlay.addWaypoint(OverlayWrites.body(exchange)));
+    String id = WriteRequests.await(overlay.addWaypoint(WriteRequests.body(exchange)));
     exchange
         .status(HttpStatus.CREATED)
         .header("Location", WAYPOINTS + "/" + PathId.encode(id))
@@ -84,9 +84,9 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
 
   private static void remove(Exchange exchange, Overlay overlay, OverlayKind kind) {
     String id = id(exchange);
-    OverlayWrites.check(() -> OverlayLimits.checkId(id));
+    WriteRequests.check(() -> OverlayLimits.checkId(id));
     boolean removed =
-        OverlayWrites.await(
+        WriteRequests.await(
             switch (kind) {
               case ENTITY -> overlay.removeEntity(id);
               case WAYPOINT -> overlay.removeWaypoint(id);

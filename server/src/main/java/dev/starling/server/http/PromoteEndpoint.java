@@ -14,11 +14,11 @@ record PromoteEndpoint(String path, NodeHandle node) implements Endpoint {
 
   @Override
   public void handle(Exchange exchange) throws InterruptedException, ExecutionException {
-    Value.Dictionary body = OverlayWrites.body(exchange);
-    String name = OverlayWrites.text(body, "node");
+    Value.Dictionary body = WriteRequests.body(exchange);
+    String name = WriteRequests.text(body, "node");
     Role role;
     try {
-      role = Role.of(OverlayWrites.text(body, "role"));
+      role = Role.of(WriteRequests.text(body, "role"));
     } catch (IllegalArgumentException e) {
       throw new ApiError(HttpStatus.UNPROCESSABLE_CONTENT, e.getMessage() + ".");
     }

@@ -4,7 +4,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.server.json.JsonNames;
-import dev.starling.server.json.ValueReader;
+import dev.starling.server.json.JsonValueReader;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a message. Responds with the immediate outcome. */
 record SendEndpoint(NodeHandle node) implements Endpoint {
-  private static final ValueReader READER = ValueReader.ofMessages();
+  private static final JsonValueReader READER = JsonValueReader.ofMessages();
 
   @Override
   public HttpMethod method() {
@@ -26,7 +26,7 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public void handle(Exchange exchange) {
-    Map<Value, Value> body = OverlayWrites.body(exchange, READER).entries();
+    Map<Value, Value> body = WriteRequests.body(exchange, READER).entries();
     String to = text(body, "to");
     Priority priority = priority(text(body, "priority"));
     Value content = body.get(Value.of("body"));
@@ -35,7 +35,7 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
           HttpStatus.UNPROCESSABLE_CONTENT, "\"body\" is missing; any JSON value is accepted.");
     }
     SendOutcome outcome =
-        OverlayWrites.await(node.swarm().comms().send(to, content, priority).outcome());
+        WriteRequests.await(node.swarm().comms().send(to, content, priority).outcome());
     SendOutcome.Reason reason = outcome.reason();
     if (outcome.kind() == SendOutcome.Kind.REJECTED && reason != null) {
       refuse(to, reason);

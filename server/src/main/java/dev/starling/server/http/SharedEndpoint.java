@@ -2,8 +2,8 @@ package dev.starling.server.http;
 
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.server.json.JsonValueWriter;
 import dev.starling.server.json.PathId;
-import dev.starling.server.json.ValueWriter;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
@@ -71,16 +71,16 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   }
 
   private static SharedMap<String, Value> map(Exchange exchange, Swarm swarm) {
-    return OverlayWrites.checked(
+    return WriteRequests.checked(
         () -> swarm.map(segment(exchange, NAME_SEGMENT), String.class, Value.class));
   }
 
   private static SharedSet<String> set(Exchange exchange, Swarm swarm) {
-    return OverlayWrites.checked(() -> swarm.set(segment(exchange, NAME_SEGMENT), String.class));
+    return WriteRequests.checked(() -> swarm.set(segment(exchange, NAME_SEGMENT), String.class));
   }
 
   private static SharedCounter counter(Exchange exchange, Swarm swarm) {
-    return OverlayWrites.checked(() -> swarm.counter(segment(exchange, NAME_SEGMENT)));
+    return WriteRequests.checked(() -> swarm.counter(segment(exchange, NAME_SEGMENT)));
   }
 
   private static String key(Exchange exchange) {
@@ -94,12 +94,12 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   private static void entries(Exchange exchange, Swarm swarm) throws IOException {
     Map<String, Value> entries = map(exchange, swarm).entries();
     exchange.contentType(JSON);
-    try (JsonGenerator out = ValueWriter.generator(exchange.output())) {
+    try (JsonGenerator out = JsonValueWriter.generator(exchange.output())) {
       out.writeStartObject();
       entries.forEach(
           (key, value) -> {
             out.writeName(key);
-            ValueWriter.write(value, out);
+            JsonValueWriter.write(value, out);
           });
       out.writeEndObject();
     }
@@ -107,17 +107,17 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
 
   private static void value(Exchange exchange, Swarm swarm) {
     SharedMap<String, Value> map = map(exchange, swarm);
-    String key = OverlayWrites.checked(() -> key(exchange));
+    String key = WriteRequests.checked(() -> key(exchange));
     Value value = map.get(key).orElseThrow(() -> absent(map.name(), key, MAPS));
-    exchange.contentType(JSON).result(ValueWriter.write(value));
+    exchange.contentType(JSON).result(JsonValueWriter.write(value));
   }
 
   private static void put(Exchange exchange, Swarm swarm) {
     SharedMap<String, Value> map = map(exchange, swarm);
-    Value value = OverlayWrites.value(exchange);
+    Value value = WriteRequests.value(exchange);
     Duration ttl = ttl(exchange);
-    OverlayWrites.await(
-        OverlayWrites.checked(
+    WriteRequests.await(
+        WriteRequests.checked(
             () ->
                 ttl == null ? map.put(key(exchange), value) : map.put(key(exchange), value, ttl)));
     exchange.status(HttpStatus.NO_CONTENT);
@@ -125,8 +125,8 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
 
   private static void removeEntry(Exchange exchange, Swarm swarm) {
     SharedMap<String, Value> map = map(exchange, swarm);
-    String key = OverlayWrites.checked(() -> key(exchange));
-    if (!OverlayWrites.await(OverlayWrites.checked(() -> map.remove(key)))) {
+    String key = WriteRequests.checked(() -> key(exchange));
+    if (!WriteRequests.await(WriteRequests.checked(() -> map.remove(key)))) {
       throw absent(map.name(), key, MAPS);
     }
     exchange.status(HttpStatus.NO_CONTENT);
@@ -135,16 +135,16 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   private static void add(Exchange exchange, Swarm swarm) {
     SharedSet<String> set = set(exchange, swarm);
     Duration ttl = ttl(exchange);
-    OverlayWrites.await(
-        OverlayWrites.checked(
+    WriteRequests.await(
+        WriteRequests.checked(
             () -> ttl == null ? set.add(key(exchange)) : set.add(key(exchange), ttl)));
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
   private static void removeElement(Exchange exchange, Swarm swarm) {
     SharedSet<String> set = set(exchange, swarm);
-    String element = OverlayWrites.checked(() -> key(exchange));
-    if (!OverlayWrites.await(OverlayWrites.checked(() -> set.remove(element)))) {
+    String element = WriteRequests.checked(() -> key(exchange));
+    if (!WriteRequests.await(WriteRequests.checked(() -> set.remove(element)))) {
       throw absent(set.name(), element, SETS);
     }
     exchange.status(HttpStatus.NO_CONTENT);
@@ -165,13 +165,13 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
 
   private static void count(Exchange exchange, Swarm swarm) {
     SharedCounter counter = counter(exchange, swarm);
-    if (!(OverlayWrites.body(exchange).entries().get(ADD) instanceof Value.Int amount)
+    if (!(WriteRequests.body(exchange).entries().get(ADD) instanceof Value.Int amount)
         || amount.value().bitLength() >= Long.SIZE) {
       throw new ApiError(
           HttpStatus.UNPROCESSABLE_CONTENT,
           "The body needs a 64-bit integer \"add\"; a negative one is subtracted.");
     }
-    OverlayWrites.await(counter.add(amount.value().longValue()));
+    WriteRequests.await(counter.add(amount.value().longValue()));
     exchange.json(counter.value());
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.server.http;
 
 import dev.starling.erldist.callback.InputFiles;
-import dev.starling.erldist.callback.ProblemLog;
+import dev.starling.erldist.callback.RetryLog;
 import dev.starling.erldist.connection.Causes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +24,7 @@ public final class Tokens {
 
   private final @Nullable Path file;
   private volatile List<String> valid;
-  private final ProblemLog problems = new ProblemLog(LOG, "the tokens stay the same");
+  private final RetryLog problems = new RetryLog(LOG, "the tokens stay the same");
 
   private Tokens(@Nullable Path file, List<String> valid) {
     this.file = file;

@@ -35,7 +35,7 @@ public final class Json {
    */
   public static String text(@Nullable Object value) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator out = ValueWriter.generator(text)) {
+    try (JsonGenerator out = JsonValueWriter.generator(text)) {
       write(value, out);
     }
     return text.toString();
@@ -47,7 +47,7 @@ public final class Json {
     } else if (value instanceof String text) {
       out.writeString(text);
     } else if (value instanceof Value shared) {
-      ValueWriter.write(shared, out);
+      JsonValueWriter.write(shared, out);
     } else if (value instanceof Boolean bool) {
       out.writeBoolean(bool);
     } else if (value instanceof Double real) {

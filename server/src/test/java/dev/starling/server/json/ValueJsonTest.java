@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 class ValueJsonTest {
   private static final int SAMPLES = 2_000;
 
-  private final ValueReader reader = new ValueReader(OverlayLimits.DEFAULT);
+  private final JsonValueReader reader = new JsonValueReader(OverlayLimits.DEFAULT);
 
   @Test
   void parsesRandomJson() {
@@ -39,7 +39,7 @@ class ValueJsonTest {
   void writtenValuesAreReadBack() {
     for (int seed = 0; seed < SAMPLES; seed++) {
       Value value = new RandomValue(seed).next(4);
-      String json = ValueWriter.write(value);
+      String json = JsonValueWriter.write(value);
       assertEquals(asRead(value), read(json), "seed " + seed + ": " + json);
       assertTrue(json.lines().count() <= 1, "JSON must have no line breaks, to fit into an event");
     }
@@ -51,7 +51,7 @@ class ValueJsonTest {
     for (int seed = 0; seed < SAMPLES; seed++) {
       RandomJson.Sample sample = new RandomJson(seed).object(3);
       JsonNode expected = other.readTree(sample.json());
-      assertEquals(expected, other.readTree(ValueWriter.write(sample.value())), "seed " + seed);
+      assertEquals(expected, other.readTree(JsonValueWriter.write(sample.value())), "seed " + seed);
     }
   }
 
@@ -66,7 +66,7 @@ class ValueJsonTest {
       }
       try {
         Value value = reader.read(json);
-        assertEquals(value, read(ValueWriter.write(value)), "seed " + seed);
+        assertEquals(value, read(JsonValueWriter.write(value)), "seed " + seed);
       } catch (ValueJsonException e) {
         refused++;
         assertTrue(String.valueOf(e.getMessage()).length() > 10, "seed " + seed);
@@ -101,7 +101,7 @@ class ValueJsonTest {
     if (expected.equals("MALFORMED")) {
       assertEquals(Kind.MALFORMED, refusal(json).kind());
     } else {
-      assertEquals(expected, ValueWriter.write(read(json)));
+      assertEquals(expected, JsonValueWriter.write(read(json)));
     }
   }
 
@@ -177,7 +177,7 @@ class ValueJsonTest {
       value = new Value.Dictionary(Map.of(Value.of(1), value));
     }
     OverlayLimits.DEFAULT.checkValue(value);
-    assertEquals(value, read(ValueWriter.write(value)));
+    assertEquals(value, read(JsonValueWriter.write(value)));
   }
 
   @Test
@@ -186,9 +186,9 @@ class ValueJsonTest {
     assertEquals(Kind.TOO_LARGE, refusal("[" + "1,".repeat(500_000) + "1]").kind());
     assertEquals(Kind.TOO_LARGE, refusal("1" + "0".repeat(200_000)).kind());
     Value.Int largest = new Value.Int(BigInteger.TWO.pow(8 * 65_000));
-    assertEquals(largest, read(ValueWriter.write(largest)));
+    assertEquals(largest, read(JsonValueWriter.write(largest)));
     Value longKey = Value.map(Map.of("k".repeat(60_000), Value.TRUE));
-    assertEquals(longKey, read(ValueWriter.write(longKey)));
+    assertEquals(longKey, read(JsonValueWriter.write(longKey)));
   }
 
   @Test
@@ -214,8 +214,8 @@ class ValueJsonTest {
     Function<Value.Dictionary, String> write =
         waypoint -> {
           ByteArrayOutputStream out = new ByteArrayOutputStream();
-          try (var generator = ValueWriter.generator(out)) {
-            ValueWriter.writeWithId("wp", waypoint, generator);
+          try (var generator = JsonValueWriter.generator(out)) {
+            JsonValueWriter.writeWithId("wp", waypoint, generator);
           }
           return out.toString(StandardCharsets.UTF_8);
         };

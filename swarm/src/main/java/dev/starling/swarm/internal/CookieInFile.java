@@ -2,7 +2,7 @@ package dev.starling.swarm.internal;
 
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.InputFiles;
-import dev.starling.erldist.callback.ProblemLog;
+import dev.starling.erldist.callback.RetryLog;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.Cookie;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class CookieInFile implements Supplier<List<Cookie>> {
   /** Used by {@link #refresh} only. */
   private long changedNanos;
 
-  private final ProblemLog problems = new ProblemLog(LOG, "the cookie stays the same");
+  private final RetryLog problems = new RetryLog(LOG, "the cookie stays the same");
 
   /**
    * Reads the file. Blocks.

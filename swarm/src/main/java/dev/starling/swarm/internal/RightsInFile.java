@@ -3,7 +3,7 @@ package dev.starling.swarm.internal;
 import dev.starling.core.api.Rights;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.InputFiles;
-import dev.starling.erldist.callback.ProblemLog;
+import dev.starling.erldist.callback.RetryLog;
 import dev.starling.erldist.connection.Causes;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -18,7 +18,7 @@ public final class RightsInFile {
 
   private final Path file;
   private String text;
-  private final ProblemLog problems = new ProblemLog(LOG, "the rights of nodes stay the same");
+  private final RetryLog problems = new RetryLog(LOG, "the rights of nodes stay the same");
 
   /**
    * Reads the file. Blocks.

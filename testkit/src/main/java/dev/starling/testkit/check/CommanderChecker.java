@@ -39,7 +39,7 @@ public final class CommanderChecker {
 
   private final Quorum quorum;
   private final boolean majority;
-  private final boolean promisesKept;
+  private final boolean persistentVotes;
   private final Map<Long, Term> terms = new HashMap<>();
   private final Map<Long, ProcessChecker> checkers = new LinkedHashMap<>();
   private boolean faultFree;
@@ -49,12 +49,12 @@ public final class CommanderChecker {
    * Creates a checker for nodes with the given quorum.
    *
    * @param majority whether any two quorums have a voter in common
-   * @param promisesKept whether votes survive a restart
+   * @param persistentVotes whether votes survive a restart
    */
-  public CommanderChecker(Quorum quorum, boolean majority, boolean promisesKept) {
+  public CommanderChecker(Quorum quorum, boolean majority, boolean persistentVotes) {
     this.quorum = quorum;
     this.majority = majority;
-    this.promisesKept = promisesKept;
+    this.persistentVotes = persistentVotes;
   }
 
   /** Sets whether there are no faults from now on. */
@@ -254,7 +254,7 @@ public final class CommanderChecker {
       for (String node : world.nodes()) {
         fresh += world.process(node) == null ? 1 : 0;
       }
-      return !promisesKept && fresh >= quorum.size();
+      return !persistentVotes && fresh >= quorum.size();
     }
 
     private AssertionError violation(String problem) {

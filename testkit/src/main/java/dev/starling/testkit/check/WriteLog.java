@@ -79,9 +79,9 @@ public final class WriteLog {
   }
 
   /** Removes a dead process, and marks the operations that only it had. */
-  void processDied(OverlayChecker dead, boolean keeping) {
+  void processDied(OverlayChecker dead, boolean persistentState) {
     checkers.values().remove(dead);
-    if (keeping) {
+    if (persistentState) {
       onDisk.put(dead.node(), new KnownOperations(dead.stored(), Map.of(), retired));
     }
     noteLost(dead.vector());

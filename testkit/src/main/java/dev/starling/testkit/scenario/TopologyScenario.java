@@ -63,8 +63,8 @@ public final class TopologyScenario {
           case 2 -> Quorum.majorityOf(nodes);
           default -> Quorum.ofSize(nodes / 2 + 1);
         };
-    boolean promisesKept = random.nextBoolean();
-    checker = new CommanderChecker(quorum, quorum.size() > 1, promisesKept);
+    boolean persistentVotes = random.nextBoolean();
+    checker = new CommanderChecker(quorum, quorum.size() > 1, persistentVotes);
     world =
         new World(
             new WorldSettings(
@@ -73,7 +73,7 @@ public final class TopologyScenario {
                 printed,
                 OverlayConfig.DEFAULT,
                 TopologyConfig.DEFAULT.withQuorum(quorum),
-                promisesKept,
+                persistentVotes,
                 false,
                 List.of(HealthChecker::new, checker::observe)));
     world.plant(bug);

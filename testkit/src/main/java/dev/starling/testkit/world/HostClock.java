@@ -10,7 +10,7 @@ public final class HostClock {
   /** The correct time at the start, in milliseconds since the epoch. */
   public static final long EPOCH_MILLIS = 1_800_000_000_000L;
 
-  private final EventQueue agenda;
+  private final EventQueue eventQueue;
   private final LongSupplier skippedMillis;
   private long baseNanos;
   private double baseMillis = EPOCH_MILLIS;
@@ -21,15 +21,15 @@ public final class HostClock {
    *
    * @param skippedMillis skipped time in addition to the virtual time
    */
-  HostClock(EventQueue agenda, LongSupplier skippedMillis) {
-    this.agenda = agenda;
+  HostClock(EventQueue eventQueue, LongSupplier skippedMillis) {
+    this.eventQueue = eventQueue;
     this.skippedMillis = skippedMillis;
   }
 
   /** Returns the displayed time in milliseconds since the epoch. */
   public long millis() {
     long sinceBaseMillis =
-        (long) Math.floor(baseMillis + (agenda.nowNanos() - baseNanos) / 1e6 * rate);
+        (long) Math.floor(baseMillis + (eventQueue.nowNanos() - baseNanos) / 1e6 * rate);
     return sinceBaseMillis + skippedMillis.getAsLong();
   }
 
@@ -53,7 +53,7 @@ public final class HostClock {
   }
 
   private void rebase() {
-    long nowNanos = agenda.nowNanos();
+    long nowNanos = eventQueue.nowNanos();
     baseMillis += (nowNanos - baseNanos) / 1e6 * rate;
     baseNanos = nowNanos;
   }

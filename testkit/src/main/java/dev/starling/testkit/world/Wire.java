@@ -19,7 +19,7 @@ final class Wire {
   /** Size of the kernel buffers at both ends. If more waits, the core must pause sending. */
   private static final long BUFFER_BYTES = 2_048;
 
-  private final EventQueue agenda;
+  private final EventQueue eventQueue;
   private final RandomGenerator random;
   private final Set<Lane> waiting = new LinkedHashSet<>();
 
@@ -30,8 +30,8 @@ final class Wire {
   private boolean cut;
   private long cuts;
 
-  Wire(EventQueue agenda, RandomGenerator random) {
-    this.agenda = agenda;
+  Wire(EventQueue eventQueue, RandomGenerator random) {
+    this.eventQueue = eventQueue;
     this.random = random;
   }
 
@@ -130,8 +130,8 @@ final class Wire {
 
     private void travel(Runnable arrival) {
       long latencyNanos = LEAST_NANOS + random.nextLong(spreadNanos);
-      lastArrivalNanos = Math.max(lastArrivalNanos, agenda.nowNanos() + latencyNanos);
-      agenda.at(lastArrivalNanos, arrival);
+      lastArrivalNanos = Math.max(lastArrivalNanos, eventQueue.nowNanos() + latencyNanos);
+      eventQueue.at(lastArrivalNanos, arrival);
     }
   }
 }

@@ -38,8 +38,8 @@ public record WorldSettings(
       boolean printed,
       OverlayConfig overlay,
       TopologyConfig topology,
-      boolean promisesKept,
-      boolean keeping,
+      boolean persistentVotes,
+      boolean persistentState,
       List<Function<SimulatedProcess, Observer>> observers) {
     this(
         seed,
@@ -48,8 +48,8 @@ public record WorldSettings(
         overlay,
         CommsConfig.DEFAULT,
         topology,
-        promisesKept,
-        keeping,
+        persistentVotes,
+        persistentState,
         observers);
   }
 
@@ -79,8 +79,16 @@ public record WorldSettings(
       boolean staticHosts,
       boolean printed,
       OverlayConfig overlay,
-      boolean keeping,
+      boolean persistentState,
       List<Function<SimulatedProcess, Observer>> observers) {
-    this(seed, staticHosts, printed, overlay, TopologyConfig.DEFAULT, false, keeping, observers);
+    this(
+        seed,
+        staticHosts,
+        printed,
+        overlay,
+        TopologyConfig.DEFAULT,
+        false,
+        persistentState,
+        observers);
   }
 }

@@ -32,21 +32,21 @@ record CollectionRequests(SharedData shared, Executor reads) {
     return IntegerTerm.of(shared.counter(name).value());
   }
 
-  private CompletionStage<Term> count(Arguments args) {
+  private CompletionStage<Term> count(RequestArguments args) {
     return ok(shared.counter(args.name(0)).add(Terms.integer(args.term(1))));
   }
 
-  private SharedSet<String> set(Arguments args) {
+  private SharedSet<String> set(RequestArguments args) {
     return shared.set(args.name(0), String.class);
   }
 
-  private CompletionStage<Term> elements(Arguments args) {
+  private CompletionStage<Term> elements(RequestArguments args) {
     SharedSet<String> set = set(args);
     return CompletableFuture.supplyAsync(
         () -> new ListTerm(set.elements().stream().<Term>map(BinaryTerm::utf8).toList()), reads);
   }
 
-  private static Duration lifeTime(Arguments args) {
+  private static Duration lifeTime(RequestArguments args) {
     return Duration.ofMillis(Terms.integer(args.term(2)));
   }
 

@@ -21,15 +21,15 @@ import java.util.concurrent.CompletionStage;
  * text, instead of a kind of entry.
  */
 record MapRequests(SharedData shared) {
-  boolean isMap(Arguments args) {
+  boolean isMap(RequestArguments args) {
     return args.term(0) instanceof BinaryTerm;
   }
 
-  private SharedMap<String, Value> map(Arguments args) {
+  private SharedMap<String, Value> map(RequestArguments args) {
     return shared.map(args.name(0), String.class, Value.class);
   }
 
-  Term get(Arguments args) {
+  Term get(RequestArguments args) {
     return map(args)
         .get(args.name(1))
         .<Term>map(value -> TupleTerm.of(Atom.OK, ValueCodec.toTerm(value)))
@@ -37,7 +37,7 @@ record MapRequests(SharedData shared) {
   }
 
   /** Reads all entries now; the result is converted later. */
-  Map<String, Value> all(Arguments args) {
+  Map<String, Value> all(RequestArguments args) {
     return map(args).entries();
   }
 
@@ -47,17 +47,17 @@ record MapRequests(SharedData shared) {
     return new MapTerm(terms);
   }
 
-  CompletionStage<Void> put(Arguments args) {
+  CompletionStage<Void> put(RequestArguments args) {
     return map(args).put(args.name(1), args.value(2));
   }
 
   /** The last argument is the life time of the entry, in milliseconds. */
-  CompletionStage<Void> putWithLifeTime(Arguments args) {
+  CompletionStage<Void> putWithLifeTime(RequestArguments args) {
     Duration ttl = Duration.ofMillis(Terms.integer(args.term(3)));
     return map(args).put(args.name(1), args.value(2), ttl);
   }
 
-  CompletionStage<Boolean> delete(Arguments args) {
+  CompletionStage<Boolean> delete(RequestArguments args) {
     return map(args).remove(args.name(1));
   }
 

@@ -24,7 +24,9 @@ final class RaxolComms {
         .command(Right.SEND, "send_msg", 2, args -> send(swarm, args, 0, Priority.NORMAL))
         .command(Right.SEND, "send_msg", 3, args -> sendMessage(swarm, args))
         .query(
-            "get_link_quality", 1, args -> Arguments.lowerCase(swarm.comms().quality(args.name(0))))
+            "get_link_quality",
+            1,
+            args -> RequestArguments.lowerCase(swarm.comms().quality(args.name(0))))
         .query("get_all_links", 0, args -> links(swarm))
         // The links are measured without these notifications.
         .query("update_link", 2, args -> Atom.OK)
@@ -35,7 +37,7 @@ final class RaxolComms {
    * Accepts {@code (Node, Message, Priority)} as in Raxol's guide, and {@code (Server, Node,
    * Message)} as in its code.
    */
-  private static CompletionStage<Term> sendMessage(LocalSwarm swarm, Arguments args) {
+  private static CompletionStage<Term> sendMessage(LocalSwarm swarm, RequestArguments args) {
     boolean startsWithServer = !args.name(0).contains("@");
     return startsWithServer
         ? send(swarm, args, 1, Priority.NORMAL)
@@ -43,7 +45,7 @@ final class RaxolComms {
   }
 
   private static CompletionStage<Term> send(
-      LocalSwarm swarm, Arguments args, int node, Priority priority) {
+      LocalSwarm swarm, RequestArguments args, int node, Priority priority) {
     Value message = args.value(node + 1);
     return swarm
         .comms()
@@ -61,14 +63,15 @@ final class RaxolComms {
     boolean unreachable =
         reason == SendOutcome.Reason.NOT_CONNECTED || reason == SendOutcome.Reason.UNKNOWN_NODE;
     return TupleTerm.of(
-        Atom.of("error"), unreachable ? Atom.of("disconnected") : Arguments.lowerCase(reason));
+        Atom.of("error"),
+        unreachable ? Atom.of("disconnected") : RequestArguments.lowerCase(reason));
   }
 
   private static Term links(LocalSwarm swarm) {
     List<Term> entries = new ArrayList<>();
     for (Link link : swarm.comms().links()) {
       entries.add(Atom.of(link.node()));
-      entries.add(Arguments.lowerCase(link.quality()));
+      entries.add(RequestArguments.lowerCase(link.quality()));
     }
     return MapTerm.of(entries.toArray(new Term[0]));
   }

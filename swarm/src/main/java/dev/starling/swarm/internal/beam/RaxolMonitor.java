@@ -68,8 +68,8 @@ final class RaxolMonitor {
           TupleTerm.of(
               Atom.of("status_change"),
               Atom.of(status.node()),
-              Arguments.lowerCase(status.from()),
-              Arguments.lowerCase(status.to()));
+              RequestArguments.lowerCase(status.from()),
+              RequestArguments.lowerCase(status.to()));
     }
     return change == null ? null : TupleTerm.of(SWARM_EVENT, change);
   }
@@ -89,7 +89,7 @@ final class RaxolMonitor {
         Atom.of("node"),
         Atom.of(health.node()),
         Atom.of("status"),
-        Arguments.lowerCase(health.status()),
+        RequestArguments.lowerCase(health.status()),
         Atom.of("rtt_history"),
         ListTerm.wrap(newestFirst),
         Atom.of("avg_rtt_ms"),

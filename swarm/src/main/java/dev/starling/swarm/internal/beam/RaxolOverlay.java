@@ -72,7 +72,7 @@ final class RaxolOverlay {
         .query("set_peers", 1, args -> Atom.OK);
   }
 
-  private CompletionStage<Term> updateEntity(Arguments args) {
+  private CompletionStage<Term> updateEntity(RequestArguments args) {
     Term id = args.term(0);
     Value.Dictionary entity = RaxolRecords.entity(id, args.map(1), swarm.self());
     return ok(swarm.overlay().updateEntity(RaxolRecords.text(id), entity));

@@ -19,7 +19,7 @@ final class RaxolTopology {
 
   static Requests requests(LocalSwarm swarm) {
     return new Requests(swarm.permissions())
-        .query("get_role", 0, args -> Arguments.lowerCase(swarm.topology().role()))
+        .query("get_role", 0, args -> RequestArguments.lowerCase(swarm.topology().role()))
         .query(
             "get_commander",
             0,
@@ -38,7 +38,7 @@ final class RaxolTopology {
                         .<Term>map(
                             node ->
                                 TupleTerm.of(
-                                    Atom.of(node.node()), Arguments.lowerCase(node.role())))
+                                    Atom.of(node.node()), RequestArguments.lowerCase(node.role())))
                         .toList()))
         .query("node_count", 0, args -> IntegerTerm.of(swarm.topology().nodeCount()))
         .command(

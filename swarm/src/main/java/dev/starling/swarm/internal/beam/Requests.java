@@ -55,7 +55,7 @@ public final class Requests {
 
   /** Handles one kind of request. */
   interface Handler {
-    CompletionStage<Term> handle(Arguments arguments);
+    CompletionStage<Term> handle(RequestArguments arguments);
   }
 
   Requests(Permissions permissions) {
@@ -63,7 +63,7 @@ public final class Requests {
   }
 
   /** Adds a request that changes nothing, and is answered at once. Every node may send it. */
-  Requests query(String name, int arity, Function<Arguments, Term> handler) {
+  Requests query(String name, int arity, Function<RequestArguments, Term> handler) {
     return queryAsync(
         name, arity, arguments -> CompletableFuture.completedFuture(handler.apply(arguments)));
   }
@@ -113,10 +113,10 @@ public final class Requests {
     return entry == null
         ? CompletableFuture.completedFuture(
             TupleTerm.of(ERROR, TupleTerm.of(UNKNOWN_REQUEST, request)))
-        : handle(entry, new Arguments(node, caller, arguments));
+        : handle(entry, new RequestArguments(node, caller, arguments));
   }
 
-  private CompletionStage<Term> handle(Entry entry, Arguments arguments) {
+  private CompletionStage<Term> handle(Entry entry, RequestArguments arguments) {
     String refusal =
         entry.right == null ? null : permissions.refusal(arguments.node(), entry.right);
     if (refusal != null) {
@@ -160,6 +160,7 @@ public final class Requests {
     List<Term> arguments = call.arguments();
     return handle(
         entry,
-        new Arguments(call.node(), call.caller(), arguments.subList(ignored, arguments.size())));
+        new RequestArguments(
+            call.node(), call.caller(), arguments.subList(ignored, arguments.size())));
   }
 }

@@ -65,7 +65,7 @@ final class StarlingRequests {
     collections.addTo(requests);
   }
 
-  private Term get(Arguments args) {
+  private Term get(RequestArguments args) {
     if (maps.isMap(args)) {
       return maps.get(args);
     }
@@ -74,7 +74,7 @@ final class StarlingRequests {
     return value == null ? ERROR : TupleTerm.of(Atom.OK, ValueCodec.toTerm(value));
   }
 
-  private CompletionStage<Term> all(Arguments args) {
+  private CompletionStage<Term> all(RequestArguments args) {
     if (maps.isMap(args)) {
       return CompletableFuture.supplyAsync(() -> MapRequests.toTerm(maps.all(args)), reads);
     }
@@ -94,7 +94,7 @@ final class StarlingRequests {
     return new MapTerm(entries);
   }
 
-  private CompletionStage<Term> put(Arguments args) {
+  private CompletionStage<Term> put(RequestArguments args) {
     if (maps.isMap(args)) {
       return maps.put(args).thenApply(done -> Atom.OK);
     }
@@ -110,7 +110,7 @@ final class StarlingRequests {
     return written.thenApply(done -> Atom.OK);
   }
 
-  private CompletionStage<Term> delete(Arguments args) {
+  private CompletionStage<Term> delete(RequestArguments args) {
     if (maps.isMap(args)) {
       return maps.delete(args).thenApply(done -> Atom.OK);
     }
@@ -138,7 +138,7 @@ final class StarlingRequests {
         IntegerTerm.of(token.term()), IntegerTerm.of(token.birth()), Atom.of(token.node()));
   }
 
-  private CompletionStage<Term> send(Arguments args) {
+  private CompletionStage<Term> send(RequestArguments args) {
     return swarm
         .comms()
         .send(args.name(0), args.value(1), args.constant(2, Priority.class))
@@ -149,7 +149,7 @@ final class StarlingRequests {
   private static Term outcome(SendOutcome outcome) {
     return outcome.reason() == null
         ? Atom.OK
-        : TupleTerm.of(ERROR, Arguments.lowerCase(outcome.reason()));
+        : TupleTerm.of(ERROR, RequestArguments.lowerCase(outcome.reason()));
   }
 
   /** What a process can subscribe to. */
@@ -160,7 +160,7 @@ final class StarlingRequests {
     MESSAGES
   }
 
-  private Term subscribe(Arguments args) {
+  private Term subscribe(RequestArguments args) {
     Topic topic = args.constant(0, Topic.class);
     if (topic == Topic.MESSAGES) {
       String refusal = swarm.permissions().refusal(args.node(), Right.SEND);
@@ -172,7 +172,7 @@ final class StarlingRequests {
     return Atom.OK;
   }
 
-  private Term unsubscribe(Arguments args) {
+  private Term unsubscribe(RequestArguments args) {
     subscribers.remove(args.constant(0, Topic.class).name(), args.pid(1));
     return Atom.OK;
   }
@@ -211,7 +211,7 @@ final class StarlingRequests {
 
   private @Nullable Term content(SwarmEvent event) {
     if (event instanceof SwarmEvent.OverlayChanged change) {
-      Term kind = Arguments.lowerCase(change.kind());
+      Term kind = RequestArguments.lowerCase(change.kind());
       Term id = BinaryTerm.utf8(change.id());
       Value.Dictionary value = change.after();
       return value == null
@@ -230,7 +230,7 @@ final class StarlingRequests {
       return TupleTerm.of(
           Atom.of("message"),
           Atom.of(message.from()),
-          priority == null ? Atom.NIL : Arguments.lowerCase(priority),
+          priority == null ? Atom.NIL : RequestArguments.lowerCase(priority),
           ValueCodec.toTerm(message.body()));
     } else if (event instanceof SwarmEvent.EventsMissed missed) {
       return TupleTerm.of(Atom.of("missed"), IntegerTerm.of(missed.count()));

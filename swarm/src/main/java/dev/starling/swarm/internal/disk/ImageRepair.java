@@ -59,7 +59,7 @@ final class ImageRepair {
     boolean isValid = !counters.keySet().removeIf(this::isInvalid);
     isValid &= !counters.values().removeIf(counter -> counter > MessageCheck.MAX_COUNT);
     isValid &=
-        !retired.entrySet().removeIf(life -> isInvalid(Replica.of(life.getKey(), life.getValue())));
+        !retired.entrySet().removeIf(last -> isInvalid(Replica.of(last.getKey(), last.getValue())));
     if (isValid) {
       return store;
     }

@@ -7,4 +7,4 @@ package dev.starling.app.doctor;
  * @param subject what was checked, in one or two words
  * @param text what was found; if it is not good, also what to change
  */
-public record Finding(boolean good, String subject, String text) {}
+public record CheckResult(boolean good, String subject, String text) {}

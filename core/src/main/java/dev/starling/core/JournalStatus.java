@@ -5,7 +5,7 @@ import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
 
 /** Handles the results of the journal, and shows its failures as a problem. */
-public final class Storage {
+public final class JournalStatus {
   /** Subject of problems with the journal. */
   private static final String DATA_DIRECTORY = "data directory";
 
@@ -14,7 +14,7 @@ public final class Storage {
   private final SessionManager sessions;
   private final Problems problems;
 
-  Storage(
+  JournalStatus(
       Durability durability,
       OwnIncarnation incarnation,
       SessionManager sessions,

@@ -7,7 +7,7 @@ import java.lang.System.Logger.Level;
  * Logs why something that is tried again and again fails, such as reading a changed file. The same
  * reason is logged only once in a row. Not thread-safe.
  */
-public final class ProblemLog {
+public final class RetryLog {
   private final Logger log;
   private final String effect;
   private String last = "";
@@ -15,7 +15,7 @@ public final class ProblemLog {
   /**
    * @param effect the first words of each entry: what happens because of the problem
    */
-  public ProblemLog(Logger log, String effect) {
+  public RetryLog(Logger log, String effect) {
     this.log = log;
     this.effect = effect;
   }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param node the node that sent the request
  * @param caller the process that sent the request, by its own account
  */
-record Arguments(String node, Pid caller, List<Term> terms) {
+record RequestArguments(String node, Pid caller, List<Term> terms) {
   Term term(int index) {
     return terms.get(index);
   }

@@ -3,8 +3,8 @@ package dev.starling.server.http;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.server.json.JsonValueReader;
 import dev.starling.server.json.ValueJsonException;
-import dev.starling.server.json.ValueReader;
 import dev.starling.swarm.SwarmException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads request bodies, and maps errors of overlay writes to HTTP errors. */
-final class OverlayWrites {
-  private static final ValueReader READER = new ValueReader(OverlayLimits.DEFAULT);
+final class WriteRequests {
+  private static final JsonValueReader READER = new JsonValueReader(OverlayLimits.DEFAULT);
 
   /** Bounds the time that a slow client can occupy a thread. */
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(30);
@@ -32,11 +32,11 @@ final class OverlayWrites {
    * Maximum number of bytes to read and discard from a body that is too large: clients read the
    * response only after sending the body.
    */
-  private static final int MAX_IGNORED_BYTES = 16 * ValueReader.MAX_BYTES;
+  private static final int MAX_IGNORED_BYTES = 16 * JsonValueReader.MAX_BYTES;
 
   private static final int PIECE = 1 << 16;
 
-  private OverlayWrites() {}
+  private WriteRequests() {}
 
   /**
    * Reads the body as an object.
@@ -52,7 +52,7 @@ final class OverlayWrites {
    *
    * @throws ApiError if the body is not a valid object
    */
-  static Value.Dictionary body(Exchange exchange, ValueReader reader) {
+  static Value.Dictionary body(Exchange exchange, JsonValueReader reader) {
     return read(exchange, reader, reader::readMap);
   }
 
@@ -66,7 +66,7 @@ final class OverlayWrites {
   }
 
   private static <V extends Value> V read(
-      Exchange exchange, ValueReader reader, Function<byte[], V> read) {
+      Exchange exchange, JsonValueReader reader, Function<byte[], V> read) {
     String encoding = exchange.header("Content-Encoding");
     if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
       throw new ApiError(

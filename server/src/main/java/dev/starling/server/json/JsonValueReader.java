@@ -24,10 +24,10 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Converts JSON to a {@link Value}. Inverse of {@link ValueWriter}, except that atoms become text
- * and tuples become lists. Thread-safe.
+ * Converts JSON to a {@link Value}. Inverse of {@link JsonValueWriter}, except that atoms become
+ * text and tuples become lists. Thread-safe.
  */
-public final class ValueReader {
+public final class JsonValueReader {
   /**
    * Maximum size of the JSON. Larger than the limit for values, since escapes and whitespace take
    * space.
@@ -56,19 +56,19 @@ public final class ValueReader {
    *
    * @param limits values that must exceed these limits are rejected before they are built
    */
-  public ValueReader(OverlayLimits limits) {
+  public JsonValueReader(OverlayLimits limits) {
     this(limits, MAX_BYTES);
   }
 
   /** Creates a reader for messages, which may be larger than overlay values. */
-  public static ValueReader ofMessages() {
-    return new ValueReader(
+  public static JsonValueReader ofMessages() {
+    return new JsonValueReader(
         new OverlayLimits(
             CommsConfig.DEFAULT.maxMessageBytes(), OverlayLimits.DEFAULT.maxDepth(), 0),
         MAX_MESSAGE_BYTES);
   }
 
-  private ValueReader(OverlayLimits limits, int maxBytes) {
+  private JsonValueReader(OverlayLimits limits, int maxBytes) {
     this.limits = limits;
     this.maxBytes = maxBytes;
     this.maxDepth = LEVELS_OF_A_MAP * limits.maxDepth() + 2;

@@ -20,10 +20,10 @@ import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Converts values to JSON, which {@link ValueReader} converts back. Sorts the keys of maps, so that
- * equal values have equal JSON on all nodes.
+ * Converts values to JSON, which {@link JsonValueReader} converts back. Sorts the keys of maps, so
+ * that equal values have equal JSON on all nodes.
  */
-public final class ValueWriter {
+public final class JsonValueWriter {
   private static final String ID = "id";
 
   /**
@@ -38,7 +38,7 @@ public final class ValueWriter {
               StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
           .build();
 
-  private ValueWriter() {}
+  private JsonValueWriter() {}
 
   /** Returns the value as JSON in one line. */
   public static String write(Value value) {
@@ -74,7 +74,7 @@ public final class ValueWriter {
       out.writeString(symbol.name());
     } else if (value instanceof Value.Bytes bytes) {
       out.writeStartObject();
-      out.writeName(ValueReader.BYTES);
+      out.writeName(JsonValueReader.BYTES);
       out.writeString(Base64.getEncoder().encodeToString(bytes.toByteArray()));
       out.writeEndObject();
     } else if (value instanceof Value.Sequence list) {
@@ -137,7 +137,7 @@ public final class ValueWriter {
   }
 
   private static void writePairs(Value.Dictionary map, JsonGenerator out) {
-    out.writeName(ValueReader.MAP);
+    out.writeName(JsonValueReader.MAP);
     out.writeStartArray();
     map.entries().entrySet().stream()
         .sorted(Comparator.comparing(entry -> write(entry.getKey())))
@@ -158,7 +158,8 @@ public final class ValueWriter {
       }
     }
     boolean looksLikeAnother =
-        names.size() == 1 && (names.contains(ValueReader.BYTES) || names.contains(ValueReader.MAP));
+        names.size() == 1
+            && (names.contains(JsonValueReader.BYTES) || names.contains(JsonValueReader.MAP));
     return !looksLikeAnother;
   }
 
