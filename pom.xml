@@ -65,7 +65,8 @@
     <test.classes>same_thread</test.classes>
     <!-- Number of concurrent tests in one JVM. -->
     <test.threads>2</test.threads>
-    <!-- Number of JVMs that run the tests of a module. -->
+    <!-- Number of JVMs that run the tests of a module. Each loads and compiles the same classes, so more than one pay off
+         only for tests that wait. -->
     <test.forks>2</test.forks>
     <!-- A method that takes longer is interrupted and fails, so that it does not block the others. -->
     <test.timeout>10 m</test.timeout>

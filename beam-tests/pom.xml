@@ -14,7 +14,7 @@
 
   <properties>
     <!-- More than the cores: these tests mostly wait. -->
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
   </properties>
 
   <dependencies>

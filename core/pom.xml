@@ -13,7 +13,7 @@
   <description>The swarm's protocols as pure state machines</description>
 
   <properties>
-    <test.classes>concurrent</test.classes>
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

@@ -13,6 +13,6 @@
   <description>Data types that converge without coordination</description>
 
   <properties>
-    <test.classes>concurrent</test.classes>
+    <test.forks>1</test.forks>
   </properties>
 </project>

@@ -14,6 +14,7 @@
 
   <properties>
     <test.classes>concurrent</test.classes>
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

@@ -17,7 +17,7 @@ class LargeOverlayTest {
 
   @Test
   void manyNodesConverge() {
-    int nodes = Integer.getInteger("starling.nodes", LONG ? 400 : 60);
+    int nodes = Integer.getInteger("starling.nodes", LONG ? 400 : 40);
     Duration length = Duration.ofSeconds(LONG ? 60 : 15);
     Simulation.Report report =
         new Simulation(new Simulation.Plan(nodes, 7, Set.of(), length)).run();

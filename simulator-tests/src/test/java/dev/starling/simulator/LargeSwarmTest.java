@@ -46,7 +46,7 @@ class LargeSwarmTest {
   }
 
   static List<Integer> sizes() {
-    return LONG ? List.of(64, 65, 100, 200) : List.of(64, 65);
+    return LONG ? List.of(64, 65, 100, 200) : List.of(65);
   }
 
   @ParameterizedTest

@@ -280,6 +280,8 @@ public final class PrivateAuthority {
   private static void keytool(Path store, List<String> options) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    // The second compiler would take two thirds of the processor time of such a short program.
+    command.add("-J-XX:TieredStopAtLevel=1");
     command.addAll(options);
     command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
