@@ -1,5 +1,6 @@
 package dev.starling.app;
 
+import dev.starling.erldist.connection.NettyDefaults;
 import java.util.List;
 
 /**
@@ -14,6 +15,7 @@ final class ClassPreloader {
   private ClassPreloader() {}
 
   static void start() {
+    NettyDefaults.apply();
     Thread thread = new Thread(() -> CLASSES.forEach(ClassPreloader::initialize), "preload");
     thread.setDaemon(true);
     thread.start();
