@@ -4,11 +4,18 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits for a condition up to a time limit, checking it every few milliseconds. */
+/** Waits for a condition up to a time limit. */
 public final class Await {
   private static final long POLL_NANOS = 2_000_000;
+  private static final long MAX_POLL_NANOS = 100_000_000;
+  private static final long MAX_WATCH_NANOS = 20_000_000;
 
   private Await() {}
+
+  /** Pauses for a tenth of the time so far, because most checks keep other processes busy. */
+  private static void pause(long sinceNanos, long maxNanos) {
+    LockSupport.parkNanos(Math.min(POLL_NANOS + (System.nanoTime() - sinceNanos) / 10, maxNanos));
+  }
 
   /**
    * Waits until {@code condition} holds. Fails with the message {@code what} after {@code bound}.
@@ -26,7 +33,7 @@ public final class Await {
       if (System.nanoTime() > end) {
         throw new AssertionError("not within " + bound + ": " + what);
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      pause(end - bound.toNanos(), MAX_POLL_NANOS);
     }
   }
 
@@ -44,7 +51,7 @@ public final class Await {
       } catch (Exception e) {
         throw new AssertionError("while checking that " + what, e);
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      pause(end - duration.toNanos(), MAX_WATCH_NANOS);
     }
   }
 }

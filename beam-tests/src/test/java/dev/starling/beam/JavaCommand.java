@@ -55,6 +55,15 @@ final class JavaCommand {
     return command;
   }
 
+  /** Returns the command of the demo, whose nodes use the same archive. */
+  static List<String> demo(String... options) {
+    List<String> command =
+        with("-Dstarling.jvm.flags=" + String.join("\n", OPTIONS.subList(1, OPTIONS.size())));
+    command.addAll(List.of("dev.starling.app.Main", "demo"));
+    command.addAll(List.of(options));
+    return command;
+  }
+
   private static List<String> options() {
     List<String> options = new ArrayList<>();
     options.addAll(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));

@@ -172,6 +172,8 @@ class RaxolPeerBeamTest {
       Await.until("the truck is marked", SOON, () -> raxol.eval(removed).equals("true"));
     }
 
+    // Without discovery, b learns of the Raxol nodes only from a.
+    Await.until("b has met all", SOON, () -> b.monitor().healthy().size() == 3);
     a.close(); // From now on, b shares the data of Raxol nodes.
     cast(x, "{:update_entity, :unit, %{speed: 2}}");
     Await.until("b has the unit", SOON, () -> b.overlay().snapshot().entity("unit") != null);

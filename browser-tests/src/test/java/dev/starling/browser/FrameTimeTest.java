@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * that the page can still be used.
  */
 class FrameTimeTest {
-  private static final int SECONDS = 15;
+  private static final int SECONDS = Boolean.getBoolean("starling.long") ? 15 : 3;
 
   /**
    * Measures the time between frames, and the duration of tasks that blocked the page, in

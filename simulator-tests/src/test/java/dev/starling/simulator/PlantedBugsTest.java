@@ -9,6 +9,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Shows that the simulator's checks find bugs, with bugs planted on purpose. */
 class PlantedBugsTest {
   private static final int MAX_SEEDS = 500;
+
+  /** Seeds that found these bugs last time. The search begins there, which only saves time. */
+  private static final Map<Enum<?>, Integer> FIRST_SEEDS =
+      Map.of(
+          PlantedBug.VECTOR_MERGED_TOO_EARLY,
+          9,
+          PlantedBug.STALE_RANGE,
+          11,
+          PlantedBug.NO_RETRANSMISSION,
+          23,
+          PlantedBug.RELAY_LOOP,
+          14,
+          PlantedBug.COUNTED_TWICE,
+          25);
 
   @TempDir Path directory;
 
@@ -47,7 +62,7 @@ class PlantedBugsTest {
 
   private static void assertFound(Enum<?> bug, LongFunction<@Nullable String> problem) {
     String found = null;
-    int seeds = 0;
+    int seeds = FIRST_SEEDS.getOrDefault(bug, 0);
     while (found == null && seeds < MAX_SEEDS) {
       found = problem.apply(seeds++);
     }

@@ -1,15 +1,14 @@
-package dev.starling.app.demo;
+package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.app.Main;
-import dev.starling.testkit.support.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ import tools.jackson.databind.json.JsonMapper;
 class DemoTest {
   private static final Set<String> NAMES =
       Set.of("jvm1@127.0.0.1", "jvm2@127.0.0.1", "jvm3@127.0.0.1");
-  private static final String FAST_START = "-XX:TieredStopAtLevel=1\n-XX:+UseSerialGC";
 
   @TempDir private Path noTools;
 
@@ -106,23 +104,16 @@ class DemoTest {
       demo.destroyForcibly().waitFor();
     }
     Await.until(
-        "all processes have ended", () -> children.stream().noneMatch(ProcessHandle::isAlive));
+        "all processes have ended",
+        Duration.ofSeconds(30),
+        () -> children.stream().noneMatch(ProcessHandle::isAlive));
   }
 
   private Process start(String... options) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Dstarling.jvm.flags=" + FAST_START,
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "demo"));
-    command.addAll(List.of(options));
+
     ProcessBuilder builder =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        new ProcessBuilder(JavaCommand.demo(options))
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
     builder.environment().putAll(Map.of("PATH", noTools.toString(), "STARLING_STRATEGY", "none"));
     return builder.start();
   }
