@@ -20,6 +20,7 @@
     <module>crdt</module>
     <module>erldist</module>
     <module>journal</module>
+    <module>lint</module>
     <module>core</module>
     <module>swarm</module>
     <module>discovery</module>
@@ -52,6 +53,10 @@
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
 
+    <!-- The module lint runs Error Prone for most others. A module runs it itself by setting compiler.checks to it. -->
+    <errorprone.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.starling -Xep:NullAway:ERROR</errorprone.checks>
+    <compiler.checks>-Xlint</compiler.checks>
+
     <!-- The last release, with which the API of the next one is compared. "none" before the first. -->
     <starling.released>none</starling.released>
 
@@ -60,7 +65,7 @@
     <!-- True to run the long form of measurements. -->
     <starling.long>false</starling.long>
     <!-- Options of the JVMs that run tests. Most end before the second compiler and a parallel collector pay off. -->
-    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
+    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jvm>
     <!-- "concurrent" runs several test classes at once, for modules whose tests share neither ports nor loggers. -->
     <test.classes>same_thread</test.classes>
     <!-- Number of concurrent tests in one JVM. -->
@@ -180,7 +185,7 @@
             <!-- The default contains the year of the build. -->
             <bottom>Apache License 2.0</bottom>
             <!-- Programs, tests and the library, which have no API, and the starter, which is not a Java module. -->
-            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
+            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
           </configuration>
         </plugin>
         <plugin>
@@ -228,6 +233,7 @@
           </properties>
           <systemPropertyVariables>
             <starling.long>${starling.long}</starling.long>
+            <io.netty.jfr.enabled>false</io.netty.jfr.enabled>
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
           </systemPropertyVariables>
         </configuration>
@@ -452,7 +458,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.starling -Xep:NullAway:ERROR</arg>
+                    <arg>${compiler.checks}</arg>
                     <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-exports,-serial,-try,-classfile</arg>
                     <arg>-Werror</arg>
                   </compilerArgs>

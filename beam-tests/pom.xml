@@ -14,7 +14,7 @@
 
   <properties>
     <!-- More than the cores: these tests mostly wait. -->
-    <test.forks>4</test.forks>
+    <test.forks>5</test.forks>
   </properties>
 
   <dependencies>

@@ -12,6 +12,10 @@
   <name>Starling :: journal</name>
   <description>A write-ahead log that survives kills and power failures</description>
 
+  <properties>
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

@@ -14,6 +14,7 @@
   <description>Makes each instance of a Spring Boot application a node of one swarm</description>
 
   <properties>
+    <compiler.checks>${errorprone.checks}</compiler.checks>
     <shedlock.version>7.5.0</shedlock.version>
     <spring-boot.version>4.1.3</spring-boot.version>
   </properties>
