@@ -1,8 +1,11 @@
 package dev.starling.simulator;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayConfig;
@@ -106,6 +109,24 @@ class LargeSwarmTest {
       assertAllSee(node, NodeStatus.DOWN);
     }
     assertAllOthersAreHealthy(stopped.toArray(new String[0]));
+  }
+
+  @Test
+  void killedCommanderIsReplacedWithoutWaitingForATimer() {
+    form(40);
+    String killed = requireNonNull(commanderOf("n0")).node();
+    swarm.kill(killed);
+    swarm.advance(Duration.ofMillis(15));
+
+    Commander next = requireNonNull(commanderOf(killed.equals("n0") ? "n1" : "n0"));
+    assertNotEquals(killed, next.node());
+    swarm.nodes().stream()
+        .filter(this::isRunning)
+        .forEach(node -> assertEquals(next, commanderOf(node), node));
+  }
+
+  private @Nullable Commander commanderOf(String node) {
+    return swarm.requireProcess(node).core().topology().commander();
   }
 
   @Test

@@ -40,7 +40,7 @@ public final class TopologyManager implements Timed {
 
   /**
    * Minimum time between two decisions in a large swarm, since each takes time for every member.
-   * Votes are always processed at once.
+   * Votes, and news of a commander, are processed at once.
    */
   private static final long DECISION_GAP_NANOS_PER_MEMBER = 250_000;
 
@@ -73,7 +73,7 @@ public final class TopologyManager implements Timed {
     /** Whether there was an input since the last decision. */
     boolean dirty = true;
 
-    /** Whether one of these inputs concerned a vote. */
+    /** Whether one of these inputs concerned a vote or a commander. */
     boolean urgent = true;
 
     long decidedNanos;
@@ -196,6 +196,8 @@ public final class TopologyManager implements Timed {
       boolean proven =
           down.reason() == DownReason.LEFT || down.reason() == DownReason.NEW_INCARNATION;
       run.election.handleEnded(now, down.node(), proven);
+      Commander followed = run.view.commander();
+      run.urgent |= followed != null && followed.node().equals(down.node());
     } else if (event instanceof SwarmEvent.StatusChange change
         && change.from() == NodeStatus.DOWN) {
       peers.revived(change.node());
@@ -317,6 +319,7 @@ public final class TopologyManager implements Timed {
     if (reported != null) {
       run.electorate.observe(reported.token());
     }
+    run.urgent |= peer.ownCommand() != null;
     run.joinOrder.handleState(now, peer);
     run.election.handleState(peer, reconnected);
   }

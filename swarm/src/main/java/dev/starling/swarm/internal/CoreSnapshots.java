@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class CoreSnapshots {
   private static final long GAP_NANOS = 1_000_000;
   private static final long GAP_NANOS_PER_MEMBER = 500_000;
+  private static final long MAX_GAP_NANOS = 100_000_000;
 
   /** After a quiet time, the updates that are allowed in this time may follow without gaps. */
   private static final long BURST_NANOS = 50_000_000;
@@ -69,7 +70,7 @@ final class CoreSnapshots {
 
   /** Updates all other views. */
   void update(Now now) {
-    long gapNanos = GAP_NANOS + nodes.size() * GAP_NANOS_PER_MEMBER;
+    long gapNanos = Math.min(GAP_NANOS + nodes.size() * GAP_NANOS_PER_MEMBER, MAX_GAP_NANOS);
     allowedNanos = now.nanos() + Math.max(untilAllowedNanos(now), -BURST_NANOS) + gapNanos;
     nodes = core.monitor().snapshot(now);
     links = core.comms().links();
