@@ -6,13 +6,37 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
-import org.jline.utils.NonBlocking;
+import org.jline.utils.NonBlockingReader;
 import org.junit.jupiter.api.Test;
 
 class KeyReaderTest {
+  /** Input that is there at once. A thread that reads it could be late for an escape sequence. */
+  private static final class Typed extends NonBlockingReader {
+    private final StringReader text;
+
+    Typed(String text) {
+      this.text = new StringReader(text);
+    }
+
+    @Override
+    protected int read(long timeout, boolean isPeek) throws IOException {
+      return text.read();
+    }
+
+    @Override
+    public int readBuffered(char[] target, int from, int length, long timeout) throws IOException {
+      return text.read(target, from, length);
+    }
+
+    @Override
+    public void close() {
+      text.close();
+    }
+  }
+
   private static List<String> keys(String typed) throws IOException {
     List<String> keys = new ArrayList<>();
-    KeyReader reader = new KeyReader(NonBlocking.nonBlocking("test", new StringReader(typed)));
+    KeyReader reader = new KeyReader(new Typed(typed));
     for (String key = reader.next(); key != null; key = reader.next()) {
       keys.add(key);
     }
