@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -117,7 +118,7 @@ final class Main implements Callable<Integer> {
       history.regressions(measurements).forEach(System.out::println);
     }
     if (isComplete()) {
-      Page.write(root.resolve("docs/performance.md"), head + "\n" + report.full());
+      Page.write(root.resolve("docs/performance.md"), head + unmeasured() + "\n" + report.full());
       Page.write(root.resolve("README.md"), report.compact());
       History.append(
           benchmarks.resolve("history.tsv"),
@@ -181,15 +182,22 @@ final class Main implements Callable<Integer> {
 
   /**
    * Returns whether every row was measured for Starling. The table shows a dash where another
-   * library has failed.
+   * library has failed. A machine may be too small for large swarms.
    */
   private boolean isComplete() {
     return !quick
         && !brief
         && skipped.isEmpty()
-        && rows.stream().allMatch(this::isMeasured)
+        && rows.stream().allMatch(row -> row.kind() == Kind.LARGE || isMeasured(row))
         && rows.size() == Row.values().length
         && contenders.size() == Contender.values().length;
+  }
+
+  private String unmeasured() {
+    return rows.stream()
+        .filter(row -> !isMeasured(row))
+        .map(row -> "\n**Failed** on this machine: " + row.metrics().get(0).title() + ".\n")
+        .collect(Collectors.joining());
   }
 
   private boolean isMeasured(Row row) {

@@ -3,6 +3,7 @@ package dev.starling.benchmarks.runner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -89,6 +90,8 @@ final class NodeRun {
   private static String get(int port, String path) throws InterruptedException {
     URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/" + path);
     try {
+      // A refused request would take far more of the processor, which the node needs to start.
+      new Socket(InetAddress.getLoopbackAddress(), port).close();
       HttpResponse<String> answer =
           HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
       return answer.statusCode() == 200 ? answer.body() : "";
