@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -10,12 +11,12 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ final class Dial implements HandshakeHandler.Listener {
   private final Future<?> deadline;
 
   /** How long a dial waits for a handshake that the peer seems to have started. */
-  private static final long PATIENCE_NANOS = 1_000_000_000L;
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private State state = State.GAVE_WAY;
   private boolean patient = true;
@@ -52,6 +53,7 @@ final class Dial implements HandshakeHandler.Listener {
   /** Whether the current attempt uses an address that may be outdated. */
   private boolean guessed;
 
+  /** False after a guessed address has failed. */
   private boolean mayGuess;
 
   /** The cookies that the peer has not refused. */
@@ -75,12 +77,10 @@ final class Dial implements HandshakeHandler.Listener {
     this.settings = settings;
     this.cookies = settings.cookies().get();
     this.deadline =
-        settings
-            .eventLoop()
-            .schedule(
-                this::timedOut,
-                settings.connectTimeout().plus(settings.handshakeTimeout()).toNanos(),
-                TimeUnit.NANOSECONDS);
+        PatientTimeout.start(
+            settings.eventLoop(),
+            settings.connectTimeout().plus(settings.handshakeTimeout()),
+            this::timedOut);
   }
 
   String node() {
@@ -143,18 +143,17 @@ final class Dial implements HandshakeHandler.Listener {
    */
   void waitForPeer() {
     int waiting = attempt;
-    var unused =
-        settings
-            .eventLoop()
-            .schedule(
-                () -> {
-                  if (attempt == waiting) {
-                    patient = false;
-                    attempt();
-                  }
-                },
-                PATIENCE_NANOS,
-                TimeUnit.NANOSECONDS);
+    Future<?> timer =
+        PatientTimeout.start(
+            settings.eventLoop(),
+            PATIENCE,
+            () -> {
+              if (attempt == waiting) {
+                patient = false;
+                attempt();
+              }
+            });
+    var unused = result.whenComplete((connection, failure) -> timer.cancel(false));
   }
 
   void succeed(Connection connection) {

@@ -2,7 +2,6 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -59,9 +58,7 @@ public final class DistEndpoint implements AutoCloseable {
       throw new IllegalStateException("the endpoint was already started");
     }
     CompletableFuture<DistEndpoint> started = new CompletableFuture<>();
-    new ServerBootstrap()
-        .group(settings.eventLoop())
-        .channel(SocketTransport.of(settings.eventLoop()).serverSocket())
+    SocketTransport.server(settings.eventLoop())
         .childHandler(
             new ChannelInitializer<Channel>() {
               @Override

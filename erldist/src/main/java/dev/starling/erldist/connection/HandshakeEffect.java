@@ -2,7 +2,7 @@ package dev.starling.erldist.connection;
 
 import io.netty.buffer.ByteBuf;
 
-/** An action that a {@link Handshake} requests. Effects must be carried out in the order given. */
+/** An action that a {@link Handshake} requests. Messages come before the result. */
 sealed interface HandshakeEffect {
   /** Send these bytes, which are one message with its length prefix. */
   record Send(ByteBuf message) implements HandshakeEffect {}

@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -11,7 +12,6 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link Handshake} over a socket, with a timeout. */
@@ -43,10 +43,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   /** Starts the handshake. The socket of the pipeline must be connected. */
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    timer =
-        context
-            .executor()
-            .schedule(() -> timedOut(context), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    timer = PatientTimeout.start(context.executor(), timeout, () -> timedOut(context));
     run(context, handshake.start());
   }
 
@@ -114,14 +111,25 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     }
   }
 
-  private void run(ChannelHandlerContext context, List<HandshakeEffect> effects) {
+  /** Sends all messages of one step in one packet. */
+  private void send(ChannelHandlerContext context, List<HandshakeEffect> effects) {
+    ByteBuf packet = null;
     for (HandshakeEffect effect : effects) {
       if (effect instanceof HandshakeEffect.Send send) {
-        var unused =
-            context.writeAndFlush(
-                Unpooled.wrappedBuffer(
-                    Unpooled.wrappedBuffer(handshake.lengthPadding()), send.message()));
-      } else if (effect instanceof HandshakeEffect.Established established) {
+        packet = packet == null ? context.alloc().ioBuffer() : packet;
+        packet.writeBytes(handshake.lengthPadding()).writeBytes(send.message());
+        send.message().release();
+      }
+    }
+    if (packet != null) {
+      var unused = context.writeAndFlush(packet);
+    }
+  }
+
+  private void run(ChannelHandlerContext context, List<HandshakeEffect> effects) {
+    send(context, effects);
+    for (HandshakeEffect effect : effects) {
+      if (effect instanceof HandshakeEffect.Established established) {
         party.established(context, established.peer());
       } else if (effect instanceof HandshakeEffect.Failed failed) {
         closeWhenSent(context);

@@ -1,13 +1,16 @@
 package dev.starling.erldist.connection;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -17,6 +20,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.Errors;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.channels.spi.SelectorProvider;
 
@@ -25,8 +29,8 @@ public enum SocketTransport {
   /** The JDK's sockets, available on every platform. */
   NIO(NioSocketChannel.class, NioServerSocketChannel.class) {
     @Override
-    public IoHandlerFactory handlerFactory() {
-      return NioIoHandler.newFactory(SelectorProvider.provider(), selectStrategy());
+    IoHandlerFactory handlerFactory(SelectStrategyFactory strategy) {
+      return NioIoHandler.newFactory(SelectorProvider.provider(), strategy);
     }
 
     @Override
@@ -44,8 +48,8 @@ public enum SocketTransport {
   /** Linux epoll, available if Netty's native library supports the processor. */
   EPOLL(EpollSocketChannel.class, EpollServerSocketChannel.class) {
     @Override
-    public IoHandlerFactory handlerFactory() {
-      return EpollIoHandler.newFactory(UNLIMITED_EVENTS, selectStrategy());
+    IoHandlerFactory handlerFactory(SelectStrategyFactory strategy) {
+      return EpollIoHandler.newFactory(UNLIMITED_EVENTS, strategy);
     }
 
     @Override
@@ -64,6 +68,7 @@ public enum SocketTransport {
   };
 
   private static final int UNLIMITED_EVENTS = 0;
+  private static final int ACCEPTS_PER_TURN = 128;
 
   private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
@@ -103,10 +108,39 @@ public enum SocketTransport {
   }
 
   /** Returns the factory for event loops of this transport. */
-  public abstract IoHandlerFactory handlerFactory();
+  public IoHandlerFactory handlerFactory() {
+    return handlerFactory(selectStrategy());
+  }
+
+  abstract IoHandlerFactory handlerFactory(SelectStrategyFactory strategy);
+
+  /** Returns a group with the one event loop of a node. The caller has to shut it down. */
+  public MultiThreadIoEventLoopGroup newNodeLoop() {
+    TakingTurns turns = new TakingTurns(selectStrategy().newSelectStrategy());
+    MultiThreadIoEventLoopGroup group =
+        new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("erl-node"), handlerFactory(() -> turns));
+    group.terminationFuture().addListener(ended -> turns.close());
+    return group;
+  }
 
   public Class<? extends Channel> socket() {
     return socket;
+  }
+
+  /**
+   * Prepares a server that runs on one event loop, and accepts many waiting connections in each
+   * turn.
+   */
+  public static ServerBootstrap server(EventLoop loop) {
+    ServerChannelRecvByteBufAllocator accepts = new ServerChannelRecvByteBufAllocator();
+    accepts.maxMessagesPerRead(ACCEPTS_PER_TURN);
+    // Otherwise Netty's epoll transport stops after the first connection, whatever the limit is.
+    accepts.respectMaybeMoreData(false);
+    return new ServerBootstrap()
+        .group(loop)
+        .channel(of(loop).serverSocket)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, accepts);
   }
 
   public Class<? extends ServerChannel> serverSocket() {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,8 @@ final class EpmdAnswers {
    * @param entry empty if the name is not registered
    */
   record Port(Optional<NodeEntry> entry) {}
+
+  private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
   private EpmdAnswers() {}
 
@@ -200,7 +203,7 @@ final class EpmdAnswers {
           "a line reads \"name NAME at port PORT\", got \"" + line + "\"", offset);
     }
     String port = line.substring(middle + LINE_MIDDLE.length());
-    if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 0xffff) {
+    if (!PORT.matcher(port).matches() || Integer.parseInt(port) > 0xffff) {
       throw new EpmdFormatException("a port is 0 to 65535, got \"" + port + "\"", offset);
     }
     return new RegisteredName(line.substring(LINE_START.length(), middle), Integer.parseInt(port));

@@ -4,6 +4,7 @@ import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.epmd.EpmdException.Kind;
+import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +36,11 @@ public final class EpmdClient {
   public EpmdClient(EventLoop loop, Duration timeout) {
     this.loop = loop;
     this.timeout = timeout;
+  }
+
+  /** Returns a client that waits {@code factor} times as long. */
+  EpmdClient withLongerTimeout(int factor) {
+    return new EpmdClient(loop, timeout.multipliedBy(factor));
   }
 
   /** Registers {@code entry} until either side closes the returned registration. */
@@ -112,13 +117,13 @@ public final class EpmdClient {
             .connect(call.epmd());
     Channel channel = connected.channel();
     Future<?> timer =
-        loop.schedule(
+        PatientTimeout.start(
+            loop,
+            timeout,
             () -> {
               call.fail(Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms");
               Channels.close(channel);
-            },
-            timeout.toNanos(),
-            TimeUnit.NANOSECONDS);
+            });
     connected.addListener(
         attempt -> {
           if (!attempt.isSuccess()) {

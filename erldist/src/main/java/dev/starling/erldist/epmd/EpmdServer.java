@@ -2,12 +2,9 @@ package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.internal.Eviction;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
@@ -24,8 +21,6 @@ import java.util.function.Predicate;
  * used on the event loop.
  */
 final class EpmdServer {
-  /** With Netty's default of 16, clients wait for many turns of a busy loop, and time out. */
-  private static final int ACCEPTS_PER_TURN = 256;
 
   private final EventLoop loop;
   private final EpmdDirectory directory;
@@ -61,12 +56,7 @@ final class EpmdServer {
   /** Listens on an additional address. Completes exceptionally if it cannot be bound. */
   CompletionStage<Void> listen(InetSocketAddress address) {
     CompletableFuture<Void> result = new CompletableFuture<>();
-    new ServerBootstrap()
-        .group(loop, loop)
-        .channel(SocketTransport.of(loop).serverSocket())
-        .option(
-            ChannelOption.RECVBUF_ALLOCATOR,
-            new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN))
+    SocketTransport.server(loop)
         .childHandler(
             new ChannelInitializer<SocketChannel>() {
               @Override

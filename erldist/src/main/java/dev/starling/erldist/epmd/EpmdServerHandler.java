@@ -2,6 +2,7 @@ package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,7 +16,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +53,7 @@ final class EpmdServerHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     received = ctx.alloc().buffer();
-    deadline =
-        ctx.executor()
-            .schedule(() -> Channels.close(ctx), requestTime.toNanos(), TimeUnit.NANOSECONDS);
+    deadline = PatientTimeout.start(ctx.executor(), requestTime, () -> Channels.close(ctx));
   }
 
   @Override

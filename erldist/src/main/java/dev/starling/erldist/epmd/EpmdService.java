@@ -111,6 +111,7 @@ public final class EpmdService implements NodeResolver {
     return result;
   }
 
+  /** Unlike the other methods, this one must be called on the event loop. */
   @Override
   public @Nullable InetSocketAddress guess(String node) {
     return resolver.guess(node);

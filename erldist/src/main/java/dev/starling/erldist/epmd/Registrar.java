@@ -28,6 +28,9 @@ final class Registrar {
 
   private static final long MAX_DELAY_MS = 1_000;
 
+  /** The node that served the EPMD is often the leader. To replace it as leader is more urgent. */
+  private static final long AFTER_LOSS_MS = 150;
+
   /** How long the first registration is retried while no EPMD can be reached or served. */
   private static final long NO_EPMD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -40,7 +43,7 @@ final class Registrar {
   /**
    * Number of attempts without a response after which the first registration fails. A busy EPMD
    * responds late, and a newly started JVM on a busy machine reads the response late. A server that
-   * is not an EPMD never responds.
+   * is not an EPMD never responds. Each attempt waits twice as long as the one before.
    */
   private static final int MAX_TIMEOUTS = 3;
 
@@ -87,6 +90,7 @@ final class Registrar {
   private void attempt() {
     nextAttempt = null;
     client
+        .withLongerTimeout(1 << timeouts)
         .register(epmd, entry)
         .whenComplete(
             (granted, failure) -> {
@@ -122,7 +126,7 @@ final class Registrar {
     registration = null;
     if (!closed) {
       LOG.log(Level.DEBUG, "the connection to the EPMD at {0} has ended", Addresses.text(epmd));
-      retry();
+      nextAttempt = loop.schedule(this::retry, AFTER_LOSS_MS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -178,7 +182,7 @@ final class Registrar {
       if (firstRefusalNanos == null) {
         firstRefusalNanos = nowNanos;
       }
-      return nowNanos - firstRefusalNanos < NAME_REFUSED_NANOS;
+      return nowNanos - firstRefusalNanos < (timeouts == 0 ? NAME_REFUSED_NANOS : NO_EPMD_NANOS);
     }
     if (isKind(failure, Kind.TIMEOUT)) {
       return ++timeouts < MAX_TIMEOUTS;

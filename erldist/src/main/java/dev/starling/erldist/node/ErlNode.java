@@ -112,8 +112,12 @@ public final class ErlNode implements AutoCloseable {
 
   /** Returns whether a node with a valid cookie has made {@code code} for {@code data}. */
   public boolean isAuthentic(byte[] data, byte[] code) {
-    return cookies.get().stream()
-        .anyMatch(cookie -> MessageDigest.isEqual(cookie.authenticate(data), code));
+    for (Cookie cookie : cookies.get()) {
+      if (MessageDigest.isEqual(cookie.authenticate(data), code)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public long creation() {

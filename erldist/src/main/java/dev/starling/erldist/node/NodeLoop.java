@@ -3,7 +3,6 @@ package dev.starling.erldist.node;
 import dev.starling.erldist.connection.SocketTransport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +18,7 @@ record NodeLoop(EventLoop eventLoop, @Nullable MultiThreadIoEventLoopGroup own) 
     if (shared != null) {
       return new NodeLoop(shared, null);
     }
-    MultiThreadIoEventLoopGroup group =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("erl-node"), SocketTransport.best().handlerFactory());
+    MultiThreadIoEventLoopGroup group = SocketTransport.best().newNodeLoop();
     return new NodeLoop(group.next(), group);
   }
 
