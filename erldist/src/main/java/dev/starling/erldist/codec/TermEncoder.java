@@ -49,11 +49,12 @@ public final class TermEncoder {
     boolean done = false;
     try {
       TermOutput output = new TermOutput(out);
-      if (withVersion) {
-        output.u8(Tag.VERSION);
-      }
-      write(term, output, 0);
-      output.finish();
+      int at = withVersion ? output.u8(0, Tag.VERSION) : 0;
+      // Nearly all messages are tuples. The JIT compiler inlines more without a level of recursion.
+      output.finish(
+          term instanceof TupleTerm tuple
+              ? writeTuple(tuple, output, at, 0)
+              : write(term, output, at, 0));
       done = true;
     } finally {
       if (!done) {
@@ -63,174 +64,156 @@ public final class TermEncoder {
   }
 
   /**
-   * Writes a term recursively. Scalars are written by a separate method, to keep the stack frame of
-   * each level small.
+   * Writes a term at a position of the output, and returns the next position. The most frequent
+   * terms come first, so that the JIT compiler can inline them into the loops over elements.
    */
-  private static void write(Term term, TermOutput out, int depth) {
-    if (term instanceof TupleTerm tuple) {
-      writeTuple(tuple, out, depth);
-    } else if (term instanceof ListTerm list) {
-      writeList(list, out, depth);
-    } else if (term instanceof MapTerm map) {
-      writeMap(map, out, depth);
-    } else if (term instanceof ImproperList list) {
-      writeImproperList(list, out, depth);
-    } else {
-      writeScalar(term, out);
-    }
-  }
-
-  private static void writeScalar(Term term, TermOutput out) {
+  private static int write(Term term, TermOutput out, int position, int depth) {
+    int at = out.makeRoom(position);
     if (term instanceof Atom atom) {
-      out.atom(atom);
+      return out.atom(at, atom);
     } else if (term instanceof IntegerTerm integer) {
-      writeInteger(integer, out);
+      return writeInteger(integer, out, at);
     } else if (term instanceof BinaryTerm binary) {
-      out.tagged32(Tag.BINARY, binary.length());
-      out.binary(binary);
+      return out.binary(out.tagged32(at, Tag.BINARY, binary.length()), binary);
     } else if (term instanceof FloatTerm number) {
-      out.tagged64(Tag.NEW_FLOAT, Double.doubleToRawLongBits(number.value()));
-    } else if (term instanceof BitString bits) {
-      out.tagged32(Tag.BIT_BINARY, bits.bytes().length());
-      out.u8(bits.lastBits());
-      out.binary(bits.bytes());
-    } else {
-      writeIdentifier(term, out);
+      return out.i64(out.u8(at, Tag.NEW_FLOAT), Double.doubleToRawLongBits(number.value()));
+    } else if (term instanceof TupleTerm tuple) {
+      return writeTuple(tuple, out, at, depth);
+    } else if (term instanceof MapTerm map) {
+      return writeMap(map, out, at, depth);
+    } else if (term instanceof ListTerm list) {
+      return writeList(list, out, at, depth);
+    } else if (term instanceof ImproperList list) {
+      return writeImproperList(list, out, at, depth);
     }
+    return writeRare(term, out, at);
   }
 
-  private static void writeIdentifier(Term term, TermOutput out) {
+  private static int writeRare(Term term, TermOutput out, int start) {
     if (term instanceof Pid pid) {
-      out.u8(Tag.NEW_PID);
-      out.atom(pid.node());
-      out.i32((int) pid.id());
-      out.i32((int) pid.serial());
-      out.i32((int) pid.creation());
+      int at = out.atom(out.u8(start, Tag.NEW_PID), pid.node());
+      at = out.i32(at, (int) pid.id());
+      at = out.i32(at, (int) pid.serial());
+      return out.i32(at, (int) pid.creation());
     } else if (term instanceof Reference reference) {
-      writeReference(reference, out);
+      return writeReference(reference, out, start);
     } else if (term instanceof PortId port) {
-      writePort(port, out);
+      return writePort(port, out, start);
+    } else if (term instanceof BitString bits) {
+      int at = out.tagged32(start, Tag.BIT_BINARY, bits.bytes().length());
+      return out.binary(out.u8(at, bits.lastBits()), bits.bytes());
     } else if (term instanceof ExportFun export) {
-      out.u8(Tag.EXPORT);
-      out.atom(export.module());
-      out.atom(export.function());
-      out.tagged8(Tag.SMALL_INTEGER, export.arity());
-    } else if (term instanceof OpaqueFun fun) {
-      out.binary(fun.encoded());
+      int at = out.atom(out.u8(start, Tag.EXPORT), export.module());
+      return out.tagged8(out.atom(at, export.function()), Tag.SMALL_INTEGER, export.arity());
     }
+    return out.binary(start, ((OpaqueFun) term).encoded());
   }
 
-  private static void writeInteger(IntegerTerm integer, TermOutput out) {
+  private static int writeInteger(IntegerTerm integer, TermOutput out, int at) {
     BigInteger big = integer.big();
     if (big != null) {
-      writeBig(big, out);
-      return;
+      return writeBig(big, out, at);
     }
     long value = integer.small();
     if (integer.isByte()) {
-      out.tagged8(Tag.SMALL_INTEGER, (int) value);
-    } else if (value == (int) value) {
-      out.tagged32(Tag.INTEGER, (int) value);
-    } else {
-      writeLong(value, out);
+      return out.tagged8(at, Tag.SMALL_INTEGER, (int) value);
     }
+    return value == (int) value
+        ? out.tagged32(at, Tag.INTEGER, (int) value)
+        : writeLong(value, out, at);
   }
 
-  private static void writeLong(long value, TermOutput out) {
+  private static int writeLong(long value, TermOutput out, int start) {
     // Math.abs(Long.MIN_VALUE) is negative, but correct as an unsigned number.
     long magnitude = Math.abs(value);
-    int bytes = Long.BYTES - Long.numberOfLeadingZeros(magnitude) / Byte.SIZE;
-    out.tagged8(Tag.SMALL_BIG, bytes);
-    out.u8(value < 0 ? 1 : 0);
-    for (int i = 0; i < bytes; i++) {
-      out.u8((int) (magnitude >>> (Byte.SIZE * i)));
-    }
+    int zeroBytes = Long.numberOfLeadingZeros(magnitude) / Byte.SIZE;
+    int at = out.tagged8(start, Tag.SMALL_BIG, Long.BYTES - zeroBytes);
+    at = out.u8(at, value < 0 ? 1 : 0);
+    return out.i64(at, Long.reverseBytes(magnitude)) - zeroBytes;
   }
 
-  private static void writeBig(BigInteger value, TermOutput out) {
+  private static int writeBig(BigInteger value, TermOutput out, int start) {
     byte[] bytes = value.abs().toByteArray();
     int leading = bytes[0] == 0 ? 1 : 0;
     int length = bytes.length - leading;
-    if (length <= 0xff) {
-      out.tagged8(Tag.SMALL_BIG, length);
-    } else {
-      out.tagged32(Tag.LARGE_BIG, length);
-    }
-    out.u8(value.signum() < 0 ? 1 : 0);
+    int at =
+        length <= 0xff
+            ? out.tagged8(start, Tag.SMALL_BIG, length)
+            : out.tagged32(start, Tag.LARGE_BIG, length);
+    at = out.u8(at, value.signum() < 0 ? 1 : 0);
     for (int i = bytes.length - 1; i >= leading; i--) {
-      out.u8(bytes[i]);
+      at = out.u8(out.makeRoom(at), bytes[i]);
     }
+    return at;
   }
 
-  private static void writeTuple(TupleTerm tuple, TermOutput out, int depth) {
+  private static int writeTuple(TupleTerm tuple, TermOutput out, int start, int depth) {
     int arity = tuple.arity();
     checkDepth(depth, arity);
-    if (arity <= 0xff) {
-      out.tagged8(Tag.SMALL_TUPLE, arity);
-    } else {
-      out.tagged32(Tag.LARGE_TUPLE, arity);
-    }
+    int at =
+        arity <= 0xff
+            ? out.tagged8(start, Tag.SMALL_TUPLE, arity)
+            : out.tagged32(start, Tag.LARGE_TUPLE, arity);
     for (int i = 0; i < arity; i++) {
-      write(tuple.get(i), out, depth + 1);
+      at = write(tuple.get(i), out, at, depth + 1);
     }
+    return at;
   }
 
-  private static void writeList(ListTerm list, TermOutput out, int depth) {
+  private static int writeList(ListTerm list, TermOutput out, int start, int depth) {
     int size = list.size();
     if (size == 0) {
-      out.u8(Tag.NIL);
-    } else if (size <= MAX_STRING_LENGTH && list.isBytes()) {
-      out.tagged16(Tag.STRING, size);
-      out.string(list);
-    } else {
-      checkDepth(depth, size);
-      out.tagged32(Tag.LIST, size);
-      for (int i = 0; i < size; i++) {
-        write(list.get(i), out, depth + 1);
-      }
-      out.u8(Tag.NIL);
+      return out.u8(start, Tag.NIL);
     }
+    if (size <= MAX_STRING_LENGTH && list.isBytes()) {
+      byte[] bytes = new byte[size];
+      list.copyBytes(bytes, 0);
+      return out.binary(out.tagged16(start, Tag.STRING, size), BinaryTerm.wrap(bytes));
+    }
+    checkDepth(depth, size);
+    int at = out.tagged32(start, Tag.LIST, size);
+    for (int i = 0; i < size; i++) {
+      at = write(list.get(i), out, at, depth + 1);
+    }
+    return out.u8(out.makeRoom(at), Tag.NIL);
   }
 
-  private static void writeImproperList(ImproperList list, TermOutput out, int depth) {
+  private static int writeImproperList(ImproperList list, TermOutput out, int start, int depth) {
     checkDepth(depth, list.size());
-    out.tagged32(Tag.LIST, list.size());
+    int at = out.tagged32(start, Tag.LIST, list.size());
     for (int i = 0; i < list.size(); i++) {
-      write(list.get(i), out, depth + 1);
+      at = write(list.get(i), out, at, depth + 1);
     }
-    write(list.tail(), out, depth + 1);
+    return write(list.tail(), out, at, depth + 1);
   }
 
-  private static void writeMap(MapTerm map, TermOutput out, int depth) {
+  private static int writeMap(MapTerm map, TermOutput out, int start, int depth) {
     int size = map.size();
     checkDepth(depth, size);
-    out.tagged32(Tag.MAP, size);
+    int at = out.tagged32(start, Tag.MAP, size);
     for (int i = 0; i < size; i++) {
-      write(map.keyAt(i), out, depth + 1);
-      write(map.valueAt(i), out, depth + 1);
+      at = write(map.keyAt(i), out, at, depth + 1);
+      at = write(map.valueAt(i), out, at, depth + 1);
     }
+    return at;
   }
 
-  private static void writePort(PortId port, TermOutput out) {
+  private static int writePort(PortId port, TermOutput out, int start) {
     // Like OTP, uses the 64-bit form only if the id needs it.
     boolean small = port.id() >= 0 && port.id() <= MAX_NEW_PORT_ID;
-    out.u8(small ? Tag.NEW_PORT : Tag.V4_PORT);
-    out.atom(port.node());
-    if (small) {
-      out.i32((int) port.id());
-    } else {
-      out.i64(port.id());
-    }
-    out.i32((int) port.creation());
+    int at = out.atom(out.u8(start, small ? Tag.NEW_PORT : Tag.V4_PORT), port.node());
+    at = small ? out.i32(at, (int) port.id()) : out.i64(at, port.id());
+    return out.i32(at, (int) port.creation());
   }
 
-  private static void writeReference(Reference reference, TermOutput out) {
-    out.tagged16(Tag.NEWER_REFERENCE, reference.wordCount());
-    out.atom(reference.node());
-    out.i32((int) reference.creation());
+  private static int writeReference(Reference reference, TermOutput out, int start) {
+    int at = out.tagged16(start, Tag.NEWER_REFERENCE, reference.wordCount());
+    at = out.atom(at, reference.node());
+    at = out.i32(at, (int) reference.creation());
     for (int i = 0; i < reference.wordCount(); i++) {
-      out.i32(reference.word(i));
+      at = out.i32(at, reference.word(i));
     }
+    return at;
   }
 
   private static void checkDepth(int depth, int size) {

@@ -3,21 +3,21 @@ package dev.starling.erldist.codec;
 import dev.starling.erldist.bytes.BigEndian;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
-import dev.starling.erldist.term.ListTerm;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.FastThreadLocal;
 
 /**
- * Appends encoded values to a buffer. They become readable when {@link #finish} advances the writer
- * index.
+ * Appends encoded values to a buffer, through a window of a few KiB. Writing direct memory value by
+ * value would be several times slower. Long binaries are copied without the window.
  *
- * <p>Writes use an array: the array of a heap buffer, or a window of a few KiB that is appended to
- * a direct buffer whenever it is full. Writing direct memory value by value would be several times
- * slower. Long binaries are copied without the window.
+ * <p>Each method takes the position in the window and returns the next one, so that the position
+ * stays in a register. Only {@link #makeRoom} and {@link #binary} check for space.
  */
 final class TermOutput {
   private static final int WINDOW_BYTES = 8 * 1024;
-  private static final int MIN_GROWTH_BYTES = 256;
+
+  /** Enough for any term without its elements and binary data. The longest has two atoms. */
+  private static final int ROOM_BYTES = 2 * Atom.MAX_BYTES + 64;
 
   private static final FastThreadLocal<byte[]> WINDOW =
       new FastThreadLocal<>() {
@@ -28,146 +28,80 @@ final class TermOutput {
       };
 
   private final ByteBuf out;
-  private final boolean windowed;
-  private byte[] window;
-  private int start;
-  private int position;
-  private int end;
+  private final byte[] window = WINDOW.get();
 
   TermOutput(ByteBuf out) {
     this.out = out;
-    // A composite buffer with one component has an array, but loses it when it grows.
-    windowed = !(out.hasArray() && out.isContiguous());
-    if (windowed) {
-      window = WINDOW.get();
-      end = window.length;
-    } else {
-      window = out.array();
-      takeBounds();
+  }
+
+  /** Makes room for one term. */
+  int makeRoom(int at) {
+    return at <= WINDOW_BYTES - ROOM_BYTES ? at : moveWindow(at, 0);
+  }
+
+  /** Appends the rest of the window to the buffer. */
+  void finish(int at) {
+    out.writeBytes(window, 0, at);
+  }
+
+  /** Empties the window, and makes room for {@code following} more bytes in the buffer. */
+  private int moveWindow(int at, int following) {
+    if (out.isContiguous() && out.writableBytes() - at < following) {
+      // Doubles the capacity, because Netty extends buffers above 4 MiB by only 4 MiB at a time.
+      out.ensureWritable(Math.min(out.writerIndex(), out.maxWritableBytes()));
     }
+    finish(at);
+    return 0;
   }
 
-  private void takeBounds() {
-    start = out.arrayOffset() + out.writerIndex();
-    position = start;
-    end = start + out.writableBytes();
+  int u8(int at, int value) {
+    window[at] = (byte) value;
+    return at + 1;
   }
 
-  void finish() {
-    if (windowed) {
-      out.writeBytes(window, 0, position);
-      position = 0;
-    } else {
-      out.writerIndex(out.writerIndex() + position - start);
-      start = position;
-    }
+  int i32(int at, int value) {
+    BigEndian.putInt(window, at, value);
+    return at + Integer.BYTES;
   }
 
-  /**
-   * Ensures space for {@code length} more bytes, which must fit into the window if there is one.
-   */
-  private void reserve(int length) {
-    if (length > end - position) {
-      grow(length);
-    }
+  int i64(int at, long value) {
+    BigEndian.putLong(window, at, value);
+    return at + Long.BYTES;
   }
 
-  private void grow(int length) {
-    finish();
-    if (!windowed) {
-      ensureWritable(length);
-      window = out.array();
-      takeBounds();
-    }
+  int tagged8(int at, int tag, int value) {
+    return u8(u8(at, tag), value);
   }
 
-  /** Doubles the capacity, because Netty extends buffers above 4 MiB by only 4 MiB at a time. */
-  private void ensureWritable(int length) {
-    int wish = Math.max(MIN_GROWTH_BYTES, out.writerIndex());
-    out.ensureWritable(Math.max(length, Math.min(wish, out.maxWritableBytes())));
+  int tagged16(int at, int tag, int value) {
+    return u8(tagged8(at, tag, value >> Byte.SIZE), value);
   }
 
-  void u8(int value) {
-    reserve(1);
-    window[position++] = (byte) value;
+  int tagged32(int at, int tag, int value) {
+    return i32(u8(at, tag), value);
   }
 
-  void i32(int value) {
-    reserve(Integer.BYTES);
-    BigEndian.putInt(window, position, value);
-    position += Integer.BYTES;
-  }
-
-  void i64(long value) {
-    reserve(Long.BYTES);
-    BigEndian.putLong(window, position, value);
-    position += Long.BYTES;
-  }
-
-  void tagged8(int tag, int value) {
-    reserve(1 + Byte.BYTES);
-    window[position] = (byte) tag;
-    window[position + 1] = (byte) value;
-    position += 1 + Byte.BYTES;
-  }
-
-  void tagged16(int tag, int value) {
-    reserve(1 + Short.BYTES);
-    window[position] = (byte) tag;
-    BigEndian.putShort(window, position + 1, (short) value);
-    position += 1 + Short.BYTES;
-  }
-
-  void tagged32(int tag, int value) {
-    reserve(1 + Integer.BYTES);
-    window[position] = (byte) tag;
-    BigEndian.putInt(window, position + 1, value);
-    position += 1 + Integer.BYTES;
-  }
-
-  void tagged64(int tag, long value) {
-    reserve(1 + Long.BYTES);
-    window[position] = (byte) tag;
-    BigEndian.putLong(window, position + 1, value);
-    position += 1 + Long.BYTES;
-  }
-
-  void atom(Atom atom) {
+  int atom(int at, Atom atom) {
     int length = atom.utf8Length();
-    if (length <= 0xff) {
-      tagged8(Tag.SMALL_ATOM_UTF8, length);
+    int name =
+        length <= 0xff
+            ? tagged8(at, Tag.SMALL_ATOM_UTF8, length)
+            : tagged16(at, Tag.ATOM_UTF8, length);
+    if (length <= Long.BYTES) {
+      BigEndian.putLong(window, name, atom.utf8Prefix());
     } else {
-      tagged16(Tag.ATOM_UTF8, length);
+      atom.copyUtf8(window, name);
     }
-    reserve(length);
-    atom.copyUtf8(window, position);
-    position += length;
+    return name + length;
   }
 
-  void binary(BinaryTerm binary) {
-    int length = binary.length();
-    if (windowed && length > window.length) {
-      finish();
+  int binary(int at, BinaryTerm binary) {
+    if (binary.length() > WINDOW_BYTES - at) {
+      int start = moveWindow(at, binary.length());
       out.writeBytes(binary.toByteBuffer());
-      return;
+      return start;
     }
-    reserve(length);
-    binary.copyTo(window, position);
-    position += length;
-  }
-
-  /** Writes the elements of a list of bytes. */
-  void string(ListTerm list) {
-    int length = list.size();
-    if (windowed && length > window.length) {
-      byte[] bytes = new byte[length];
-      list.copyBytes(bytes, 0);
-      finish();
-      out.writeBytes(bytes);
-      return;
-    }
-    reserve(length);
-    list.copyBytes(window, position);
-    position += length;
+    binary.copyTo(window, at);
+    return at + binary.length();
   }
 }

@@ -26,12 +26,6 @@ final class TermPieces extends CompositeByteBuf {
     super(UnpooledByteBufAllocator.DEFAULT, false, Integer.MAX_VALUE);
   }
 
-  /** Always false, even for an empty buffer that would otherwise have an array. */
-  @Override
-  public boolean hasArray() {
-    return false;
-  }
-
   @Override
   public CompositeByteBuf writeBytes(byte[] source) {
     return writeBytes(source, 0, source.length);

@@ -67,6 +67,11 @@ public final class Atom implements Term {
     return utf8.length;
   }
 
+  /** Returns the first eight bytes of the name in UTF-8, big-endian and padded with zeros. */
+  public long utf8Prefix() {
+    return prefix;
+  }
+
   /** Copies the name in UTF-8 to {@code target}, starting at {@code index}. */
   public void copyUtf8(byte[] target, int index) {
     System.arraycopy(utf8, 0, target, index, utf8.length);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.ExportFun;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
@@ -78,6 +79,16 @@ class TermRoundTripTest {
     assertEquals(0, heap.readableBytes() + direct.readableBytes());
     heap.release();
     direct.release();
+  }
+
+  @Test
+  void theLongestTermsFitAtEachPositionOfTheWindow() throws Exception {
+    Atom longest = Atom.of("😀".repeat(Atom.MAX_CHARACTERS));
+    Term export = new ExportFun(longest, longest, 1);
+    for (int before = 6_000; before < 8_200; before++) {
+      Term term = TupleTerm.of(ListTerm.of(BinaryTerm.wrap(new byte[before])), export, Atom.OK);
+      assertArrayEquals(SpecificationEncoder.current(term), Buffers.DIRECT.encode(term));
+    }
   }
 
   /**
