@@ -274,7 +274,10 @@ final class GossipSocket implements Closeable {
     // address only shows whether it was loopback.
     InetAddress address = source.getAddress();
     boolean isLoopback = address.isLoopbackAddress() || loopbackAddresses.contains(address);
-    boolean isWanted = targets.stream().anyMatch(target -> target.isLoopback == isLoopback);
+    boolean isWanted = false;
+    for (Target target : targets) {
+      isWanted |= target.isLoopback == isLoopback;
+    }
     return new Received(
         Arrays.copyOf(buffer.array(), buffer.position()),
         address,

@@ -34,6 +34,11 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
    */
   static final int DATAGRAMS_PER_SECOND = 10_000;
 
+  /**
+   * Repeated heartbeats are read in batches, because waking for one takes longer than reading it.
+   */
+  private static final long BATCH_NANOS = 200_000_000;
+
   private static final int MAX_INTERVAL_MS = 5_000;
   private static final long FLOOD_REPORT_INTERVAL_NANOS = SightingFilter.VALIDITY.toNanos();
   private static final long MIN_ANSWER_INTERVAL_NANOS = 1_000_000_000;
@@ -46,6 +51,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private final Selector selector;
   private final Thread thread = new Thread(this::run, "starling-gossip");
   private final SightingFilter sightings = new SightingFilter(System.nanoTime());
+  private final RepeatedHeartbeats repeated = new RepeatedHeartbeats();
   private final ConcurrentMap<GossipCount, Long> counts = new ConcurrentHashMap<>();
 
   private @Nullable GossipSocket socket;
@@ -53,6 +59,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private @Nullable String reportedProblem;
   private @Nullable Long lastFloodReportNanos;
   private @Nullable Long lastPostponedNanos;
+  private long nextReadNanos = System.nanoTime();
   private long nextHeartbeatNanos;
   private long lastHeartbeatNanos;
 
@@ -109,7 +116,9 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
           long intervalMs = random.nextInt(1, MAX_INTERVAL_MS + 1);
           nextHeartbeatNanos = now + TimeUnit.MILLISECONDS.toNanos(intervalMs);
         }
-        await(nextHeartbeatNanos - now, budget.nanosUntilAvailable(now));
+        await(
+            nextHeartbeatNanos - now,
+            Math.max(budget.nanosUntilAvailable(now), nextReadNanos - now));
         receive(budget);
       }
     } catch (IOException e) {
@@ -123,7 +132,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
    * Waits for a datagram or the next heartbeat.
    *
    * @param heartbeatNanos time until the next heartbeat
-   * @param budgetNanos time until the rate limit allows to read a datagram; 0 if it does now
+   * @param budgetNanos time until the next datagram may be read; 0 if it may now
    */
   private void await(long heartbeatNanos, long budgetNanos) throws IOException {
     long nanos = heartbeatNanos;
@@ -132,7 +141,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       nanos = budgetNanos > 0 ? Math.min(nanos, budgetNanos) : nanos;
     }
     // select(0) would wait without a timeout.
-    selector.select(Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos)));
+    selector.select(Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos)) + 1);
     selector.selectedKeys().clear();
   }
 
@@ -204,6 +213,16 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       }
       plain = opened;
     }
+    long nowNanos = System.nanoTime();
+    if (repeated.canSkip(plain, nowNanos)) {
+      increment(GossipCount.HEARD);
+      nextReadNanos = nowNanos + BATCH_NANOS;
+    } else {
+      handlePlain(datagram, plain, nowNanos);
+    }
+  }
+
+  private void handlePlain(GossipSocket.Received datagram, byte[] plain, long nowNanos) {
     Heartbeat heartbeat = Heartbeat.decode(plain);
     if (heartbeat == null) {
       increment(GossipCount.MALFORMED);
@@ -224,7 +243,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     } else {
       boolean isSource =
           heartbeat.proof.length == 0 || HeartbeatProof.includes(heartbeat, datagram.source);
-      handleHeartbeat(node, isSource ? datagram.source : null, System.nanoTime());
+      handleHeartbeat(plain, node, isSource ? datagram.source : null, nowNanos);
     }
   }
 
@@ -248,18 +267,18 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   /**
    * @param source null if the node did not say that it sends from there
    */
-  private void handleHeartbeat(String node, @Nullable InetAddress source, long nowNanos) {
+  private void handleHeartbeat(
+      byte[] plain, String node, @Nullable InetAddress source, long nowNanos) {
     increment(GossipCount.HEARD);
     switch (sightings.receive(node, nowNanos)) {
-      case REPORT ->
-          notifyContext(
-              () -> {
-                if (source == null) {
-                  context.found(node, SightingFilter.VALIDITY);
-                } else {
-                  context.found(node, SightingFilter.VALIDITY, source);
-                }
-              });
+      case REPORT -> {
+        if (source == null) {
+          notifyContext(() -> context.found(node, SightingFilter.VALIDITY));
+        } else {
+          repeated.reported(plain, nowNanos);
+          notifyContext(() -> context.found(node, SightingFilter.VALIDITY, source));
+        }
+      }
       case TOO_SOON -> {}
       case POSTPONED -> {
         increment(GossipCount.POSTPONED);
