@@ -309,6 +309,7 @@ public final class VersionVector {
 
   /** Returns whether this vector knows every change that {@code that} knows. */
   public boolean covers(VersionVector that) {
+    // Vectors share their counters only if they have equal replicas, too.
     if (counters == that.counters) {
       return true;
     }

@@ -137,11 +137,12 @@ final class DeltaSender {
    * send.
    */
   private boolean send(Now now, SyncPeer peer) {
+    List<String> origins = fanout.origins(peer.node);
     DeltaLog.Batch batch =
         replica.records.lacking(
             replica.vector(),
             peer.expectedVector,
-            origin -> peer.wantsAll || fanout.isTarget(origin.node(), peer.node),
+            origin -> peer.wantsAll || origins.contains(origin.node()),
             MAX_BATCH_BYTES);
     if (batch.behind()) {
       peer.waits = true;

@@ -1,13 +1,8 @@
 package dev.starling.core.overlay;
 
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /**
  * Selects the members to which this node sends a change immediately.
@@ -24,85 +19,76 @@ final class Fanout {
   static final int CHILDREN = 8;
 
   private final String self;
-  private final Set<String> peers = new HashSet<>();
 
-  /** The sorted names of all members, including this node; empty if it has to be rebuilt. */
+  /** The sorted names of all members, including this node. */
   private final List<String> ring = new ArrayList<>();
-
-  /** The index of each name in {@link #ring}. */
-  private final Map<String, Integer> indexes = new HashMap<>();
 
   Fanout(String self) {
     this.self = self;
+    ring.add(self);
   }
 
   void add(String peer) {
-    peers.add(peer);
-    ring.clear();
+    int index = indexOf(peer);
+    if (index < 0) {
+      ring.add(-index - 1, peer);
+    }
   }
 
   void remove(String peer) {
-    peers.remove(peer);
-    ring.clear();
+    ring.remove(peer);
   }
 
   /** Returns the members to which this node sends the changes of {@code origin}. */
-  Collection<String> targets(String origin) {
-    if (peers.size() <= MAX_DIRECT) {
+  List<String> targets(String origin) {
+    if (isDirect()) {
       return origin.equals(self) ? others() : List.of();
     }
-    int size = ring().size();
     int root = indexOf(origin);
     if (root < 0) {
       return List.of();
     }
-    int depth = Math.floorMod(indexOf(self) - root, size);
-    List<String> children = new ArrayList<>(CHILDREN);
-    for (int i = 1; i <= CHILDREN; i++) {
-      long child = (long) depth * CHILDREN + i;
-      if (child < size) {
-        children.add(ring.get((int) ((root + child) % size)));
-      }
+    int first = Math.floorMod(indexOf(self) - root, ring.size()) * CHILDREN + 1;
+    List<String> children = new ArrayList<>();
+    for (int child = first; child < Math.min(first + CHILDREN, ring.size()); child++) {
+      children.add(ring.get((root + child) % ring.size()));
     }
     return children;
   }
 
-  boolean isTarget(String origin, String peer) {
-    if (peers.size() <= MAX_DIRECT) {
-      return origin.equals(self);
+  /**
+   * Returns the nodes whose changes this node sends to a member: the inverse of {@link #targets}.
+   */
+  List<String> origins(String peer) {
+    if (isDirect()) {
+      return List.of(self);
     }
-    int root = indexOf(origin);
-    if (root < 0) {
-      return false;
+    int own = indexOf(self);
+    int distance = Math.floorMod(indexOf(peer) - own, ring.size());
+    List<String> origins = new ArrayList<>();
+    // In a tree, child i of the node at a position is at position * CHILDREN + i.
+    for (int i = 1; i <= Math.min(CHILDREN, distance); i++) {
+      int position = (distance - i) / (CHILDREN - 1);
+      int child = position + distance;
+      if (child == position * CHILDREN + i && child < ring.size()) {
+        origins.add(ring.get(Math.floorMod(own - position, ring.size())));
+      }
     }
-    int size = ring().size();
-    int parent = Math.floorMod(indexOf(self) - root, size);
-    int child = Math.floorMod(indexOf(peer) - root, size);
-    return child > 0 && (child - 1) / CHILDREN == parent;
+    return origins;
+  }
+
+  private boolean isDirect() {
+    return ring.size() - 1 <= MAX_DIRECT;
   }
 
   private List<String> others() {
-    List<String> others = new ArrayList<>(ring());
+    List<String> others = new ArrayList<>(ring);
     others.remove(self);
     return others;
   }
 
-  private List<String> ring() {
-    if (ring.isEmpty()) {
-      ring.addAll(peers);
-      ring.add(self);
-      ring.sort(Comparator.naturalOrder());
-      indexes.clear();
-      for (String node : ring) {
-        indexes.put(node, indexes.size());
-      }
-    }
-    return ring;
-  }
-
   /** Returns the index of a node in the ring; negative if it is not a member. */
   private int indexOf(String node) {
-    ring();
-    return indexes.getOrDefault(node, -1);
+    return Collections.binarySearch(ring, node);
   }
 }

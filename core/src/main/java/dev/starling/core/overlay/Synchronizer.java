@@ -27,6 +27,7 @@ final class Synchronizer {
   private final TacticalOverlay.Effects effects;
   private final DeltaSender deltas;
   private final VectorSender vectors;
+  private final ReceivedSummaries summaries = new ReceivedSummaries();
   private final SnapshotTransfer transfer;
   private final IncarnationRetirement retirement;
   private final long syncNanos;
@@ -130,6 +131,7 @@ final class Synchronizer {
     SyncPeer peer = peers.remove(node);
     if (peer != null) {
       deltas.handleDisconnected(peer);
+      summaries.discard(peer);
       asking.remove(peer);
       replica.expiry.setMembers(peers.size());
       transfer.handleDisconnected(now, node);
@@ -217,11 +219,11 @@ final class Synchronizer {
 
     @Override
     public void handle(OverlayMessage.Summary summary) {
-      VersionVector ours = replica.vector();
-      if (ours.digest() == summary.vectorDigest()) {
-        handle(new OverlayMessage.State(true, ours, summary.digest(), summary.clockMillis()));
+      OverlayMessage.State state = summaries.expand(summary, replica.vector());
+      if (state == null) {
+        summaries.postpone(now, peer, summary);
       } else {
-        effects.send(peer.node, new OverlayMessage.StateRequest());
+        handle(state);
       }
     }
 
@@ -299,6 +301,7 @@ final class Synchronizer {
   }
 
   private void handleState(Now now, SyncPeer peer, OverlayMessage.State state) {
+    summaries.discard(peer);
     boolean mayWrite = effects.mayWrite(peer.node);
     if (mayWrite) {
       replica.clocks.update(now, peer.node, state.clockMillis());
@@ -399,6 +402,7 @@ final class Synchronizer {
    */
   private void changed(Now now) {
     deltas.countChange(now);
+    summaries.ownVectorChanged(replica.vector());
     vectors.changed(now);
   }
 
@@ -409,6 +413,14 @@ final class Synchronizer {
 
   void advance(Now now) {
     deltas.advance(now);
+    for (var due = summaries.pollDue(now); due != null; due = summaries.pollDue(now)) {
+      OverlayMessage.State state = summaries.expand(due.summary(), replica.vector());
+      if (state == null) {
+        effects.send(due.peer().node, new OverlayMessage.StateRequest());
+      } else {
+        handleMessage(now, due.peer().node, state);
+      }
+    }
     for (SyncPeer peer : List.copyOf(asking)) {
       ask(now, peer);
     }
@@ -424,6 +436,7 @@ final class Synchronizer {
       until = Math.min(until, peer.askNanos - now.nanos());
     }
     until = Math.min(until, retirement.untilNextNanos(now, replica.vector(), replica.self()));
+    until = Math.min(until, summaries.untilNextNanos(now));
     return Math.min(until, transfer.untilNextNanos(now));
   }
 

@@ -5,7 +5,6 @@ import dev.starling.crdt.HybridClock;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Corrects the wall clock of this node by those of the other members. If it differs from the median
@@ -32,7 +31,8 @@ final class WallClocks {
   /** The same times, ascending. Only the first {@code others.size()} elements are used. */
   private final long[] sorted = new long[MAX_OTHERS + 1];
 
-  private @Nullable Long originNanos;
+  private boolean started;
+  private long originNanos;
 
   void update(Now now, String node, long clockMillis) {
     drop(node);
@@ -84,11 +84,10 @@ final class WallClocks {
   }
 
   private long sinceMillis(Now now) {
-    Long origin = originNanos;
-    if (origin == null) {
-      origin = now.nanos();
-      originNanos = origin;
+    if (!started) {
+      started = true;
+      originNanos = now.nanos();
     }
-    return (now.nanos() - origin) / NANOS;
+    return (now.nanos() - originNanos) / NANOS;
   }
 }

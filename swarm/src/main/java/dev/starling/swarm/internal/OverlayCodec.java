@@ -189,7 +189,8 @@ final class OverlayCodec {
   }
 
   private static Replica readReplica(TupleTerm entry, FieldReader in) throws FieldException {
-    return Replica.of(in.refusals.name(entry.get(0)), FieldReader.integer("replica", entry.get(1)));
+    return ReplicaCache.shared(
+        Replica.of(in.refusals.name(entry.get(0)), FieldReader.integer("replica", entry.get(1))));
   }
 
   private static void putLives(OverlayMessage.RemainingLives message, FieldWriter out) {
