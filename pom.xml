@@ -53,7 +53,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
 
-    <!-- The module lint runs Error Prone for most others. A module runs it itself by setting compiler.checks to it. -->
+    <!-- The module lint runs Error Prone for most others. The rest set compiler.checks to errorprone.checks. -->
     <errorprone.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.starling -Xep:NullAway:ERROR</errorprone.checks>
     <compiler.checks>-Xlint</compiler.checks>
 

@@ -183,6 +183,7 @@ public final class SwarmCore implements Timed {
   @Override
   public void advance(Now now) {
     if (!sessions.hasLeft()) {
+      monitor.expectManyMembers(connector.isJoiningLargeSwarm());
       timed.forEach(each -> each.advance(now));
     }
   }
@@ -375,6 +376,16 @@ public final class SwarmCore implements Timed {
     @Override
     public boolean hasAnsweredRecently(Now now, String node) {
       return monitor.hasAnsweredRecently(now, node);
+    }
+
+    @Override
+    public void measureAgain(String node) {
+      monitor.measureAgain(node);
+    }
+
+    @Override
+    public boolean isJoiningLargeSwarm() {
+      return connector.isJoiningLargeSwarm();
     }
 
     @Override

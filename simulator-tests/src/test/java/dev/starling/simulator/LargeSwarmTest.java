@@ -94,6 +94,19 @@ class LargeSwarmTest {
     assertTrue(swarm.advanceUntil(swarm::isFullyConnected, Duration.ofSeconds(70)));
   }
 
+  /** A rare ping that is sent after the node has stopped must not delay the suspicion. */
+  @Test
+  void suspendedNodesAreSuspectInTimeWheneverTheyWerePingedLast() {
+    form(NODES);
+    for (int i = 0; i < 6; i++) {
+      swarm.stop("n" + i);
+      swarm.advance(Duration.ofMillis(5_510));
+      assertAllSee("n" + i, NodeStatus.SUSPECT);
+      swarm.resume("n" + i);
+      swarm.advance(Duration.ofSeconds(2));
+    }
+  }
+
   @Test
   void manyNodesSuspendedAtOnceAreAllDetected() {
     form(NODES);

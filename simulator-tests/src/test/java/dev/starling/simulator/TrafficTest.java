@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.World;
@@ -69,6 +70,37 @@ class TrafficTest {
 
     long withAll = bytesOfWrites();
     assertTrue(withAll < 1.1 * withOne, withAll + " bytes instead of " + withOne);
+  }
+
+  @Test
+  void aLinkThatWasSlowAtFirstIsMeasuredAgainWhenItIsNeeded() {
+    join(70);
+    swarm.add("late");
+    List<String> others = swarm.nodes().stream().filter(node -> !node.equals("late")).toList();
+    others.forEach(node -> swarm.setLatency("late", node, Duration.ofMillis(400)));
+    swarm.start("late");
+    assertTrue(swarm.advanceUntil(swarm::isFullyConnected, Duration.ofSeconds(20)));
+    swarm.advance(Duration.ofSeconds(1));
+    others.forEach(node -> swarm.setLatency("late", node, Duration.ofMillis(1)));
+    assertTrue(poorLinksOf("late") > others.size() / 2);
+
+    swarm
+        .requireProcess("late")
+        .input(
+            CoreInput.of(CoreInput.Kind.SEND, "late"),
+            (core, now) ->
+                others.forEach(
+                    node ->
+                        core.comms().send(now, node, Value.of(1), Priority.NORMAL, outcome -> {})));
+    swarm.advance(Duration.ofSeconds(8));
+
+    assertEquals(0, poorLinksOf("late"));
+  }
+
+  private long poorLinksOf(String node) {
+    return swarm.requireProcess(node).core().comms().links().stream()
+        .filter(link -> !link.quality().carries(Priority.NORMAL))
+        .count();
   }
 
   @Test

@@ -110,7 +110,7 @@ public final class Rights {
 
   /** Returns whether a node has a right. */
   public boolean allows(String node, Right right) {
-    return this == ALL || of(node).contains(right);
+    return of(node).contains(right);
   }
 
   /** The rights of the nodes with matching names. */

@@ -77,6 +77,12 @@ public final class CommsManager implements Timed {
      */
     boolean hasAnsweredRecently(Now now, String node);
 
+    /** The quality of a link has kept a message from being sent, and may be outdated. */
+    void measureAgain(String node);
+
+    /** Returns whether this node has found many nodes that it has not tried to connect yet. */
+    boolean isJoiningLargeSwarm();
+
     /** A relay has a link to a node that is not connected to this one. */
     void reachableVia(Now now, Route route);
   }
@@ -133,6 +139,7 @@ public final class CommsManager implements Timed {
     }
     if (priority.compareTo(Priority.HIGH) > 0
         && (!peer.connected || !peer.quality().carries(priority))) {
+      effects.measureAgain(peer.node);
       Reason reason = peer.connected ? Reason.LINK_POOR : Reason.NOT_CONNECTED;
       return end(peer, SendOutcome.dropped(reason), last);
     }

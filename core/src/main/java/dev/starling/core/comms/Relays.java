@@ -50,7 +50,7 @@ final class Relays {
 
   private static final int MAX_LAST_HOPS = 5_120;
 
-  /** So long after many new links, more are expected. Gossip finds each node within this time. */
+  /** After many new links, more are expected for this time, in which gossip finds each node. */
   private static final long GROWTH_NANOS = 5_000_000_000L;
 
   /** Relayed messages are dropped while more bytes than this are pending in the connection. */
@@ -177,6 +177,11 @@ final class Relays {
   boolean advance(Now now) {
     boolean isDue = active && now.nanos() - nextNanos >= 0;
     if (!isDue && !(overdue && untilAllowedNanos(now) <= 0)) {
+      return false;
+    }
+    if (!overdue && askers.isEmpty() && routes.all().isEmpty() && effects.isJoiningLargeSwarm()) {
+      // Nearly all links that are missing now will exist soon.
+      nextNanos = now.nanos() + INTERVAL_NANOS;
       return false;
     }
     overdue = false;

@@ -45,6 +45,9 @@ public final class Connector implements Timed {
   static final int MAX_STRANGER_DIALS = 28;
   static final int MAX_REMEMBERED = 256;
 
+  /** From this number of untried candidates on, {@link FirstDial} applies. */
+  static final int MANY_UNTRIED = 16;
+
   /** Number of consecutive failures after which a stranger is reported as a problem. */
   private static final int LASTING_FAILURES = 3;
 
@@ -377,12 +380,12 @@ public final class Connector implements Timed {
 
   /** Returns whether the first dial of a candidate is due or has no result yet. */
   public boolean isContacting() {
-    for (Candidate candidate : unconnected) {
-      if (candidate.attempts == 0) {
-        return true;
-      }
-    }
-    return false;
+    return hasUntried(1);
+  }
+
+  /** Returns whether this node is still connecting to a swarm in which not all watch each other. */
+  public boolean isJoiningLargeSwarm() {
+    return candidates.size() >= WatchRing.MESH && hasUntried(MANY_UNTRIED);
   }
 
   /** Returns the number of candidates, including connected ones. */
@@ -410,7 +413,8 @@ public final class Connector implements Timed {
 
   private Candidate add(Now now, String node) {
     Candidate candidate = new Candidate(node);
-    candidate.nextDialNanos = now.nanos();
+    candidate.nextDialNanos =
+        now.nanos() + (hasUntried(MANY_UNTRIED) ? FirstDial.delayNanos(self, node, random) : 0);
     candidates.put(node, candidate);
     enter(candidate, Candidate.State.IDLE);
     return candidate;
@@ -454,6 +458,17 @@ public final class Connector implements Timed {
 
   private boolean mayDialStrangers() {
     return strangerDials < MAX_STRANGER_DIALS;
+  }
+
+  /** Returns whether at least this many candidates wait for their first dial, or for its result. */
+  private boolean hasUntried(int count) {
+    int untried = 0;
+    for (Candidate candidate : unconnected) {
+      if (candidate.attempts == 0 && ++untried == count) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void makeUrgent(Now now, Candidate candidate) {

@@ -83,12 +83,14 @@ final class IndirectProbes {
    * later sign of life.
    */
   private void alert(Now now, MonitoredNode member) {
-    if (schedule.isWatched(now.nanos(), member)) {
+    if (schedule.isSilenceKnown(member)) {
       return;
     }
     long sinceNanos = now.nanos() - (deadlines.suspectAfterNanos - deadlines.intervalNanos);
     member.alerted = true;
-    member.silentSinceNanos = WatchSchedule.later(sinceNanos, member.lastSignNanos);
+    member.silentSinceNanos =
+        WatchSchedule.earlier(
+            member.silentSinceNanos, WatchSchedule.later(sinceNanos, member.lastSignNanos));
     member.nextPingNanos =
         WatchSchedule.earlier(member.nextPingNanos, now.nanos() + deadlines.intervalNanos);
     schedule.touch(member);

@@ -48,6 +48,9 @@ final class MonitoredNode {
   /** When the last traffic arrived that the monitor has taken into account. */
   long trafficNanos;
 
+  /** Number of further pings that it gets as if it were watched. */
+  int extraPings;
+
   long nextPingNanos;
   long nextProbeNanos;
   long downSinceNanos;
@@ -113,6 +116,7 @@ final class MonitoredNode {
   }
 
   void pinged(long sequence, long nowNanos) {
+    extraPings = Math.max(0, extraPings - 1);
     pings.sent(sequence, nowNanos);
     changed();
   }

@@ -217,6 +217,7 @@ public final class NodeMonitor implements MembershipView, Timed {
     if (member == null || !member.connected) {
       return;
     }
+
     member.answered(sequence, now.nanos());
     member.via = null;
     alive(now, member);
@@ -289,6 +290,21 @@ public final class NodeMonitor implements MembershipView, Timed {
   public long medianNanos(String node, int most) {
     MonitoredNode member = members.get(node);
     return member == null ? -1 : member.medianNanos(most);
+  }
+
+  /**
+   * Sets whether many more members are about to connect. This node then watches only a few already.
+   */
+  public void expectManyMembers(boolean expected) {
+    schedule.setGrowsLarge(expected);
+  }
+
+  /** Pings a node in each of the next intervals, even if other nodes watch it. */
+  public void measureAgain(String node) {
+    MonitoredNode member = members.get(node);
+    if (member != null) {
+      schedule.addPings(member);
+    }
   }
 
   /** Returns the share of lost pings to a node, 0 to 1. */
@@ -452,6 +468,8 @@ public final class NodeMonitor implements MembershipView, Timed {
     member.lastSeenMillis = now.epochMillis();
     member.lastSignNanos = now.nanos();
     member.alerted = false;
+    member.silentSinceNanos = now.nanos();
+    schedule.answered(now, member, members);
     long untilPing = member.connected ? Math.max(member.nextPingNanos - now.nanos(), 0) : 0;
     long lastWait = Math.min(untilPing, deadlines.intervalNanos);
     member.silentSinceNanos = now.nanos() + untilPing - lastWait + lastWait / 2;

@@ -51,9 +51,13 @@ final class WatchRing {
     }
   }
 
-  /** Selects the watched nodes again, after calls of {@link #changed}. */
-  void update() {
-    if (ring.size() <= MESH) {
+  /**
+   * Selects the watched nodes again, after calls of {@link #changed}.
+   *
+   * @param growsLarge whether there will soon be more than {@link #MESH} nodes
+   */
+  void update(boolean growsLarge) {
+    if (ring.size() <= MESH && !growsLarge) {
       watched = Set.of();
       unwatched = 0;
       return;

@@ -13,15 +13,19 @@ final class WatchSchedule {
   /** If a timer fires later than this, this process itself was delayed. */
   static final long LATE_NANOS = 50_000_000L;
 
-  /** Among more nodes than this, pings are sent at {@link #SLOTS} moments of each interval. */
+  /** With more nodes than this, pings are sent together, {@link #SLOTS} times per interval. */
   private static final int MANY = 16;
 
   private static final int SLOTS = 2;
+
+  /** Enough to change the median of five round-trip times, and then the quality. */
+  private static final int EXTRA_PINGS = 6;
 
   private final Deadlines deadlines;
   private final WatchRing ring;
   private final DeadlineQueue queue = new DeadlineQueue(this::dueNanos);
   private boolean ringIsOld;
+  private boolean growsLarge;
 
   /** The time at which {@link #queue} evaluates deadlines. */
   private long asOfNanos;
@@ -42,6 +46,11 @@ final class WatchSchedule {
     ring.changed(member);
   }
 
+  void setGrowsLarge(boolean grows) {
+    ringIsOld |= grows != growsLarge;
+    growsLarge = grows;
+  }
+
   /** The deadlines of a member may have changed, or the member is new. */
   void touch(MonitoredNode member) {
     queue.touch(member);
@@ -58,11 +67,38 @@ final class WatchSchedule {
 
   /** Returns whether the member is pinged in every interval. */
   boolean isWatched(long nowNanos, MonitoredNode member) {
+    return isSilenceKnown(member) || member.silentNanos(nowNanos) > deadlines.intervalNanos;
+  }
+
+  /**
+   * Returns false if the member is pinged rarely, and may have failed long before it missed a ping.
+   */
+  boolean isSilenceKnown(MonitoredNode member) {
     return ring.watches(member.node)
         || member.alerted
         || member.status != NodeStatus.HEALTHY
-        || !member.isMeasured()
-        || member.silentNanos(nowNanos) > deadlines.intervalNanos;
+        || !member.isMeasured();
+  }
+
+  private boolean isPingedOften(long nowNanos, MonitoredNode member) {
+    return member.extraPings > 0 || isWatched(nowNanos, member);
+  }
+
+  /** Pings a member often until the quality of its link is up to date. */
+  void addPings(MonitoredNode member) {
+    member.extraPings = EXTRA_PINGS;
+    queue.touch(member);
+  }
+
+  /** A member has answered. If other nodes watch it, its next ping can wait. */
+  void answered(Now now, MonitoredNode member, MemberList members) {
+    if (ringIsOld) {
+      updateRing(now, members);
+    }
+    boolean isSoon = member.nextPingNanos - now.nanos() <= deadlines.intervalNanos;
+    if (isSoon && member.via == null && !isPingedOften(now.nanos(), member)) {
+      member.nextPingNanos = nextPingNanos(now.nanos(), member);
+    }
   }
 
   /**
@@ -70,7 +106,7 @@ final class WatchSchedule {
    * together, a few times per interval, because waking for one takes longer than sending it.
    */
   long nextPingNanos(long nowNanos, MonitoredNode member) {
-    long pace = isWatched(nowNanos, member) ? 1 : ring.unwatchedPace();
+    long pace = isPingedOften(nowNanos, member) ? 1 : ring.unwatchedPace();
     long nextNanos = nowNanos + pace * deadlines.intervalNanos;
     long slotNanos = ring.size() > MANY ? Math.max(1, deadlines.intervalNanos / SLOTS) : 1;
     return nextNanos - Math.floorMod(nextNanos, slotNanos);
@@ -79,7 +115,7 @@ final class WatchSchedule {
   boolean isPingDue(Now now, MonitoredNode member) {
     long untilPing = member.nextPingNanos - now.nanos();
     return untilPing <= 0
-        || (untilPing > deadlines.intervalNanos && isWatched(now.nanos(), member));
+        || (untilPing > deadlines.intervalNanos && isPingedOften(now.nanos(), member));
   }
 
   /** Returns when a member has to be checked at the latest. */
@@ -88,7 +124,7 @@ final class WatchSchedule {
     if (member.connected && member.nextPingNanos - asOfNanos > deadlines.intervalNanos) {
       // A member that is silent for more than an interval is watched from then on.
       long untilWatched = deadlines.intervalNanos + 1 - member.silentNanos(asOfNanos);
-      wait = Math.min(wait, isWatched(asOfNanos, member) ? 0 : untilWatched);
+      wait = Math.min(wait, isPingedOften(asOfNanos, member) ? 0 : untilWatched);
     }
     return asOfNanos + wait;
   }
@@ -137,7 +173,7 @@ final class WatchSchedule {
     ringIsOld = false;
     boolean wasSparse = ring.isSparse();
     Set<String> before = ring.watched();
-    ring.update();
+    ring.update(growsLarge);
     if (ring.isSparse()) {
       for (String node : wasSparse ? ring.watched() : Set.<String>of()) {
         MonitoredNode member = members.get(node);

@@ -11,7 +11,7 @@ final class StateSender {
   /** Minimum time between two states. */
   private static final long GAP_NANOS = 20_000_000;
 
-  /** The same among many members, for changes that most of them learn from another node. */
+  /** Minimum time in a large swarm, if the change is one that members also learn from others. */
   private static final long LONG_GAP_NANOS = 1_000_000_000;
 
   private final ConnectedMembers members;

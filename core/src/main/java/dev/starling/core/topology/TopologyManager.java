@@ -391,6 +391,12 @@ public final class TopologyManager implements Timed {
     return run == null ? null : run.shown.commander();
   }
 
+  /** Returns whether this node is the {@link #commander}. */
+  public boolean commands() {
+    Commander shown = commander();
+    return shown != null && shown.node().equals(self);
+  }
+
   /** An immutable view for other threads. */
   public TopologySnapshot snapshot(Now now) {
     Running run = running(now);
@@ -413,8 +419,7 @@ public final class TopologyManager implements Timed {
   }
 
   private long untilNanos(Now now, Running run) {
-    Commander shown = run.shown.commander();
-    if (shown != null && shown.node().equals(self)) {
+    if (commands()) {
       return run.election.commandEndNanos(now);
     }
     return now.nanos() + health.downAfter().toNanos();

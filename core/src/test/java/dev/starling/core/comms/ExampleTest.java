@@ -56,6 +56,14 @@ class ExampleTest {
     }
 
     @Override
+    public void measureAgain(String node) {}
+
+    @Override
+    public boolean isJoiningLargeSwarm() {
+      return false;
+    }
+
+    @Override
     public boolean hasAnsweredRecently(Now now, String node) {
       return true;
     }

@@ -89,6 +89,14 @@ final class Pair {
     }
 
     @Override
+    public void measureAgain(String node) {}
+
+    @Override
+    public boolean isJoiningLargeSwarm() {
+      return false;
+    }
+
+    @Override
     public boolean hasAnsweredRecently(Now now, String node) {
       return !silent.contains(node);
     }

@@ -86,17 +86,15 @@ final class CoreLoop implements CoreAccess {
     this.snapshots = new CoreSnapshots(this.core, now());
   }
 
-  /** Returns the other nodes after the latest turn of the loop. */
+  /** Returns the other nodes at the latest update of the snapshots. */
   List<NodeHealth> nodes() {
     return snapshots.nodes;
   }
 
-  /** Returns whether a node is a connected BEAM node without Starling. */
+  /** Returns whether a node is a connected BEAM node without Starling. Only for the event loop. */
   boolean isConnectedBeam(String node) {
-    return nodes().stream()
-        .anyMatch(
-            member ->
-                member.node().equals(node) && member.connected() && member.kind() == PeerKind.BEAM);
+    NodeHealth member = core.monitor().health(now(), node);
+    return member != null && member.connected() && member.kind() == PeerKind.BEAM;
   }
 
   @Override
@@ -128,22 +126,22 @@ final class CoreLoop implements CoreAccess {
     return snapshots.incarnation;
   }
 
-  /** Returns the counters of the core after the latest turn of the loop. */
+  /** Returns the counters of the core at the latest update of the snapshots. */
   Map<String, Long> counters() {
     return snapshots.metrics.counters();
   }
 
-  /** Returns the gauges of the core after the latest turn of the loop. */
+  /** Returns the gauges of the core at the latest update of the snapshots. */
   Map<String, Long> gauges() {
     return snapshots.metrics.gauges();
   }
 
-  /** Returns the current problems after the latest turn of the loop. */
+  /** Returns the current problems at the latest update of the snapshots. */
   List<Problem> problems() {
     return snapshots.problems;
   }
 
-  /** Returns the state of the discovery strategies after the latest turn of the loop. */
+  /** Returns the state of the discovery strategies at the latest update of the snapshots. */
   List<StrategyStatus> strategies() {
     return snapshots.strategies;
   }
@@ -212,15 +210,8 @@ final class CoreLoop implements CoreAccess {
 
   private void run(BiConsumer<SwarmCore, Now> input) {
     Now now = now();
-    try {
-      try {
-        core.handle(now, input);
-      } finally {
-        snapshots.updateUrgent(now);
-      }
-    } catch (Throwable t) {
-      health.recordFailure(t);
-    }
+    guard(() -> core.handle(now, input));
+    guard(() -> snapshots.updateUrgent(now));
   }
 
   /** Runs a step. If it throws, even an error, the following steps still run. */
@@ -284,6 +275,9 @@ final class CoreLoop implements CoreAccess {
 
   /** Updates the snapshots, now or as soon as their rate allows it. */
   private void publish(Now now) {
+    if (!eventsWait && snapshots.areRecentEnough(now)) {
+      return; // Another turn follows within a second.
+    }
     long untilNanos = snapshots.untilAllowedNanos(now);
     if (untilNanos <= 0) {
       eventsWait = false;

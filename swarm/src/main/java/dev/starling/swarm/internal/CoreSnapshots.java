@@ -27,8 +27,15 @@ final class CoreSnapshots {
   private static final long GAP_NANOS_PER_MEMBER = 500_000;
   private static final long MAX_GAP_NANOS = 100_000_000;
 
-  /** After a quiet time, the updates that are allowed in this time may follow without gaps. */
+  /**
+   * Gaps that were not needed are saved up to this total, so that a few updates can follow at once.
+   */
   private static final long BURST_NANOS = 50_000_000;
+
+  /** From this number of members on, mere figures, such as round-trip times, are updated rarely. */
+  private static final int MANY_MEMBERS = 16;
+
+  private static final long FIGURES_GAP_NANOS = 500_000_000;
 
   volatile OverlaySnapshot overlay;
   volatile TopologySnapshot topology;
@@ -43,6 +50,7 @@ final class CoreSnapshots {
   private final SwarmCore core;
   private @Nullable Commander commander;
   private long allowedNanos;
+  private long updatedNanos;
 
   CoreSnapshots(SwarmCore core, Now now) {
     this.core = core;
@@ -68,8 +76,19 @@ final class CoreSnapshots {
     return allowedNanos - now.nanos();
   }
 
+  /**
+   * Returns whether an update may be left out if no event waits for it. That is never so on the
+   * commander, whose snapshot has the end of its term.
+   */
+  boolean areRecentEnough(Now now) {
+    return nodes.size() >= MANY_MEMBERS
+        && now.nanos() - updatedNanos < FIGURES_GAP_NANOS
+        && !core.topology().commands();
+  }
+
   /** Updates all other views. */
   void update(Now now) {
+    updatedNanos = now.nanos();
     long gapNanos = Math.min(GAP_NANOS + nodes.size() * GAP_NANOS_PER_MEMBER, MAX_GAP_NANOS);
     allowedNanos = now.nanos() + Math.max(untilAllowedNanos(now), -BURST_NANOS) + gapNanos;
     nodes = core.monitor().snapshot(now);

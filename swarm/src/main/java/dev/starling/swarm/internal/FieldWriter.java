@@ -9,13 +9,20 @@ import dev.starling.erldist.term.Term;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Writes the fields of a message. {@link FieldReader} reads them. */
 final class FieldWriter {
+  /** Keys are constants of the codecs, so there are few of them. */
+  private static final Map<String, Atom> KEYS = new ConcurrentHashMap<>();
+
+  private static final Map<Enum<?>, Atom> CONSTANTS = new ConcurrentHashMap<>();
+
   private final List<Term> keysAndValues = new ArrayList<>();
 
   void put(String key, Term value) {
-    keysAndValues.add(Atom.of(key));
+    keysAndValues.add(KEYS.computeIfAbsent(key, Atom::of));
     keysAndValues.add(value);
   }
 
@@ -43,7 +50,8 @@ final class FieldWriter {
   }
 
   static Atom atom(Enum<?> value) {
-    return Atom.of(value.name().toLowerCase(Locale.ROOT));
+    return CONSTANTS.computeIfAbsent(
+        value, constant -> Atom.of(constant.name().toLowerCase(Locale.ROOT)));
   }
 
   MapTerm toMap() {

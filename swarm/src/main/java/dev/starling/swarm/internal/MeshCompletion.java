@@ -62,8 +62,8 @@ final class MeshCompletion {
   private int ticks;
 
   /**
-   * When two nodes were last connected to each other, on the clock of {@link System#nanoTime}. The
-   * key is a {@link #pair}.
+   * When a BEAM node was last connected to another node, on the clock of {@link System#nanoTime}.
+   * The key is a {@link #pair}.
    */
   private final Map<String, Long> connectedNanos = new BoundedMap<>(MAX_PAIRS, true);
 
@@ -99,7 +99,7 @@ final class MeshCompletion {
   private void tick() {
     ticks++;
     List<String> neighbors = visible(node);
-    newNeighbors.retainAll(neighbors);
+    newNeighbors.retainAll(Set.copyOf(neighbors));
     if (!newNeighbors.isEmpty()) {
       String next = newNeighbors.iterator().next();
       newNeighbors.remove(next);
@@ -116,8 +116,7 @@ final class MeshCompletion {
   }
 
   private void handleNodes(String neighbor, Set<String> named) {
-    long nowNanos = System.nanoTime();
-    named.forEach(name -> connectedNanos.put(pair(neighbor, name), nowNanos));
+
     Set<String> known = new HashSet<>(visible(node));
     known.add(node.name());
     boolean hasNews = false;
@@ -128,6 +127,8 @@ final class MeshCompletion {
       }
     }
     if (isBeam.test(neighbor)) {
+      long nowNanos = System.nanoTime();
+      named.forEach(name -> connectedNanos.put(pair(neighbor, name), nowNanos));
       introduce(neighbor, named);
     } else if (!hasNews) {
       // Other Starling nodes would return the same. BEAM nodes may still lack connections.
