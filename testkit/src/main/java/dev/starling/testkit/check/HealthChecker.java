@@ -11,14 +11,13 @@ import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +42,7 @@ public final class HealthChecker implements Observer {
   private static final HealthConfig CONFIG = HealthConfig.DEFAULT;
   private static final long INTERVAL_NANOS = CONFIG.pingInterval().toNanos();
   private static final long SLACK_NANOS = 100_000_000;
+  private static final String DIFFERENT_LISTS = "the list is %s, but the events lead to %s";
 
   /** Up to this number of nodes, all ping each other; in larger swarms a few nodes ping each. */
   private static final int WATCHED_BY_ALL = 64;
@@ -57,24 +57,51 @@ public final class HealthChecker implements Observer {
    */
   private static final long BELIEVED_NANOS = 31_000_000_000L;
 
-  private record Sign(long earliestNanos, long latestNanos) {}
+  /** What the checker has recorded about one other node. */
+  private static final class Peer {
+    final String node;
+
+    /** The status according to the events; null if the node is not in the list. */
+    @Nullable NodeStatus status;
+
+    /** The earliest and the latest time from which the monitor may measure its silence. */
+    long earliestSignNanos = Long.MIN_VALUE;
+
+    long latestSignNanos = Long.MIN_VALUE;
+
+    /**
+     * When it should have become a member: a visible node when it connects, a hidden one when it
+     * sends its hello.
+     */
+    long expectedSinceNanos = Long.MAX_VALUE;
+
+    long creation;
+    long incarnation = Long.MIN_VALUE;
+
+    boolean shownAsConnected;
+
+    /** Its entry at the last comparison; null if its status or connection has changed since. */
+    @Nullable NodeHealth compared;
+
+    /** Its entry one second ago. */
+    @Nullable NodeHealth inspected;
+
+    Peer(String node) {
+      this.node = node;
+    }
+
+    @Override
+    public String toString() {
+      return node + "=" + status;
+    }
+  }
 
   private final World world;
   private final SimulatedProcess self;
-  private final Map<String, NodeStatus> replay = new TreeMap<>();
-  private final Map<String, Sign> signs = new HashMap<>();
+  private final Map<String, Peer> peers = new HashMap<>();
 
-  /**
-   * When each peer should have become a member: visible nodes when they connect, hidden ones when
-   * they send their hello.
-   */
-  private final Map<String, Long> expectedSinceNanos = new HashMap<>();
-
-  private final Map<String, Long> creations = new HashMap<>();
-  private final Map<String, Long> incarnations = new HashMap<>();
-
-  /** The list at the last comparison. */
-  private List<NodeHealth> compared = List.of();
+  /** The list according to the events, sorted by name; null if it has to be built again. */
+  private @Nullable List<Peer> replay;
 
   private CoreInput input = CoreInput.TIMER;
   private boolean sawEvents;
@@ -83,14 +110,6 @@ public final class HealthChecker implements Observer {
   private long slowestNanos;
 
   private long ownIncarnation = Long.MIN_VALUE;
-
-  /**
-   * When each node was last seen, according to the list at the last check, in milliseconds since
-   * the epoch.
-   */
-  private final Map<String, Long> lastSeenMillis = new HashMap<>();
-
-  private final Set<String> unconnectedBefore = new HashSet<>();
 
   private long missedBeforeNanos;
 
@@ -119,13 +138,18 @@ public final class HealthChecker implements Observer {
 
   @Override
   public void connected(String node, boolean visible) {
-    expectedSinceNanos.put(node, visible ? self.awakeNanos() : Long.MAX_VALUE);
-    NodeStatus status = replay.get(node);
+    peer(node).expectedSinceNanos = visible ? self.awakeNanos() : Long.MAX_VALUE;
+    NodeStatus status = peer(node).status;
     if (status == null || status == NodeStatus.DOWN) {
       recordSignOfLife(node);
     } else {
       recordTraffic(node);
     }
+  }
+
+  @Override
+  public void disconnected(String node) {
+    peer(node).compared = null;
   }
 
   @Override
@@ -139,12 +163,13 @@ public final class HealthChecker implements Observer {
     if (message instanceof SessionMessage.Pong) {
       recordSignOfLife(from);
     } else if (message instanceof SessionMessage.Probed probed) {
-      NodeStatus status = replay.get(probed.target());
+      NodeStatus status = peer(probed.target()).status;
       if (status != null && status != NodeStatus.DOWN) {
         recordSignOfLife(probed.target());
       }
     } else if (message instanceof SessionMessage.Hello) {
-      expectedSinceNanos.merge(from, self.awakeNanos(), Math::min);
+      Peer peer = peer(from);
+      peer.expectedSinceNanos = Math.min(peer.expectedSinceNanos, self.awakeNanos());
     }
   }
 
@@ -153,14 +178,21 @@ public final class HealthChecker implements Observer {
    * down, but does not have to.
    */
   private void recordTraffic(String node) {
-    Sign known = signs.get(node);
-    if (known != null && replay.get(node) != NodeStatus.DOWN) {
-      signs.put(node, new Sign(known.earliestNanos(), self.awakeNanos()));
+    Peer peer = peer(node);
+    if (peer.status != NodeStatus.DOWN) {
+      peer.latestSignNanos = self.awakeNanos();
     }
   }
 
   private void recordSignOfLife(String node) {
-    signs.put(node, new Sign(self.awakeOrShortlyPausedNanos(), self.awakeNanos()));
+    recordSignOfLife(peer(node), 0);
+  }
+
+  /** Records a sign of life that is at most {@code ageNanos} old. */
+  private void recordSignOfLife(Peer peer, long ageNanos) {
+    peer.earliestSignNanos =
+        Math.max(peer.earliestSignNanos, self.awakeOrShortlyPausedNanos() - ageNanos);
+    peer.latestSignNanos = self.awakeNanos();
   }
 
   @Override
@@ -180,13 +212,22 @@ public final class HealthChecker implements Observer {
       check(change != null && change.to() == NodeStatus.DOWN, "%s on %s", event, change);
       checkDown(down.node(), down.reason());
     } else if (event instanceof SwarmEvent.NodeForgotten gone) {
-      check(replay.remove(gone.node()) == NodeStatus.DOWN, "%s, but it was not down", event);
-      incarnations.remove(gone.node());
+      Peer peer = peer(gone.node());
+      check(peer.status == NodeStatus.DOWN, "%s, but it was not down", event);
+      peer.status = null;
+      peer.incarnation = Long.MIN_VALUE;
+      replay = null;
     }
   }
 
   private void changed(SwarmEvent.StatusChange change) {
-    NodeStatus known = replay.put(change.node(), change.to());
+    Peer peer = peer(change.node());
+    NodeStatus known = peer.status;
+    peer.status = change.to();
+    peer.compared = null;
+    if (known == null) {
+      replay = null;
+    }
     boolean joins = change.from() == null;
     check(joins || change.from() == known, "%s, but it was %s", change, known);
     check(
@@ -208,13 +249,11 @@ public final class HealthChecker implements Observer {
       boolean unknown = change.from() == null || change.from() == NodeStatus.DOWN;
       unannounced = unknown ? change : null;
       recordSignOfLife(node);
-      creations.remove(node);
+      peer(node).creation = 0;
     } else if (change.from() == null) {
       check(self.connectedTo().contains(node), "%s without a connection", change);
-      long earliest = self.awakeOrShortlyPausedNanos() - INTERVAL_NANOS;
-      Sign known = signs.getOrDefault(node, new Sign(earliest, 0));
-      signs.put(node, new Sign(Math.max(known.earliestNanos(), earliest), self.awakeNanos()));
-      creations.remove(node);
+      recordSignOfLife(peer(node), INTERVAL_NANOS);
+      peer(node).creation = 0;
       unannounced = change;
     } else if (change.from() == NodeStatus.DOWN) {
       check(input.isAnswerOf(node), "%s on %s", change, input);
@@ -222,7 +261,7 @@ public final class HealthChecker implements Observer {
     } else {
       boolean hasTraffic =
           input.kind() == CoreInput.Kind.TIMER
-              && self.awakeNanos() - signOf(node).latestNanos() < CONFIG.suspectAfter().toNanos();
+              && self.awakeNanos() - peer(node).latestSignNanos < CONFIG.suspectAfter().toNanos();
       check(
           input.isAnswerOf(node) || input.isReportAbout(node) || hasTraffic,
           "%s on %s",
@@ -233,10 +272,11 @@ public final class HealthChecker implements Observer {
 
   /** Returns whether the node is known only through a relay. */
   private boolean isRelayed(String node) {
-    return world
-        .health(self.node(), node)
-        .filter(health -> !health.connected() && health.via() != null)
-        .isPresent();
+    return world.health(self.node(), node).filter(HealthChecker::isRelayed).isPresent();
+  }
+
+  private static boolean isRelayed(NodeHealth health) {
+    return !health.connected() && health.via() != null;
   }
 
   /** Returns whether a node runs or ran recently. */
@@ -244,36 +284,30 @@ public final class HealthChecker implements Observer {
     return world.nowNanos() - world.lastAliveNanos(node) <= BELIEVED_NANOS;
   }
 
-  /** Records the reports of relays. Called each second. */
-  private void recordRelayReports() {
-    long missedNanos = world.nowNanos() - self.awakeNanos();
-    // Reports from before a suspension were correct then.
-    boolean awake = missedNanos - missedBeforeNanos < INTERVAL_NANOS;
-    missedBeforeNanos = missedNanos;
-    for (NodeHealth health : self.core().monitor().snapshot(self.now())) {
-      Long before = lastSeenMillis.put(health.node(), health.lastSeenMillis());
-      boolean unconnected = !health.connected() && health.via() != null;
-      // The node may have been connected since the last report.
-      boolean relayed = unconnectedBefore.remove(health.node()) || unconnected;
-      if (unconnected) {
-        unconnectedBefore.add(health.node());
-      }
-      if (relayed && health.via() != null) {
-        if (before != null && before != health.lastSeenMillis()) {
-          check(
-              !awake || isReportPossible(health.node()),
-              "a relay reports %s as alive, but it is dead",
-              health);
-          Sign known = signs.get(health.node());
-          // A report takes up to 2 s, and this check comes up to 1 s later.
-          long earliest = self.awakeOrShortlyPausedNanos() - 3 * INTERVAL_NANOS;
-          signs.put(
-              health.node(),
-              new Sign(
-                  known == null ? earliest : Math.max(known.earliestNanos(), earliest),
-                  self.awakeNanos()));
-        }
-      }
+  /**
+   * Records the report of a relay, if there was one in the last second.
+   *
+   * @param awake false after a suspension; reports from before it were correct then
+   */
+  @SuppressWarnings("ReferenceEquality") // Identical immutable objects need no comparison.
+  private void recordRelayReport(Peer peer, boolean awake) {
+    NodeHealth before = peer.inspected;
+    NodeHealth health = Objects.requireNonNull(peer.compared);
+    if (health == before) {
+      return;
+    }
+    peer.inspected = health;
+    // The node may have been connected since the last report.
+    if (before != null
+        && health.via() != null
+        && (isRelayed(before) || isRelayed(health))
+        && before.lastSeenMillis() != health.lastSeenMillis()) {
+      check(
+          !awake || isReportPossible(peer.node),
+          "a relay reports %s as alive, but it is dead",
+          health);
+      // A report takes up to 2 s, and this check comes up to 1 s later.
+      recordSignOfLife(peer, 3 * INTERVAL_NANOS);
     }
   }
 
@@ -300,14 +334,13 @@ public final class HealthChecker implements Observer {
               input);
       case REFUSED, NAME_GONE ->
           check(
-              input.kind() == CoreInput.Kind.DIAL_FAILED
-                  && !world.isAlive(creations.getOrDefault(node, 0L)),
+              input.kind() == CoreInput.Kind.DIAL_FAILED && !world.isAlive(peer(node).creation),
               "%s is down on %s, but it runs",
               node,
               input);
       case NEW_INCARNATION ->
           check(
-              !world.isAlive(creations.getOrDefault(node, 0L)),
+              !world.isAlive(peer(node).creation),
               "%s is down because of a new incarnation, but its old process runs",
               node);
       case LEFT -> check(input.message() instanceof SessionMessage.Leave, "%s did not leave", node);
@@ -316,7 +349,9 @@ public final class HealthChecker implements Observer {
 
   @Override
   public void checkEachSecond() {
-    recordRelayReports();
+    long missedNanos = world.nowNanos() - self.awakeNanos();
+    boolean awake = missedNanos - missedBeforeNanos < INTERVAL_NANOS;
+    missedBeforeNanos = missedNanos;
     int connected = compareWithSnapshot();
     long earliestNanos =
         self.awakeNanos()
@@ -324,13 +359,14 @@ public final class HealthChecker implements Observer {
                 + INTERVAL_NANOS / 2
                 + slackNanos()
                 + maxSilenceNanos());
-    replay.forEach(
-        (node, status) ->
-            check(
-                status == NodeStatus.DOWN || signOf(node).latestNanos() >= earliestNanos,
-                "%s is %s, but has sent nothing recently",
-                node,
-                status));
+    for (Peer peer : replay()) {
+      recordRelayReport(peer, awake);
+      check(
+          peer.status == NodeStatus.DOWN || peer.latestSignNanos >= earliestNanos,
+          "%s is %s, but has sent nothing recently",
+          peer.node,
+          peer.status);
+    }
     // Each member shown as connected has a connection. If the counts are equal, these are the same
     // nodes.
     if (connected != self.connectedTo().size()) {
@@ -344,7 +380,7 @@ public final class HealthChecker implements Observer {
     Set<String> members = connectedMembers();
     for (String node : self.connectedTo()) {
       long expectedNanos = self.awakeNanos() - INTERVAL_NANOS - slackNanos();
-      boolean settled = expectedSinceNanos.getOrDefault(node, Long.MAX_VALUE) < expectedNanos;
+      boolean settled = peer(node).expectedSinceNanos < expectedNanos;
       check(!settled || members.contains(node), "%s is connected, but not in the list", node);
     }
   }
@@ -376,47 +412,56 @@ public final class HealthChecker implements Observer {
   @SuppressWarnings("ReferenceEquality") // Identical immutable objects need no comparison.
   private int compareWithSnapshot() {
     List<NodeHealth> listed = self.core().monitor().snapshot(self.now());
-    Iterator<Map.Entry<String, NodeStatus>> expected = replay.entrySet().iterator();
+    List<Peer> expected = replay();
+    check(listed.size() == expected.size(), DIFFERENT_LISTS, listed, expected);
     int connected = 0;
     for (int i = 0; i < listed.size(); i++) {
       NodeHealth health = listed.get(i);
-      boolean same = expected.hasNext() && matches(health, expected.next());
-      check(same, "the list is %s, but the events lead to %s", listed, replay);
-      if (health.connected()) {
-        connected++;
-        check(self.connectedTo().contains(health.node()), "%s has no connection", health);
+      Peer peer = expected.get(i);
+      if (peer.compared != health) {
+        check(
+            peer.node.equals(health.node()) && peer.status == health.status(),
+            DIFFERENT_LISTS,
+            listed,
+            expected);
+        checkEntry(peer, health);
       }
-      if (i >= compared.size() || compared.get(i) != health) {
-        checkIncarnation(health);
-      }
+      connected += peer.shownAsConnected ? 1 : 0;
     }
-    check(!expected.hasNext(), "the list is %s, but the events lead to %s", listed, replay);
-    compared = listed;
     return connected;
   }
 
-  private static boolean matches(NodeHealth health, Map.Entry<String, NodeStatus> expected) {
-    return expected.getKey().equals(health.node()) && expected.getValue() == health.status();
+  private void checkEntry(Peer peer, NodeHealth health) {
+    check(
+        !health.connected() || self.connectedTo().contains(peer.node),
+        "%s has no connection",
+        health);
+    long incarnation = health.incarnation().orElse(peer.incarnation);
+    check(peer.incarnation <= incarnation, "%s was %s", health, peer.incarnation);
+    peer.incarnation = incarnation;
+    peer.creation = health.creation();
+    peer.shownAsConnected = health.connected();
+    peer.compared = health;
   }
 
-  private void checkIncarnation(NodeHealth health) {
-    creations.put(health.node(), health.creation());
-    health
-        .incarnation()
-        .ifPresent(
-            incarnation -> {
-              Long before = incarnations.put(health.node(), incarnation);
-              check(before == null || before <= incarnation, "%s was %s", health, before);
-            });
+  private List<Peer> replay() {
+    if (replay == null) {
+      replay =
+          peers.values().stream()
+              .filter(peer -> peer.status != null)
+              .sorted(Comparator.comparing(peer -> peer.node))
+              .toList();
+    }
+    return replay;
   }
 
-  private Sign signOf(String node) {
-    return Objects.requireNonNull(signs.get(node), node);
+  private Peer peer(String node) {
+    return peers.computeIfAbsent(node, Peer::new);
   }
 
   /** Returns the longest possible silence of a node, in nanoseconds. */
   private long silentNanosAtMost(String node) {
-    return self.awakeOrShortlyPausedNanos() - signOf(node).earliestNanos();
+    return self.awakeOrShortlyPausedNanos() - peer(node).earliestSignNanos;
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency for users.

@@ -364,6 +364,14 @@ public final class OverlayChecker implements Observer {
     snapshot = now;
     checkIncarnation(before);
     writeLog.checkRetired(this, before, vector.retired());
+
+    writeLog
+        .changedKeys(before, vector, () -> checkNothingForgotten(before))
+        .forEach(this::checkKey);
+    replay.checkChanged(now);
+  }
+
+  private void checkNothingForgotten(KnownOperations before) {
     for (Map.Entry<String, Long> known : before.counters().entrySet()) {
       if (vector.count(known.getKey()) < known.getValue()
           && !(writeLog.isAbandoned(known.getKey()) && vector.hasRetired(known.getKey()))) {
@@ -377,8 +385,6 @@ public final class OverlayChecker implements Observer {
                 check(
                     vector.retired().getOrDefault(node, Long.MIN_VALUE) >= through,
                     "it had retired incarnations of " + node + ", but has lost this information"));
-    writeLog.log().changedKeys(before, vector).forEach(this::checkKey);
-    replay.checkChanged(now);
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.starling.testkit.world.SimulatedProcess;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,11 @@ public final class WriteLog {
   private final Map<String, List<Attempt>> attempts = new HashMap<>();
 
   private long comparisons;
+
+  /** The last step that led to each of the recent vectors. */
+  private final IdentityHashMap<KnownOperations, Step> recentSteps = new IdentityHashMap<>();
+
+  private record Step(KnownOperations before, Set<String> keys) {}
 
   /**
    * An operation that has not completed.
@@ -193,8 +199,24 @@ public final class WriteLog {
     // Many nodes reach the same vector one after the other.
     if (recentVectors.size() == MAX_RECENT_VECTORS) {
       recentVectors.clear();
+      recentSteps.clear();
     }
     return recentVectors.computeIfAbsent(snapshot.vector(), this::known);
+  }
+
+  /**
+   * Returns the keys that may change when a node goes from one vector to another. Many nodes take
+   * the same step one after the other, so only the first of them runs {@code checkStep}.
+   */
+  @SuppressWarnings("ReferenceEquality") // Comparing the counters would take as long as the check.
+  Set<String> changedKeys(KnownOperations before, KnownOperations after, Runnable checkStep) {
+    Step step = recentSteps.get(after);
+    if (step == null || step.before() != before) {
+      checkStep.run();
+      step = new Step(before, log.changedKeys(before, after));
+      recentSteps.put(after, step);
+    }
+    return step.keys();
   }
 
   private KnownOperations known(VersionVector vector) {

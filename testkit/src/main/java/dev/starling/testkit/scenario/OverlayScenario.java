@@ -34,6 +34,9 @@ public final class OverlayScenario {
   /** From this size on, nodes know all names at the start, since gossip would take too long. */
   private static final int MANY_NODES = 100;
 
+  /** Short enough that all links keep the best quality. */
+  private static final Duration TURN_OF_MANY = Duration.ofMillis(4);
+
   /** Larger than a usual range, so that a snapshot needs many ranges. */
   private static final int LARGE_BYTES = 17_000;
 
@@ -78,6 +81,9 @@ public final class OverlayScenario {
                 kinds.contains(Fault.STORAGE),
                 List.of(HealthChecker::new, writeLog::observe)));
     world.disks().onLoss(writeLog::diskLost);
+    if (nodes >= MANY_NODES) {
+      world.collectInputs(TURN_OF_MANY);
+    }
     for (int i = 0; i < nodes; i++) {
       world.add("n" + i);
       if (random.nextInt(10) == 0) {

@@ -9,57 +9,37 @@ import dev.starling.swarm.internal.MessageCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Encodes and decodes messages with the production code. */
 final class Codec {
   private final ByteBuf buffer = Unpooled.buffer(1024);
   private final TermDecoder decoder = new TermDecoder(TermLimits.DEFAULT);
 
-  private @Nullable Message last;
-  private @Nullable Frame lastFrame;
+  /** The last message of each type. */
+  private final Map<Class<?>, Encoded> last = new HashMap<>();
 
-  /** An encoded message. Receivers of the same frame share the decoded message. */
-  static final class Frame {
-    final byte[] bytes;
-    private @Nullable Message message;
-    private int hash;
+  private record Encoded(Message message, Frame frame) {}
 
-    private Frame(byte[] bytes) {
-      this.bytes = bytes;
-    }
+  /** A decoded message, with the number and the hash of its bytes. Receivers share it. */
+  record Frame(Message message, int bytes, int hash) {}
 
-    int hash() {
-      if (hash == 0) {
-        hash = Arrays.hashCode(bytes);
-      }
-      return hash;
-    }
-  }
-
-  /** Encodes a message; reuses the last frame if the message is equal to the last one. */
-  Frame encode(Message message) {
-    Frame same = lastFrame;
-    if (same != null && message.equals(last)) {
-      return same;
+  /**
+   * Encodes and decodes a message; reuses the frame if the message equals the last one of its type.
+   */
+  Frame transfer(Message message) {
+    Encoded before = last.get(message.getClass());
+    if (before != null && message.equals(before.message())) {
+      return before.frame();
     }
     buffer.clear();
     TermEncoder.encode(MessageCodec.encode(message), buffer);
     byte[] bytes = new byte[buffer.readableBytes()];
     buffer.readBytes(bytes);
-    Frame frame = new Frame(bytes);
-    last = message;
-    lastFrame = frame;
+    Frame frame = new Frame(decode(bytes), bytes.length, Arrays.hashCode(bytes));
+    last.put(message.getClass(), new Encoded(message, frame));
     return frame;
-  }
-
-  Message decode(Frame frame) {
-    Message message = frame.message;
-    if (message == null) {
-      message = decode(frame.bytes);
-      frame.message = message;
-    }
-    return message;
   }
 
   private Message decode(byte[] bytes) {

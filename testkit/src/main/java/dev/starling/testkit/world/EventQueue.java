@@ -1,38 +1,20 @@
 package dev.starling.testkit.world;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.NavigableMap;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
+import java.util.Queue;
 
 /**
  * Virtual time, and the scheduled actions. Actions with the same time run in the order in which
  * they were scheduled.
  */
 public final class EventQueue {
-  private record Entry(long atNanos, long order, Runnable action) implements Comparable<Entry> {
-    @Override
-    public int compareTo(Entry other) {
-      int byTime = Long.compare(atNanos, other.atNanos);
-      return byTime != 0 ? byTime : Long.compare(order, other.order);
-    }
-  }
-
-  /**
-   * Later entries are grouped unsorted by spans of this length, and sorted only when their span
-   * begins.
-   */
-  private static final long SPAN_NANOS = 1_000_000;
-
-  private final PriorityQueue<Entry> near = new PriorityQueue<>();
-  private final NavigableMap<Long, List<Entry>> far = new TreeMap<>();
-
-  /** The last span whose entries were sorted. */
-  private long nearSpan;
-
+  private final Queue<Long> times = new PriorityQueue<>();
+  private final Map<Long, Queue<Runnable>> actions = new HashMap<>();
   private long nowNanos;
-  private long planned;
 
   /** Returns the virtual time in nanoseconds, starting at 0. */
   public long nowNanos() {
@@ -40,13 +22,14 @@ public final class EventQueue {
   }
 
   public void at(long nanos, Runnable action) {
-    Entry entry = new Entry(Math.max(nanos, nowNanos), planned++, action);
-    long span = entry.atNanos() / SPAN_NANOS;
-    if (span <= nearSpan) {
-      near.add(entry);
-    } else {
-      far.computeIfAbsent(span, key -> new ArrayList<>()).add(entry);
+    Long time = Math.max(nanos, nowNanos);
+    Queue<Runnable> due = actions.get(time);
+    if (due == null) {
+      due = new ArrayDeque<>(1);
+      actions.put(time, due);
+      times.add(time);
     }
+    due.add(action);
   }
 
   public void after(long nanos, Runnable action) {
@@ -54,23 +37,15 @@ public final class EventQueue {
   }
 
   public void runUntil(long nanos) {
-    while (comesNear(nanos) && near.element().atNanos() <= nanos) {
-      Entry next = near.remove();
-      nowNanos = next.atNanos();
-      next.action().run();
+    for (Long time = times.peek(); time != null && time <= nanos; time = times.peek()) {
+      Queue<Runnable> due = Objects.requireNonNull(actions.get(time));
+      Runnable next = due.remove();
+      if (due.isEmpty()) {
+        actions.remove(times.remove());
+      }
+      nowNanos = time;
+      next.run();
     }
     nowNanos = nanos;
-  }
-
-  /**
-   * Moves the next span to {@code near} if that is empty; returns whether there are entries in
-   * {@code near}.
-   */
-  private boolean comesNear(long nanos) {
-    if (near.isEmpty() && !far.isEmpty() && far.firstKey() * SPAN_NANOS <= nanos) {
-      nearSpan = far.firstKey();
-      near.addAll(far.remove(nearSpan));
-    }
-    return !near.isEmpty();
   }
 }

@@ -39,7 +39,7 @@ final class Network {
   Wire wire(String from, String to) {
     return wires
         .computeIfAbsent(from, name -> new HashMap<>())
-        .computeIfAbsent(to, name -> new Wire(world.eventQueue(), random));
+        .computeIfAbsent(to, name -> new Wire(world.eventQueue(), world.turnsOf(to), random));
   }
 
   /** Returns the number of messages that all nodes have sent. */
@@ -226,20 +226,23 @@ final class Network {
   /** Opens one end of a connection, and replaces the previous connection to the same node. */
   private void open(SimulatedProcess end, VirtualConnection connection) {
     String other = connection.other(end).node;
-    VirtualConnection old = end.connections.remove(other);
+    VirtualConnection old = end.closeEnd(other);
     if (old != null) {
-      old.setOpenAt(end, false);
       sendClose(end, old);
       end.core.handle(end.now(), (core, now) -> core.sessions().handleDisconnected(now, other));
     }
     connection.setOpenAt(end, true);
     end.connections.put(other, connection);
+    connection.to(end).lastReceivedNanos = world.nowNanos();
     end.connected(connection.other(end));
     ConnectedPeer peer = connection.other(end).asPeer();
     end.core.handle(end.now(), (core, now) -> core.sessions().handleConnected(now, peer));
   }
 
   private void settle(VirtualDial dial, DialFailure failure) {
+    if (dial.settled) {
+      return;
+    }
     dial.dialer.input(
         CoreInput.dialFailed(dial.target, failure),
         (core, now) -> {
@@ -259,9 +262,8 @@ final class Network {
 
   /** Closes the connection at one end, at the request of its core. */
   void close(SimulatedProcess end, String other) {
-    VirtualConnection connection = end.connections.remove(other);
+    VirtualConnection connection = end.closeEnd(other);
     if (connection != null) {
-      connection.setOpenAt(end, false);
       sendClose(end, connection);
     }
   }
@@ -296,8 +298,7 @@ final class Network {
         CoreInput.of(CoreInput.Kind.DISCONNECTED, other),
         (core, now) -> {
           if (connection.isOpenAt(end)) {
-            connection.setOpenAt(end, false);
-            end.connections.remove(other);
+            end.closeEnd(other);
             core.sessions().handleDisconnected(now, other);
           }
         });
@@ -307,10 +308,10 @@ final class Network {
     VirtualConnection connection = from.connections.get(to);
     if (connection != null) {
       SimulatedProcess other = connection.other(from);
-      Codec.Frame frame = codec.encode(message);
+      Codec.Frame frame = codec.transfer(message);
       messages++;
-      bytes += frame.bytes.length;
-      connection.from(from).send(() -> arrive(connection, from, other, frame), frame.bytes.length);
+      bytes += frame.bytes();
+      connection.from(from).send(() -> arrive(connection, from, other, frame), frame.bytes());
     }
   }
 
@@ -379,11 +380,12 @@ final class Network {
     if (connection.isReset() || to.isDead()) {
       return;
     }
-    Message message = codec.decode(frame);
+    Message message = frame.message();
     to.input(
         CoreInput.message(from.node, message, frame.hash()),
         (core, now) -> {
           if (connection.isOpenAt(to)) {
+            connection.to(to).lastReceivedNanos = world.nowNanos();
             to.received(from.node, message);
             core.sessions().handleMessage(now, from.node, message);
           } else {
@@ -420,12 +422,13 @@ final class Network {
                     }));
   }
 
-  private static void answer(
+  private void answer(
       VirtualConnection connection, SimulatedProcess from, String to, long sequence) {
     from.input(
         CoreInput.beamAnswer(to, sequence),
         (core, now) -> {
           if (connection.isOpenAt(from) && !connection.isReset()) {
+            connection.to(from).lastReceivedNanos = world.nowNanos();
             from.answered(to);
             core.sessions().handleBeamAnswer(now, to, sequence);
           }

@@ -16,6 +16,9 @@ public interface Observer {
   /** Called when a connection opens at this end. */
   default void connected(String node, boolean visible) {}
 
+  /** Called when a connection is closed at this process. */
+  default void disconnected(String node) {}
+
   /** Called before the core handles the answer of a plain Erlang node to a ping. */
   default void answered(String node) {}
 

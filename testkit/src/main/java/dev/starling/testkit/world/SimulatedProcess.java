@@ -12,7 +12,6 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +45,6 @@ public final class SimulatedProcess implements Transport {
   /** Incoming connection attempts that this process has not accepted yet. */
   final Queue<VirtualDial> pendingDials = new ArrayDeque<>();
 
-  /** When this process last received anything from each node. */
-  private final Map<String, Long> lastReceivedNanos = new HashMap<>();
-
   private final World world;
   private final boolean visible;
   private final @Nullable ProcessJournal journal;
@@ -57,6 +53,7 @@ public final class SimulatedProcess implements Transport {
   private final SplittableRandom random;
   private final List<Observer> observers;
   private final WakeTimer timer;
+  private final Turns turns;
   private final Queue<PendingInput> inbox = new ArrayDeque<>();
   private final Queue<PendingInput> turn = new ArrayDeque<>();
   private boolean handling;
@@ -90,6 +87,7 @@ public final class SimulatedProcess implements Transport {
     this.creation = creation;
     this.clock = world.clockOf(node);
     this.random = random;
+    this.turns = world.turnsOf(node);
     this.timer = new WakeTimer(world, node, this::wake);
     // Some monotonic clocks overflow within the first minutes.
     this.originNanos =
@@ -298,21 +296,31 @@ public final class SimulatedProcess implements Transport {
   }
 
   void connected(SimulatedProcess other) {
-    lastReceivedNanos.put(other.node, world.nowNanos());
+
     for (Observer observer : observers) {
       observer.connected(other.node, other.visible);
     }
   }
 
+  /** Closes this end of the connection to a node, and returns it; null if there is none. */
+  @Nullable VirtualConnection closeEnd(String other) {
+    VirtualConnection connection = connections.remove(other);
+    if (connection != null) {
+      connection.setOpenAt(this, false);
+      observers.forEach(observer -> observer.disconnected(other));
+    }
+    return connection;
+  }
+
   void answered(String by) {
-    lastReceivedNanos.put(by, world.nowNanos());
+
     for (Observer observer : observers) {
       observer.answered(by);
     }
   }
 
   void received(String from, Message message) {
-    lastReceivedNanos.put(from, world.nowNanos());
+
     for (Observer observer : observers) {
       observer.messageReceived(from, message);
     }
@@ -360,7 +368,7 @@ public final class SimulatedProcess implements Transport {
       world
           .eventQueue()
           .after(
-              TURN_NANOS,
+              Math.max(0, TURN_NANOS - turns.periodNanos()),
               () -> {
                 turning = false;
                 if (!dead) {
@@ -376,7 +384,7 @@ public final class SimulatedProcess implements Transport {
       timer.cancel();
     } else {
       long lateNanos = random.nextLong(TIMER_LATE_NANOS) + randomDelayNanos();
-      timer.set(world.nowNanos() + Math.max(untilNanos + lateNanos, 0));
+      timer.set(turns.firstFrom(world.nowNanos() + Math.max(untilNanos + lateNanos, 0)));
     }
   }
 
@@ -389,7 +397,7 @@ public final class SimulatedProcess implements Transport {
   }
 
   private void emit(SwarmEvent event) {
-    world.trace().log(world.nowNanos(), node + ": " + event);
+    world.trace().log(world.nowNanos(), node, event);
     for (Observer observer : observers) {
       observer.eventEmitted(event);
     }
@@ -444,9 +452,10 @@ public final class SimulatedProcess implements Transport {
 
   @Override
   public long silentNanos(String from) {
-    return connections.containsKey(from)
-        ? world.nowNanos() - lastReceivedNanos.getOrDefault(from, world.nowNanos())
-        : Long.MAX_VALUE;
+    VirtualConnection connection = connections.get(from);
+    return connection == null
+        ? Long.MAX_VALUE
+        : world.nowNanos() - connection.to(this).lastReceivedNanos;
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.starling.testkit.world;
 
+import dev.starling.core.api.SwarmEvent;
+
 /** A hash of everything that happened, and optionally a log on standard output. */
 public final class Trace {
   private final boolean printed;
@@ -19,12 +21,24 @@ public final class Trace {
     }
   }
 
-  /** Adds an entry that also appears in the log, such as a fault or an event. */
+  /** Adds an entry that also appears in the log, such as a fault. */
   public void log(long atNanos, String what) {
     add(atNanos, what.hashCode());
     if (printed) {
-      System.out.printf("%10.4f %s%n", atNanos / 1e9, what);
+      print(atNanos, what);
     }
+  }
+
+  /** Adds an event. Only its type enters the hash, because formatting it takes long. */
+  void log(long atNanos, String node, SwarmEvent event) {
+    add(atNanos, node.hashCode(), event.getClass().getName().hashCode());
+    if (printed) {
+      print(atNanos, node + ": " + event);
+    }
+  }
+
+  private static void print(long atNanos, String what) {
+    System.out.printf("%10.4f %s%n", atNanos / 1e9, what);
   }
 
   public String fingerprint() {

@@ -33,6 +33,11 @@ final class VirtualConnection {
     return end == dialer ? toAcceptor : toDialer;
   }
 
+  /** Returns the stream on which {@code end} receives. */
+  Wire.Lane to(SimulatedProcess end) {
+    return from(other(end));
+  }
+
   boolean isOpenAt(SimulatedProcess end) {
     return end == dialer ? openAtDialer : openAtAcceptor;
   }

@@ -1,11 +1,8 @@
 package dev.starling.testkit.world;
 
 import dev.starling.core.comms.CommsManager;
-import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -20,8 +17,9 @@ final class Wire {
   private static final long BUFFER_BYTES = 2_048;
 
   private final EventQueue eventQueue;
+  private final Turns receiver;
   private final RandomGenerator random;
-  private final Set<Lane> waiting = new LinkedHashSet<>();
+  private final List<Lane> waiting = new ArrayList<>();
 
   /** Carries frames that belong to no connection yet. */
   private final Lane first = new Lane();
@@ -30,7 +28,8 @@ final class Wire {
   private boolean cut;
   private long cuts;
 
-  Wire(EventQueue eventQueue, RandomGenerator random) {
+  Wire(EventQueue eventQueue, Turns receiver, RandomGenerator random) {
+    this.receiver = receiver;
     this.eventQueue = eventQueue;
     this.random = random;
   }
@@ -71,8 +70,12 @@ final class Wire {
 
   /** One direction of one connection. Keeps the order of frames, like TCP. */
   final class Lane {
-    private final Queue<Runnable> held = new ArrayDeque<>(0);
+    /** When the receiving process last handled a frame. */
+    long lastReceivedNanos;
+
+    private final List<Runnable> held = new ArrayList<>();
     private long heldBytes;
+
     private boolean awaited;
     private long lastArrivalNanos;
     private boolean stalled;
@@ -84,9 +87,11 @@ final class Wire {
     /** Carries a frame. While the lane is blocked, {@code bytes} count as pending at the sender. */
     void send(Runnable arrival, int bytes) {
       if (stalled || cut) {
+        if (held.isEmpty()) {
+          waiting.add(this);
+        }
         held.add(arrival);
         heldBytes += bytes;
-        waiting.add(this);
       } else {
         travel(arrival);
       }
@@ -123,15 +128,14 @@ final class Wire {
       }
       waiting.remove(this);
       heldBytes = 0;
-      while (!held.isEmpty()) {
-        travel(held.remove());
-      }
+      held.forEach(this::travel);
+      held.clear();
     }
 
     private void travel(Runnable arrival) {
       long latencyNanos = LEAST_NANOS + random.nextLong(spreadNanos);
       lastArrivalNanos = Math.max(lastArrivalNanos, eventQueue.nowNanos() + latencyNanos);
-      eventQueue.at(lastArrivalNanos, arrival);
+      eventQueue.at(receiver.firstFrom(lastArrivalNanos), arrival);
     }
   }
 }

@@ -41,6 +41,8 @@ public final class World {
   private final EventQueue eventQueue = new EventQueue();
   private final Network network;
   private final Heartbeats heartbeats;
+  private final Map<String, Turns> turns = new HashMap<>();
+  private long turnNanos = 1;
   private final Map<String, @Nullable SimulatedProcess> processes = new TreeMap<>();
   private final Set<String> hidden = new TreeSet<>();
   private final Map<String, HostClock> clocks = new HashMap<>();
@@ -62,6 +64,18 @@ public final class World {
     this.network = new Network(this, random.split());
     this.heartbeats = new Heartbeats(this, random);
     eventQueue.after(SECOND_NANOS, this::inspectEachSecond);
+  }
+
+  /**
+   * Lets each node collect its frames and timers, and handle them once in each period. This speeds
+   * up the simulation of a large swarm. Call it before any node starts.
+   */
+  public void collectInputs(Duration period) {
+    turnNanos = period.toNanos();
+  }
+
+  Turns turnsOf(String node) {
+    return turns.computeIfAbsent(node, host -> Turns.of(host, turnNanos));
   }
 
   public EventQueue eventQueue() {
