@@ -28,10 +28,16 @@ final class ClusterRun implements AutoCloseable {
     Child start(int node) throws IOException;
   }
 
+  private final Duration timeout;
   private final Starter starter;
   private final List<Child> members = new ArrayList<>();
 
   ClusterRun(Starter starter) {
+    this(TIMEOUT, starter);
+  }
+
+  ClusterRun(Duration timeout, Starter starter) {
+    this.timeout = timeout;
     this.starter = starter;
   }
 
@@ -89,7 +95,7 @@ final class ClusterRun implements AutoCloseable {
   /** Waits until all members report the same, each for the first time after {@code start}. */
   private Agreement agreement(double start) throws MeasurementException, InterruptedException {
     int numbers = members.size() + 1;
-    while (now() - start < TIMEOUT.toMillis() || start == 0) {
+    while (now() - start < timeout.toMillis() || start == 0) {
       for (int leader = 1; leader <= numbers; leader++) {
         double last = 0;
         for (Child member : members) {
@@ -106,7 +112,7 @@ final class ClusterRun implements AutoCloseable {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
-    throw members.get(0).failure("agreed with no others within " + TIMEOUT.toSeconds() + " s");
+    throw members.get(0).failure("agreed with no others within " + timeout.toSeconds() + " s");
   }
 
   /** The monotonic clock, which all processes of the machine share. */

@@ -108,6 +108,7 @@ record Commands(Path benchmarks, Path java) {
   List<String> simulation(int nodes) {
     List<String> command =
         new ArrayList<>(List.of(java.toString(), "-Xms8g", "-Xmx8g", "-XX:+UseParallelGC"));
+    command.add("-XX:+UseTransparentHugePages");
     command.addAll(List.of("-cp", classPath(Contender.STARLING)));
     command.addAll(List.of(Contender.STARLING.className("Simulation"), Integer.toString(nodes)));
     return command;

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 /** Measures swarms of many nodes, real and simulated ones. */
 record LargeSwarms(
     Commands commands, Effort effort, PrivateNetwork network, NodeRun.Starter starter) {
+  private static final Duration FORMATION_TIMEOUT = Duration.ofMinutes(6);
   private static final Duration SIMULATION_TIMEOUT = Duration.ofMinutes(20);
 
   /**
@@ -42,13 +43,16 @@ record LargeSwarms(
 
   private ClusterRun swarm(int processes, int nodesInEach) {
     return new ClusterRun(
+        FORMATION_TIMEOUT,
         process -> {
           ClusterSettings settings = ClusterRun.settings(process, processes);
           return starter.start(network.inside(commands.manyNodes(settings, nodesInEach)));
         });
   }
 
-  /** A third of the usual time is enough, because the result is the average of many nodes. */
+  /**
+   * Measures for a shorter time than with three nodes, because the result is an average of many.
+   */
   private double idleTraffic() throws IOException, InterruptedException {
     TimeUnit.MILLISECONDS.sleep(effort.settle().toMillis());
     return network.kilobytesPerSecond(effort.idle().dividedBy(3));

@@ -7,7 +7,6 @@ import java.util.Map;
 
 /** A member of a swarm with default settings that finds the others by gossip. */
 public final class StarlingCluster {
-  private static final String NAME = "node-%d@127.0.0.1";
 
   private StarlingCluster() {}
 
@@ -23,7 +22,7 @@ public final class StarlingCluster {
 
   static Swarm startNode(int number, ClusterSettings settings) {
     return Swarm.builder()
-        .name(NAME.formatted(number))
+        .name("node-" + number + "@127.0.0.1")
         .cookie("benchmark")
         .epmdPort(settings.epmdPort())
         .discovery("gossip", Map.of("gossip-port", Integer.toString(settings.port())))

@@ -38,7 +38,7 @@ final class OneWay implements Consumer<byte[]> {
   }
 
   void run(Duration warmUp, int rounds, ObjDoubleConsumer<String> results) throws Exception {
-    WarmUp warm = new WarmUp(warmUp);
+    JitWarmUp warm = new JitWarmUp(warmUp);
     while (!warm.isOver(System.nanoTime())) {
       round();
     }

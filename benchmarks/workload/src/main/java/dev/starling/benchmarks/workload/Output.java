@@ -1,7 +1,5 @@
 package dev.starling.benchmarks.workload;
 
-import java.util.Locale;
-
 /** The lines that a contender's process prints for its parent. */
 public final class Output {
   /** The process accepts messages or commands. */
@@ -17,6 +15,8 @@ public final class Output {
   }
 
   public static void result(String name, double value) {
-    System.out.println(String.format(Locale.ROOT, "%s %s %.3f", RESULT, name, value));
+    // A formatter would load a hundred classes, which count for the start and the memory of a
+    // member.
+    System.out.println(RESULT + " " + name + " " + value);
   }
 }

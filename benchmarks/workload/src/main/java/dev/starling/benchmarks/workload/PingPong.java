@@ -19,7 +19,7 @@ final class PingPong implements Consumer<byte[]> {
   private final long[] roundTripNanos;
   private final CountDownLatch done = new CountDownLatch(1);
 
-  private WarmUp warm = new WarmUp(Duration.ZERO);
+  private JitWarmUp warm = new JitWarmUp(Duration.ZERO);
   private boolean measuring;
   private int measured;
   private long number;
@@ -31,7 +31,7 @@ final class PingPong implements Consumer<byte[]> {
   }
 
   void run(Duration warmUp, ObjDoubleConsumer<String> results) throws InterruptedException {
-    warm = new WarmUp(warmUp);
+    warm = new JitWarmUp(warmUp);
     ping();
     if (!done.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw new IllegalStateException("not done within " + TIMEOUT + ": was a message lost?");

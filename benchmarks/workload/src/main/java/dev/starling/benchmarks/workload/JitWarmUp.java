@@ -7,7 +7,7 @@ import java.time.Duration;
  * The time before a measurement. It lasts until the JIT compilers have little left to do, since
  * they take one of two processors until then.
  */
-final class WarmUp {
+final class JitWarmUp {
   private static final int MAX_PERIODS = 10;
 
   /** The compilers are done if they worked for less than this share of a period. */
@@ -19,7 +19,7 @@ final class WarmUp {
   private int periods;
 
   /** Starts a warm-up of one period or more. */
-  WarmUp(Duration period) {
+  JitWarmUp(Duration period) {
     this.period = period;
   }
 
