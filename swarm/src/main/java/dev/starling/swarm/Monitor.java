@@ -19,7 +19,8 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>Reads return the latest local snapshot. They never block and send no messages. Lists are
- * ordered by node name.
+ * ordered by node name. With 16 or more other members, round-trip times and other figures may be a
+ * second old.
  *
  * @see SwarmBuilder#suspectAfter
  * @see SwarmBuilder#downAfter

@@ -15,7 +15,6 @@ final class FirstDial {
 
   /** Returns the nanoseconds until the dial is due. Negative values only set the order of dials. */
   static long delayNanos(String self, String other, RandomGenerator random) {
-
     return (dialsFirst(self, other) ? 0 : WAIT_NANOS) - random.nextLong(WAIT_NANOS / 2);
   }
 

@@ -115,7 +115,7 @@ public final class DistEndpointBuilder {
 
   /**
    * Timeout for the whole handshake, starting when the socket is connected. Default: 7 s, the same
-   * as Erlang's {@code net_setuptime}.
+   * as Erlang's {@code net_setuptime}. Delays of the event loop do not count.
    */
   public DistEndpointBuilder handshakeTimeout(Duration value) {
     handshakeTimeout = check("handshakeTimeout", value);

@@ -28,7 +28,7 @@ public interface CoreAccess {
    */
   void afterInput(Runnable action);
 
-  /** Returns the topology after the latest turn of the loop or change of the commander. */
+  /** Returns the topology at the latest update of the snapshots or change of the commander. */
   TopologySnapshot topology();
 
   /** Returns the overlay after the latest input. */
@@ -37,9 +37,9 @@ public interface CoreAccess {
   /** Returns the entries of named maps, sets and counters after the latest input. */
   SharedIndex shared();
 
-  /** Returns the links after the latest turn of the loop. */
+  /** Returns the links at the latest update of the snapshots. */
   List<Link> links();
 
-  /** Returns the numbers of messages by priority after the latest turn of the loop. */
+  /** Returns the numbers of messages by priority at the latest update of the snapshots. */
   Map<Priority, MessageCounts> messageCounts();
 }

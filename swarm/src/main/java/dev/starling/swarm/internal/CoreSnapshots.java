@@ -32,10 +32,13 @@ final class CoreSnapshots {
    */
   private static final long BURST_NANOS = 50_000_000;
 
-  /** From this number of members on, mere figures, such as round-trip times, are updated rarely. */
+  /** From this number of members on, figures such as round-trip times are updated less often. */
   private static final int MANY_MEMBERS = 16;
 
   private static final long FIGURES_GAP_NANOS = 500_000_000;
+
+  /** The commander in a snapshot expires. That must not happen before the next update. */
+  private static final long MIN_VALID_NANOS = 3 * LoopHealth.INTERVAL_NANOS;
 
   volatile OverlaySnapshot overlay;
   volatile TopologySnapshot topology;
@@ -83,7 +86,8 @@ final class CoreSnapshots {
   boolean areRecentEnough(Now now) {
     return nodes.size() >= MANY_MEMBERS
         && now.nanos() - updatedNanos < FIGURES_GAP_NANOS
-        && !core.topology().commands();
+        && !core.topology().commands()
+        && (commander == null || topology.commander(now.nanos() + MIN_VALID_NANOS) != null);
   }
 
   /** Updates all other views. */
