@@ -3,10 +3,15 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.testkit.Fault;
 import dev.starling.testkit.Simulation;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a large swarm with occasional writes: 400 nodes for a minute if {@code starling.long} is
@@ -14,6 +19,16 @@ import org.junit.jupiter.api.Test;
  */
 class LargeOverlayTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
+
+  /** Above 64 nodes, members watch each other in a ring. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 3, 4})
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  void manyNodesKeepAllRulesUnderFaults(long seed) {
+    Simulation.Plan plan =
+        new Simulation.Plan(70, seed, EnumSet.allOf(Fault.class), Duration.ofSeconds(30));
+    assertNull(new Simulation(plan).run().violation());
+  }
 
   @Test
   void manyNodesConverge() {

@@ -10,6 +10,7 @@ import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.testkit.check.HealthChecker;
+import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
@@ -105,6 +106,29 @@ class LargeSwarmTest {
       swarm.resume("n" + i);
       swarm.advance(Duration.ofSeconds(2));
     }
+  }
+
+  /** The checker fails if a node counts its own suspension as the silence of another one. */
+  @Test
+  void anAlertDoesNotCountTheSuspensionOfItsReceiver() {
+    form(NODES);
+    List<String> observers = swarm.nodes().stream().limit(20).toList();
+    for (String observer : observers) {
+      swarm
+          .requireProcess(observer)
+          .input(
+              CoreInput.of(CoreInput.Kind.SEND, observer),
+              (core, now) -> core.monitor().handleProbe(now, "n51", "n50"));
+    }
+    swarm.advance(Duration.ofMillis(100));
+
+    swarm.stop("n50");
+    observers.forEach(swarm::stop);
+    swarm.advance(Duration.ofSeconds(5));
+    observers.forEach(swarm::resume);
+    swarm.advance(Duration.ofSeconds(6));
+
+    assertAllSee("n50", NodeStatus.SUSPECT);
   }
 
   @Test

@@ -31,7 +31,7 @@ final class MonitoredNode {
   /** When its silence began; see {@link NodeMonitor}. */
   long silentSinceNanos;
 
-  /** When it last answered this node or a helper. */
+  /** When it last answered this node or a helper, plus the delays of this process since then. */
   long lastSignNanos;
 
   /**

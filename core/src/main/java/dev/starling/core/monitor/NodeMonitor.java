@@ -320,6 +320,7 @@ public final class NodeMonitor implements MembershipView, Timed {
 
   /** A member asks this node to ping another one. */
   public void handleProbe(Now now, String asker, String target) {
+    subtractOwnDelay(now);
     MonitoredNode member = members.get(target);
     if (member != null && probes.handleRequest(now, asker, member)) {
       ping(now, member);
@@ -405,6 +406,7 @@ public final class NodeMonitor implements MembershipView, Timed {
     if (lateNanos > 0) {
       for (MonitoredNode member : members.sorted()) {
         member.silentSinceNanos += lateNanos;
+        member.lastSignNanos += lateNanos;
         schedule.touch(member);
       }
     }
