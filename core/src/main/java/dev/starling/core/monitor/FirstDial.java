@@ -8,12 +8,15 @@ import java.util.random.RandomGenerator;
  */
 final class FirstDial {
 
-  /** How long a node leaves the dial to the other one, which may not know of it. */
+  /** Maximum time to wait for the other node to dial. It may not have discovered this node. */
   static final long WAIT_NANOS = 1_000_000_000;
 
   private FirstDial() {}
 
-  /** Returns the nanoseconds until the dial is due. Negative values only set the order of dials. */
+  /**
+   * Returns the delay of the dial in nanoseconds. A negative delay is due at once; the lowest is
+   * dialed first.
+   */
   static long delayNanos(String self, String other, RandomGenerator random) {
     return (dialsFirst(self, other) ? 0 : WAIT_NANOS) - random.nextLong(WAIT_NANOS / 2);
   }

@@ -292,14 +292,12 @@ public final class NodeMonitor implements MembershipView, Timed {
     return member == null ? -1 : member.medianNanos(most);
   }
 
-  /**
-   * Sets whether many more members are about to connect. This node then watches only a few already.
-   */
+  /** Sets whether many more members will connect soon. If so, the monitor uses the ring at once. */
   public void expectManyMembers(boolean expected) {
     schedule.setGrowsLarge(expected);
   }
 
-  /** Pings a node in each of the next intervals, even if other nodes watch it. */
+  /** Schedules extra pings to a node, one per interval, to refresh the quality of its link. */
   public void measureAgain(String node) {
     MonitoredNode member = members.get(node);
     if (member != null) {
@@ -470,6 +468,7 @@ public final class NodeMonitor implements MembershipView, Timed {
     member.lastSeenMillis = now.epochMillis();
     member.lastSignNanos = now.nanos();
     member.alerted = false;
+    // Reset the silence first, because the schedule uses it to choose the time of the next ping.
     member.silentSinceNanos = now.nanos();
     schedule.answered(now, member, members);
     long untilPing = member.connected ? Math.max(member.nextPingNanos - now.nanos(), 0) : 0;

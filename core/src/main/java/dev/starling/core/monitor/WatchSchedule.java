@@ -18,7 +18,10 @@ final class WatchSchedule {
 
   private static final int SLOTS = 2;
 
-  /** Enough to change the median of five round-trip times, and then the quality. */
+  /**
+   * Link quality uses the median of five round-trip times and changes after two samples. Six pings
+   * cover both.
+   */
   private static final int EXTRA_PINGS = 6;
 
   private final Deadlines deadlines;

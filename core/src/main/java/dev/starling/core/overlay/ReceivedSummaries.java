@@ -10,9 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the version vectors of which members have sent summaries. While a change spreads, a member
- * usually has a vector that this node had a moment ago, or will have in a moment. Only other
- * vectors have to be requested.
+ * Matches the digest in a received summary against recent local version vectors. While a change
+ * spreads, the sender is usually only a few changes ahead or behind. This node requests the full
+ * vector only if no digest matches.
  */
 final class ReceivedSummaries {
   /** How long a summary waits for the changes that are on their way to this node. */
@@ -56,7 +56,7 @@ final class ReceivedSummaries {
     return new OverlayMessage.State(true, vector, summary.digest(), summary.clockMillis());
   }
 
-  /** Keeps a summary until it is due. It takes the place of an earlier one of that member. */
+  /** Postpones a summary. It replaces an earlier one from that member and keeps its deadline. */
   void postpone(Now now, SyncPeer peer, OverlayMessage.Summary summary) {
     Waiting earlier = waiting.get(peer);
     long dueNanos = earlier == null ? now.nanos() + WAIT_NANOS : earlier.dueNanos();
@@ -68,7 +68,7 @@ final class ReceivedSummaries {
     waiting.remove(peer);
   }
 
-  /** Removes and returns a summary that has waited long enough; null if there is none. */
+  /** Removes and returns the oldest summary whose delay has expired; null if there is none. */
   @Nullable Waiting pollDue(Now now) {
     return untilNextNanos(now) > 0 ? null : waiting.remove(oldest().peer());
   }

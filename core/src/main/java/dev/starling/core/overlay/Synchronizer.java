@@ -413,14 +413,7 @@ final class Synchronizer {
 
   void advance(Now now) {
     deltas.advance(now);
-    for (var due = summaries.pollDue(now); due != null; due = summaries.pollDue(now)) {
-      OverlayMessage.State state = summaries.expand(due.summary(), replica.vector());
-      if (state == null) {
-        effects.send(due.peer().node, new OverlayMessage.StateRequest());
-      } else {
-        handleMessage(now, due.peer().node, state);
-      }
-    }
+    handleDueSummaries(now);
     for (SyncPeer peer : List.copyOf(asking)) {
       ask(now, peer);
     }
@@ -438,6 +431,18 @@ final class Synchronizer {
     until = Math.min(until, retirement.untilNextNanos(now, replica.vector(), replica.self()));
     until = Math.min(until, summaries.untilNextNanos(now));
     return Math.min(until, transfer.untilNextNanos(now));
+  }
+
+  /** Compares postponed summaries again, and requests the vectors that still do not match. */
+  private void handleDueSummaries(Now now) {
+    for (var due = summaries.pollDue(now); due != null; due = summaries.pollDue(now)) {
+      OverlayMessage.State state = summaries.expand(due.summary(), replica.vector());
+      if (state == null) {
+        effects.send(due.peer().node, new OverlayMessage.StateRequest());
+      } else {
+        handleMessage(now, due.peer().node, state);
+      }
+    }
   }
 
   private void ask(Now now, SyncPeer peer) {

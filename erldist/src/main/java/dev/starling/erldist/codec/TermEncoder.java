@@ -50,7 +50,7 @@ public final class TermEncoder {
     try {
       TermOutput output = new TermOutput(out);
       int at = withVersion ? output.u8(0, Tag.VERSION) : 0;
-      // Nearly all messages are tuples. The JIT compiler inlines more without a level of recursion.
+      // Nearly all messages are tuples. A direct call lets the JIT compiler inline write().
       output.finish(
           term instanceof TupleTerm tuple
               ? writeTuple(tuple, output, at, 0)

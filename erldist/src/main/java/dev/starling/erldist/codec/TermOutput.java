@@ -44,7 +44,7 @@ final class TermOutput {
     out.writeBytes(window, 0, at);
   }
 
-  /** Empties the window, and makes room for {@code following} more bytes in the buffer. */
+  /** Flushes the window. Grows the buffer first if {@code following} more bytes would not fit. */
   private int moveWindow(int at, int following) {
     if (out.isContiguous() && out.writableBytes() - at < following) {
       // Doubles the capacity, because Netty extends buffers above 4 MiB by only 4 MiB at a time.
@@ -74,7 +74,9 @@ final class TermOutput {
   }
 
   int tagged16(int at, int tag, int value) {
-    return u8(tagged8(at, tag, value >> Byte.SIZE), value);
+    int next = u8(at, tag);
+    BigEndian.putShort(window, next, (short) value);
+    return next + Short.BYTES;
   }
 
   int tagged32(int at, int tag, int value) {

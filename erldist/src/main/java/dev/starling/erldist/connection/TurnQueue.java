@@ -7,8 +7,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets a limited number of event loops run at the same time. The others wait for their turn, in the
- * order of their arrival. Thread-safe.
+ * Limits how many event loops run concurrently. The others wait in FIFO order. Thread-safe.
  *
  * <p>The operating system gives each busy thread the same share of the processors. Among a hundred
  * busy loops, that leaves too little for the JIT compilers, and for a loop that all others wait
@@ -23,14 +22,14 @@ final class TurnQueue {
   private final Map<Object, Long> running = new LinkedHashMap<>();
 
   /**
-   * @param maxTurnNanos a longer turn no longer counts, so that a blocked loop does not stop others
+   * @param maxTurnNanos a loop loses its slot after this time, so a blocked loop cannot stop others
    */
   TurnQueue(int maxRunning, long maxTurnNanos) {
     this.maxRunning = maxRunning;
     this.maxTurnNanos = maxTurnNanos;
   }
 
-  /** Waits until it is the turn of this loop. */
+  /** Blocks until the event loop may run. */
   void begin(Object loop) throws InterruptedException {
     head.lock();
     try {

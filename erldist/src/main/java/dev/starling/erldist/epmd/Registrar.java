@@ -28,7 +28,9 @@ final class Registrar {
 
   private static final long MAX_DELAY_MS = 1_000;
 
-  /** The node that served the EPMD is often the leader. To replace it as leader is more urgent. */
+  /**
+   * Delays the new registration, so that leader failover runs first: the leader often serves EPMD.
+   */
   private static final long AFTER_LOSS_MS = 150;
 
   /** How long the first registration is retried while no EPMD can be reached or served. */

@@ -22,7 +22,7 @@ final class PeerNodes {
 
   private final Map<String, PeerNode> byName = new ConcurrentHashMap<>();
 
-  /** In the order in which they connected, without this node itself. */
+  /** The remote nodes, in connection order. */
   private final List<PeerNode> others = new CopyOnWriteArrayList<>();
 
   PeerNodes(NodeContext context, PeerNode local) {

@@ -28,7 +28,7 @@ public interface CoreAccess {
    */
   void afterInput(Runnable action);
 
-  /** Returns the topology at the latest update of the snapshots or change of the commander. */
+  /** Returns the topology from the latest snapshot. A new commander is visible at once. */
   TopologySnapshot topology();
 
   /** Returns the overlay after the latest input. */
@@ -37,9 +37,9 @@ public interface CoreAccess {
   /** Returns the entries of named maps, sets and counters after the latest input. */
   SharedIndex shared();
 
-  /** Returns the links at the latest update of the snapshots. */
+  /** Returns the links from the latest snapshot. */
   List<Link> links();
 
-  /** Returns the numbers of messages by priority at the latest update of the snapshots. */
+  /** Returns the numbers of messages by priority from the latest snapshot. */
   Map<Priority, MessageCounts> messageCounts();
 }

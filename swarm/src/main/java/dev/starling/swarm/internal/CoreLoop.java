@@ -86,7 +86,7 @@ final class CoreLoop implements CoreAccess {
     this.snapshots = new CoreSnapshots(this.core, now());
   }
 
-  /** Returns the other nodes at the latest update of the snapshots. */
+  /** Returns the other nodes from the latest snapshot. */
   List<NodeHealth> nodes() {
     return snapshots.nodes;
   }
@@ -126,22 +126,22 @@ final class CoreLoop implements CoreAccess {
     return snapshots.incarnation;
   }
 
-  /** Returns the counters of the core at the latest update of the snapshots. */
+  /** Returns the counters of the core from the latest snapshot. */
   Map<String, Long> counters() {
     return snapshots.metrics.counters();
   }
 
-  /** Returns the gauges of the core at the latest update of the snapshots. */
+  /** Returns the gauges of the core from the latest snapshot. */
   Map<String, Long> gauges() {
     return snapshots.metrics.gauges();
   }
 
-  /** Returns the current problems at the latest update of the snapshots. */
+  /** Returns the current problems from the latest snapshot. */
   List<Problem> problems() {
     return snapshots.problems;
   }
 
-  /** Returns the state of the discovery strategies at the latest update of the snapshots. */
+  /** Returns the state of the discovery strategies from the latest snapshot. */
   List<StrategyStatus> strategies() {
     return snapshots.strategies;
   }

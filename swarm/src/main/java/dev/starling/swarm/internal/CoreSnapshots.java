@@ -27,9 +27,7 @@ final class CoreSnapshots {
   private static final long GAP_NANOS_PER_MEMBER = 500_000;
   private static final long MAX_GAP_NANOS = 100_000_000;
 
-  /**
-   * Gaps that were not needed are saved up to this total, so that a few updates can follow at once.
-   */
+  /** Burst allowance of the rate limit. */
   private static final long BURST_NANOS = 50_000_000;
 
   /** From this number of members on, figures such as round-trip times are updated less often. */
@@ -80,8 +78,8 @@ final class CoreSnapshots {
   }
 
   /**
-   * Returns whether an update may be left out if no event waits for it. That is never so on the
-   * commander, whose snapshot has the end of its term.
+   * Returns whether the loop may skip an update if no event is pending. The commander never skips
+   * one, because its snapshot contains the expiry of its lease.
    */
   boolean areRecentEnough(Now now) {
     return nodes.size() >= MANY_MEMBERS

@@ -80,10 +80,10 @@ public final class HealthChecker implements Observer {
 
     boolean shownAsConnected;
 
-    /** Its entry at the last comparison; null if its status or connection has changed since. */
+    /** The last snapshot entry that was checked; null after a status change or a disconnect. */
     @Nullable NodeHealth compared;
 
-    /** Its entry one second ago. */
+    /** The snapshot entry at the previous periodic check. */
     @Nullable NodeHealth inspected;
 
     Peer(String node) {

@@ -34,7 +34,7 @@ public final class OverlayScenario {
   /** From this size on, nodes know all names at the start, since gossip would take too long. */
   private static final int MANY_NODES = 100;
 
-  /** Short enough that all links keep the best quality. */
+  /** Nodes of a large swarm handle their inputs in batches, at this interval. */
   private static final Duration TURN_OF_MANY = Duration.ofMillis(4);
 
   /** Larger than a usual range, so that a snapshot needs many ranges. */

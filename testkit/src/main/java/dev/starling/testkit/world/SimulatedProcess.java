@@ -365,10 +365,12 @@ public final class SimulatedProcess implements Transport {
   private void setTimerSoon() {
     if (!turning) {
       turning = true;
+      // Batched inputs share one time, so no further input of this turn arrives later.
+      long restOfTurnNanos = Math.max(0, TURN_NANOS - turns.periodNanos());
       world
           .eventQueue()
           .after(
-              Math.max(0, TURN_NANOS - turns.periodNanos()),
+              restOfTurnNanos,
               () -> {
                 turning = false;
                 if (!dead) {
