@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -22,6 +23,8 @@ public final class Cookie {
   private static final byte[] KEY_PURPOSE = {'d', 'a', 't', 'a'};
   private static final int KEY_ROUNDS = 4_096;
   private static final int SHA_256_BLOCK_BYTES = 64;
+
+  private static WeakReference<@Nullable Cookie> lastDerived = new WeakReference<>(null);
 
   private final byte[] bytes;
   private volatile byte @Nullable [] authenticationKey;
@@ -114,17 +117,30 @@ public final class Cookie {
     return hash(digest, xor(key, 0x5c), hash(digest, xor(key, 0x36), data));
   }
 
-  /** Hashes the cookie many times, because everybody on a network can try to guess it. */
   private byte[] authenticationKey() {
     byte[] key = authenticationKey;
+    return key != null ? key : deriveKey(this);
+  }
+
+  /**
+   * Hashes the cookie many times, because everybody on a network can try to guess it. Nodes in one
+   * JVM that have the same cookie share the result.
+   */
+  private static synchronized byte[] deriveKey(Cookie cookie) {
+    Cookie last = lastDerived.get();
+    byte[] key =
+        last != null && MessageDigest.isEqual(last.bytes, cookie.bytes)
+            ? last.authenticationKey
+            : null;
     if (key == null) {
       MessageDigest digest = sha256();
-      key = hash(digest, KEY_PURPOSE, bytes);
+      key = hash(digest, KEY_PURPOSE, cookie.bytes);
       for (int i = 0; i < KEY_ROUNDS; i++) {
-        key = hash(digest, key, bytes);
+        key = hash(digest, key, cookie.bytes);
       }
-      authenticationKey = key;
     }
+    cookie.authenticationKey = key;
+    lastDerived = new WeakReference<>(cookie);
     return key;
   }
 
