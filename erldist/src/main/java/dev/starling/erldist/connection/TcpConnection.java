@@ -5,6 +5,7 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -71,7 +72,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             parser,
             fragments ? assembler(parser.unfinished()) : null,
             new Received(),
-            channel.alloc(),
+            // Netty's pool would keep about 2 MB of heap for each event loop.
+            UnpooledByteBufAllocator.DEFAULT,
             new LargePayloadDecoding(large));
     this.outbound = new OutboundQueue(channel, fragments, settings.maxFrameBytes());
   }
