@@ -72,6 +72,9 @@ public final class OverlayChecker implements Observer {
    */
   private final Map<String, Long> stored = new HashMap<>();
 
+  /** The replicas under which this process has completed operations. */
+  private final Set<String> ownReplicas = new TreeSet<>();
+
   private long latestWallMillis = Long.MIN_VALUE;
 
   OverlayChecker(WriteLog writeLog, SimulatedProcess self) {
@@ -176,6 +179,7 @@ public final class OverlayChecker implements Observer {
       }
       writeLog.attempts(replica).remove(attempt);
       long counter = before.count(replica) + 1;
+      ownReplicas.add(replica);
       stored.put(replica, counter);
       long stamp = stamp(now, key, replica, counter);
       if (value != null) {
@@ -183,7 +187,9 @@ public final class OverlayChecker implements Observer {
       }
       KnownOperations seen = attempt.seen();
       for (Map.Entry<String, Long> each : before.counters().entrySet()) {
-        seen = isOwn(each.getKey()) ? seen.with(each.getKey(), each.getValue()) : seen;
+        // Writes of earlier processes may have arrived while this one waited for the disk.
+        seen =
+            ownReplicas.contains(each.getKey()) ? seen.with(each.getKey(), each.getValue()) : seen;
       }
       writeLog
           .log()

@@ -203,6 +203,9 @@ final class Network {
 
   private void established(VirtualDial dial, VirtualConnection connection) {
     SimulatedProcess dialer = dial.dialer;
+    if (dialer.isDead()) {
+      sendClose(dialer, connection);
+    }
     dialer.input(
         CoreInput.of(CoreInput.Kind.CONNECTED, dial.target),
         (core, now) -> {
