@@ -21,15 +21,18 @@ final class PingLog {
    */
   private static final int FIRST_SIZE = 4;
 
-  private long[] sequences = new long[FIRST_SIZE];
-  private long[] sentNanos = new long[FIRST_SIZE];
-  private Result[] results = new Result[FIRST_SIZE];
+  private static final long[] NONE = {};
+  private static final Result[] NO_RESULTS = {};
+
+  private long[] sequences = NONE;
+  private long[] sentNanos = NONE;
+  private Result[] results = NO_RESULTS;
   private int next;
   private int size;
 
   void sent(long sequence, long nowNanos) {
     if (next == sequences.length) {
-      int grown = Math.min(2 * next, KEPT);
+      int grown = Math.min(Math.max(2 * next, FIRST_SIZE), KEPT);
       sequences = Arrays.copyOf(sequences, grown);
       sentNanos = Arrays.copyOf(sentNanos, grown);
       results = Arrays.copyOf(results, grown);

@@ -11,13 +11,16 @@ final class RttWindow {
    */
   private static final int FIRST_SIZE = 4;
 
-  private long[] ring = new long[FIRST_SIZE];
+  private static final long[] NONE = {};
+  private static final Rtt EMPTY = Rtt.of(NONE);
+
+  private long[] ring = NONE;
   private int next;
   private int size;
 
   void add(long rttNanos) {
     if (next == ring.length) {
-      ring = Arrays.copyOf(ring, Math.min(2 * next, Rtt.KEPT));
+      ring = Arrays.copyOf(ring, Math.min(Math.max(2 * next, FIRST_SIZE), Rtt.KEPT));
     }
     ring[next] = rttNanos;
     next = (next + 1) % Rtt.KEPT;
@@ -43,6 +46,9 @@ final class RttWindow {
   }
 
   Rtt snapshot() {
+    if (size == 0) {
+      return EMPTY;
+    }
     if (size < Rtt.KEPT) {
       return Rtt.of(Arrays.copyOf(ring, size));
     }
