@@ -31,4 +31,7 @@ module dev.starling.core {
   exports dev.starling.core.topology to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.view to
+      dev.starling.swarm,
+      dev.starling.testkit;
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * serves EPMD, because a busy node would answer too late.
  */
 class HundredNodesTest {
-  private static final int NODES = Boolean.getBoolean("starling.long") ? 100 : 20;
+  private static final int NODES = Boolean.getBoolean("starling.long") ? 100 : 40;
 
   /** Much longer than necessary, for busy machines. */
   private static final Duration FORM_TIMEOUT = Duration.ofMinutes(5);

@@ -8,6 +8,7 @@ import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
+import dev.starling.core.view.Protocols;
 import dev.starling.crdt.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,9 @@ final class OwnIncarnation {
     this.protocols = protocols;
     List<String> all = new ArrayList<>(config.features());
     all.addAll(Feature.wireNames());
+    if (!config.view().isEnabled()) {
+      all.remove(Feature.VIEWS.wireName());
+    }
     this.features = List.copyOf(all);
   }
 

@@ -13,6 +13,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.TopologyMessage;
+import dev.starling.core.message.ViewMessage;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.TacticalOverlay;
@@ -22,6 +23,8 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.topology.TopologyManager;
+import dev.starling.core.view.PartialView;
+import dev.starling.core.view.Protocols;
 import java.util.Set;
 
 /**
@@ -46,6 +49,7 @@ public final class SessionManager implements Timed {
   private final TacticalOverlay overlay;
   private final CommsManager comms;
   private final TopologyManager topology;
+  private final PartialView view;
   private final long intervalNanos;
   private final String self;
   private Set<Right> ownRights;
@@ -58,7 +62,9 @@ public final class SessionManager implements Timed {
       OwnIncarnation incarnation,
       LinkSampler links,
       Problems problems,
-      Protocols protocols) {
+      Protocols protocols,
+      PartialView view) {
+    this.view = view;
     this.transport = transport;
     this.sessions = sessions;
     this.incarnation = incarnation;
@@ -109,6 +115,7 @@ public final class SessionManager implements Timed {
     if (sessions.contains(node) || failure == DialFailure.SUPERSEDED) {
       return;
     }
+    view.handleDialFailed(node);
     if (failure.confirmsDeath()) {
       DownReason reason =
           failure == DialFailure.NAME_GONE ? DownReason.NAME_GONE : DownReason.REFUSED;
@@ -221,6 +228,11 @@ public final class SessionManager implements Timed {
     public void handle(TopologyMessage message) {
       topology.handleMessage(now, session.node(), message);
     }
+
+    @Override
+    public void handle(ViewMessage message) {
+      view.handleMessage(now, session.node(), message);
+    }
   }
 
   /** Handles one message of the session itself. */
@@ -290,6 +302,11 @@ public final class SessionManager implements Timed {
       session.sharesTopology = true;
       topology.handleConnected(now, node);
     }
+    if (session.member
+        && session.supports(Feature.VIEWS)
+        && PartialView.mayTakePart(session.rights)) {
+      view.handleConnected(now, node);
+    }
     long seen = hello.seen().orElse(incarnation.micros());
     if (seen > incarnation.micros() && session.rights.contains(Right.WRITE)) {
       incarnation.raiseAbove(now, seen);
@@ -341,6 +358,7 @@ public final class SessionManager implements Timed {
     overlay.handleDisconnected(now, node);
     comms.handleDisconnected(now, node);
     topology.handleDisconnected(now, node);
+    view.handleDisconnected(node);
   }
 
   /** Closes a connection, because the peer is silent or the list of members is full. */
@@ -376,6 +394,7 @@ public final class SessionManager implements Timed {
     connector.handleLeave();
     overlay.handleLeave(now);
     comms.handleLeave();
+    view.handleLeave();
     for (Session session : sessions.all()) {
       // A peer that is not a member yet may be a Starling node whose hello has not arrived. BEAM
       // nodes ignore the message.

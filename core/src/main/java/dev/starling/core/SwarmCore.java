@@ -2,6 +2,7 @@ package dev.starling.core;
 
 import dev.starling.core.Sessions.Session;
 import dev.starling.core.api.LinkQuality;
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
@@ -23,6 +24,8 @@ import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.topology.TopologyManager;
+import dev.starling.core.view.PartialView;
+import dev.starling.core.view.Protocols;
 import dev.starling.crdt.Replica;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -66,6 +69,7 @@ public final class SwarmCore implements Timed {
   private final TacticalOverlay overlay;
   private final CommsManager comms;
   private final TopologyManager topology;
+  private final PartialView view;
   private final LinkSampler links;
   private final Sessions peers = new Sessions();
   private final OwnIncarnation incarnation;
@@ -82,6 +86,7 @@ public final class SwarmCore implements Timed {
   private final Queue<SwarmEvent> monitorEvents = new ArrayDeque<>();
 
   private Vote vote;
+  private boolean connectsToAll;
 
   /**
    * Creates a node that stores nothing on disk.
@@ -144,16 +149,29 @@ public final class SwarmCore implements Timed {
             random,
             new Effects());
     comms.preferRelays(topology::isRelay);
-    topology.waitWhile(() -> connector.isContacting() || peers.firstPending() != null);
+
     this.links = new LinkSampler(monitor, comms);
     Protocols protocols = new Protocols(connector, monitor, overlay, comms, topology);
     this.incarnation =
         new OwnIncarnation(config, incarnation, random, transport, peers, durability, protocols);
+    this.view =
+        new PartialView(
+            self,
+            config.creation(),
+            config.view(),
+            config.health().maxMembers(),
+            protocols,
+            random,
+            new ViewEffects());
+    topology.waitWhile(
+        () -> connector.isContacting() || peers.firstPending() != null, view::isIncomplete);
     this.sessions =
-        new SessionManager(config, transport, peers, this.incarnation, links, problems, protocols);
+        new SessionManager(
+            config, transport, peers, this.incarnation, links, problems, protocols, view);
     topology.restrictLeaders(node -> sessions.rights().allows(node, Right.LEAD));
     this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);
-    this.timed = List.of(sessions, monitor, links, connector, overlay, comms, durability, problems);
+    this.timed =
+        List.of(sessions, monitor, links, view, connector, overlay, comms, durability, problems);
   }
 
   /**
@@ -170,6 +188,8 @@ public final class SwarmCore implements Timed {
       topology.handleEvent(now, event);
       if (event instanceof SwarmEvent.StatusChange change) {
         comms.handleReachabilityChanged(now, change.node());
+      } else if (event instanceof SwarmEvent.NodeDown down) {
+        view.handleChanged(down.node());
       }
     }
     topology.advance(now);
@@ -218,6 +238,16 @@ public final class SwarmCore implements Timed {
   /** Returns the component that knows which members are alive. */
   public NodeMonitor monitor() {
     return monitor;
+  }
+
+  /** Returns the component that selects the connections in a large swarm. */
+  public PartialView view() {
+    return view;
+  }
+
+  /** From now on this node connects to all members, however many there are. */
+  public void connectToAll() {
+    connectsToAll = true;
   }
 
   /** Returns the shared state. */
@@ -341,6 +371,13 @@ public final class SwarmCore implements Timed {
     }
 
     @Override
+    public boolean isMemberDown(Now now) {
+      return monitor.snapshot(now).stream()
+          .anyMatch(
+              member -> member.kind() == PeerKind.STARLING && member.status() == NodeStatus.DOWN);
+    }
+
+    @Override
     public boolean readsSummaries(String node) {
       return peers.supports(node, Feature.SUMMARIES);
     }
@@ -353,12 +390,35 @@ public final class SwarmCore implements Timed {
 
     @Override
     public OptionalLong incarnationOf(String node) {
-      return peers.contains(node) ? monitor.incarnation(node) : OptionalLong.empty();
+      return peers.contains(node) || (view.isActive() && monitor.isLive(node))
+          ? monitor.incarnation(node)
+          : OptionalLong.empty();
     }
 
     @Override
     public void higherIncarnationSeen(Now now, long seen) {
       incarnation.raiseAbove(now, seen);
+    }
+  }
+
+  private final class ViewEffects extends Effects implements PartialView.Effects {
+    @Override
+    public void disconnect(Now now, String node) {
+      sessions.handleDisconnected(now, node);
+      transport.disconnect(node);
+    }
+
+    @Override
+    public long incarnation() {
+      return incarnation.micros();
+    }
+
+    /** Only the commander collects confirmations. The others adopt what it has retired. */
+    @Override
+    public boolean needsAllMembers() {
+      return connectsToAll
+          || topology.votes()
+          || (overlay.awaitsConfirmations() && topology.commands());
     }
   }
 
@@ -391,13 +451,15 @@ public final class SwarmCore implements Timed {
     @Override
     public void reachableVia(Now now, Route route) {
       connector.handleReachable(now, route.node());
-      monitor.handleRelayed(
-          now,
-          route.node(),
-          route.creation(),
-          route.incarnation(),
-          route.via(),
-          route.sinceNanos());
+      monitor
+          .indirect()
+          .handleRelayed(
+              now,
+              route.node(),
+              route.creation(),
+              route.incarnation(),
+              route.via(),
+              route.sinceNanos());
     }
 
     @Override

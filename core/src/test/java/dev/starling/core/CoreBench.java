@@ -16,6 +16,7 @@ import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
+import dev.starling.core.view.ViewConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,12 +80,14 @@ final class CoreBench implements Transport, EventSink {
         new SwarmCore(
             new CoreConfig(
                 SELF,
+                1,
                 "test",
                 List.of("feature"),
                 health,
                 OverlayConfig.DEFAULT,
                 CommsConfig.DEFAULT,
                 TopologyConfig.DEFAULT,
+                ViewConfig.OFF,
                 rights),
             incarnation,
             kept,

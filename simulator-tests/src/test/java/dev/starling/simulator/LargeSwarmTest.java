@@ -9,6 +9,7 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.SimulatedProcess;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests swarms that are so large that each node is pinged by only a few others. */
+/** Tests full meshes that are so large that each node is pinged by only a few others. */
 class LargeSwarmTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
 
@@ -39,6 +40,7 @@ class LargeSwarmTest {
     for (int i = 0; i < nodes; i++) {
       names[i] = "n" + i;
     }
+    swarm.setViews(node -> ViewConfig.OFF);
     swarm.add(names);
     swarm.start(names);
     assertTrue(

@@ -15,6 +15,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.WriteCallback;
+import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.World;
@@ -208,6 +209,7 @@ class PartialMeshTest {
         new World(
             new WorldSettings(
                 1, false, false, OverlayConfig.DEFAULT, CommsConfig.DEFAULT, List.of()));
+    grid.setViews(node -> ViewConfig.OFF);
     grid.add(nodes.toArray(String[]::new));
     for (int a = 0; a < nodes.size(); a++) {
       for (int b = 0; b < nodes.size(); b++) {

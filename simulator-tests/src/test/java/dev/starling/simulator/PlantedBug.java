@@ -129,7 +129,7 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   /** A relay forwards messages that it has forwarded before, also to where they came from. */
   RELAY_LOOP(
       new Patch("comms/Relays", "!carried.add(message)", "carried.add(message) && false"),
-      new Patch("comms/Relays", "message.hops() + (direct ? 1 : 2) > MAX_HOPS", "false"),
+      new Patch("comms/Relays", "message.hops() + (direct ? 1 : 2) > maxHops", "false"),
       new Patch("comms/Relays", "message.hops() + 1,", "message.hops(),"),
       new Patch("comms/Routes", "&& !self.equals(link.via())", ""),
       new Patch("comms/Routes", "&& !back", "")),

@@ -7,6 +7,7 @@ import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
@@ -15,12 +16,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the traffic of a swarm does not grow faster than it has to. */
+/** Tests that the traffic of a full mesh does not grow faster than it has to. */
 class TrafficTest {
   private final World swarm =
       new World(new WorldSettings(7, false, false, OverlayConfig.DEFAULT, false, List.of()));
 
   private void join(int nodes) {
+    swarm.setViews(node -> ViewConfig.OFF);
     for (int i = 0; i < nodes; i++) {
       String name = "n" + swarm.nodes().size();
       swarm.add(name);

@@ -50,7 +50,7 @@ public final class SwarmBuilder {
   private @Nullable String formerCookie;
   private SwarmSettings.@Nullable Tls tls;
   private boolean hidden;
-  private Mesh mesh = Mesh.FULL;
+  private Mesh mesh = Mesh.AUTO;
   private @Nullable String listen;
   private int distPort;
   private EpmdMode epmd = EpmdMode.AUTO;
@@ -157,8 +157,8 @@ public final class SwarmBuilder {
   }
 
   /**
-   * Whether to hide this node from {@code nodes()} on other nodes. A hidden node does not take part
-   * in {@link Mesh#FULL}. Default: false.
+   * Whether to hide this node from {@code nodes()} on other nodes. A hidden node does not ask its
+   * neighbors for further nodes to connect to. Default: false.
    */
   public SwarmBuilder hidden(boolean hidden) {
     this.hidden = hidden;
@@ -166,8 +166,8 @@ public final class SwarmBuilder {
   }
 
   /**
-   * Whether all nodes connect to each other, including BEAM nodes that know only this one. Must be
-   * the same on all nodes. Default: {@link Mesh#FULL}.
+   * Which nodes connect to each other. {@link Mesh#PARTIAL} must be set on all nodes or on none.
+   * Default: {@link Mesh#AUTO}.
    */
   public SwarmBuilder mesh(Mesh mesh) {
     this.mesh = Objects.requireNonNull(mesh);

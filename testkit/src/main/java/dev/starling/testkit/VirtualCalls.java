@@ -58,6 +58,7 @@ final class VirtualCalls {
     process.input(
         CoreInput.of(CoreInput.Kind.SIGHTED, node),
         (core, now) -> {
+          core.view().pin(node);
           if (!process.connectedTo().contains(node)) {
             core.connector().handleRequested(now, node);
           }

@@ -63,11 +63,11 @@ final class IdentityOptions {
       names = "--mesh",
       paramLabel = "MODE",
       converter = MeshConverter.class,
-      defaultValue = "full",
+      defaultValue = "auto",
       description =
-          "full: connect to every node of the swarm; partial: connect only to nodes found by"
+          "auto: like full up to 32 nodes, then connect to a few nodes and to others on demand; full: connect to every node of the swarm; partial: connect only to nodes found by"
               + " discovery or named by the user (default: ${DEFAULT-VALUE}).")
-  private Mesh mesh = Mesh.FULL;
+  private Mesh mesh = Mesh.AUTO;
 
   @Option(
       names = "--listen",

@@ -109,6 +109,26 @@ public final class CommsManager implements Timed {
     relays.routes().prefer(isRelay);
   }
 
+  /** From now on, this node connects to most members only when it has messages for them. */
+  public void setDistantMembers(DistantMembers distant) {
+    relays.setDistant(distant);
+  }
+
+  /** Sets whether a node may close its connection at any moment. Messages to it wait meanwhile. */
+  public void setClosing(Now now, String node, boolean closing) {
+    CommsPeer peer = peers.get(node);
+    if (peer != null && peer.connected) {
+      peer.closing = closing;
+      pump(now, peer);
+    }
+  }
+
+  /** Returns whether no message of a user waits for a node. A ping may wait in the connection. */
+  public boolean isIdle(String node) {
+    CommsPeer peer = peers.get(node);
+    return (peer == null || peer.isIdle()) && transport.pendingBytes(node) < READY_BYTES;
+  }
+
   /**
    * Sends a value to a node.
    *
@@ -137,7 +157,15 @@ public final class CommsManager implements Timed {
         || peers.queuedBytes() + bytes > config.maxTotalQueuedBytes()) {
       return end(peer, SendOutcome.rejected(Reason.QUEUE_FULL), last);
     }
+    relays.distant().connect(now, node);
+    if (!peer.connected
+        && peer.via == null
+        && !peer.dialing
+        && relays.distant().routeTo(node) != null) {
+      peer.awaitDial(now.nanos());
+    }
     if (priority.compareTo(Priority.HIGH) > 0
+        && !peer.dialing
         && (!peer.connected || !peer.quality().carries(priority))) {
       effects.measureAgain(peer.node);
       Reason reason = peer.connected ? Reason.LINK_POOR : Reason.NOT_CONNECTED;
@@ -197,6 +225,7 @@ public final class CommsManager implements Timed {
     boolean fresh = !peer.connected;
     if (fresh) {
       peer.connected = true;
+      peer.dialing = false;
       peer.via = null;
       peer.gauge.connected();
       peer.reachable();
@@ -241,7 +270,12 @@ public final class CommsManager implements Timed {
     peer.connected = false;
     peer.gauge.disconnected();
     peer.plain.disconnected();
-    peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
+    if (peer.closing && !peer.isIdle()) {
+      peer.awaitDial(now.nanos());
+    } else {
+      peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
+    }
+    peer.closing = false;
     emitQuality(now, peer, before);
     relays.handleDisconnected(now, node);
     peers.changed();
@@ -262,8 +296,8 @@ public final class CommsManager implements Timed {
   }
 
   /**
-   * A node was removed from the list of members. Messages for it expire, or are sent if it returns
-   * in time.
+   * A node was removed from the list of members, or needs no connection. Messages for it expire, or
+   * are sent if it returns in time.
    */
   public void handleForgotten(String node) {
     CommsPeer peer = peers.get(node);
@@ -484,10 +518,15 @@ public final class CommsManager implements Timed {
   @Override
   public void advance(Now now) {
     if (relays.advance(now)) {
-      followRoutes(now);
+      handleRoutesChanged(now);
     }
     for (CommsPeer peer : List.copyOf(busy)) {
       int queued = peer.queued;
+      if (peer.untilDialEndsNanos(now.nanos()) <= 0) {
+        peer.dialing = false;
+        peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
+        handleRoutesChanged(now);
+      }
       peer.expire(now.nanos());
       if (peer.queued != queued) {
         peers.changed();
@@ -503,12 +542,12 @@ public final class CommsManager implements Timed {
   }
 
   /** Applies changed routes to peers without a connection. */
-  private void followRoutes(Now now) {
+  public void handleRoutesChanged(Now now) {
     peers.changed();
     // Create peers for members that were never connected.
     relays.routes().all().keySet().forEach(this::known);
     for (CommsPeer peer : peers.all()) {
-      Route route = peer.connected ? null : relays.routes().to(peer.node);
+      Route route = peer.connected || peer.dialing ? null : relays.routeTo(peer.node);
       String via = route == null ? null : route.via();
       if (route != null && route.incarnation() > peer.incarnation) {
         peer.incarnation = route.incarnation();

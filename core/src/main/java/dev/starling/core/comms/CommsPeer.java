@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The link to one node, and the messages that wait for it. */
 final class CommsPeer {
+  /** How long messages wait for a new connection before they are relayed or dropped. */
+  private static final long DIAL_WAIT_NANOS = 2_000_000_000L;
+
   final String node;
   final LinkGauge gauge = new LinkGauge();
   final CriticalSender critical;
@@ -41,6 +44,13 @@ final class CommsPeer {
    */
   @Nullable String via;
 
+  /** Whether messages wait because the other node may close the connection. */
+  boolean closing;
+
+  /** Whether messages of all priorities wait for a new connection, until {@link #dialEndNanos}. */
+  boolean dialing;
+
+  private long dialEndNanos;
   boolean forgotten;
   private final QueuedTotal ofAll;
   int queued;
@@ -60,7 +70,16 @@ final class CommsPeer {
   }
 
   boolean isReachable() {
-    return connected || via != null;
+    return connected ? !closing : via != null;
+  }
+
+  void awaitDial(long nowNanos) {
+    dialing = true;
+    dialEndNanos = nowNanos + DIAL_WAIT_NANOS;
+  }
+
+  long untilDialEndsNanos(long nowNanos) {
+    return dialing ? dialEndNanos - nowNanos : QueuedMessage.NEVER;
   }
 
   LinkQuality quality() {
@@ -177,6 +196,7 @@ final class CommsPeer {
   long untilNextNanos(long nowNanos) {
     long until = critical.untilNextNanos(nowNanos, isReachable());
     until = Math.min(until, plain.untilExpiredNanos(nowNanos));
+    until = Math.min(until, untilDialEndsNanos(nowNanos));
     QueuedMessage high = queue(Priority.HIGH).peek();
     return high == null ? until : Math.min(until, high.untilExpiredNanos(nowNanos));
   }

@@ -1,6 +1,7 @@
 package dev.starling.core.comms;
 
 import dev.starling.core.message.CommsMessage;
+import dev.starling.core.message.NameHash;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -22,7 +23,7 @@ final class LinkHashes {
   }
 
   private void add(String name) {
-    long hash = hash(name);
+    long hash = NameHash.of(name);
     all += hash;
     groups[group(hash)] += (int) hash;
   }
@@ -39,20 +40,11 @@ final class LinkHashes {
 
   /** Returns whether the names in the group of {@code name} differ from those of another node. */
   boolean differs(String name, List<Integer> others) {
-    int group = group(hash(name));
+    int group = group(NameHash.of(name));
     return groups[group] != others.get(group);
   }
 
   private static int group(long hash) {
     return (int) (hash >>> 32) & (GROUPS - 1);
-  }
-
-  private static long hash(String name) {
-    long hash = 0xcbf29ce484222325L;
-    for (int i = 0; i < name.length(); i++) {
-      hash = (hash ^ name.charAt(i)) * 0x100000001b3L;
-    }
-    hash ^= hash >>> 29;
-    return hash * 0xbf58476d1ce4e5b9L;
   }
 }

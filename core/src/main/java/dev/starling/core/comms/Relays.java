@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Relays {
   static final int MAX_HOPS = 3;
 
+  /** The same for the routes of {@link DistantMembers}, which are longer. */
+  private static final int MAX_DISTANT_HOPS = 16;
+
   /** Maximum number of neighbors that are informed of changed links in one step. */
   static final int INFORMED_AT_ONCE = 8;
 
@@ -75,6 +78,7 @@ final class Relays {
   /** Neighbors that wait for an answer, with their last request. */
   private final Map<String, CommsMessage.LinksPull> unanswered = new LinkedHashMap<>();
 
+  private DistantMembers distant = DistantMembers.NONE;
   private boolean active;
   private boolean overdue;
   private boolean updated;
@@ -111,6 +115,20 @@ final class Relays {
 
   Routes routes() {
     return routes;
+  }
+
+  DistantMembers distant() {
+    return distant;
+  }
+
+  void setDistant(DistantMembers members) {
+    distant = members;
+    routes.ignore(members::contains);
+  }
+
+  /** Returns the route to a node that is not connected; null if there is none. */
+  @Nullable Route routeTo(String node) {
+    return distant.contains(node) ? distant.routeTo(node) : routes.to(node);
   }
 
   long drops() {
@@ -179,8 +197,11 @@ final class Relays {
     if (!isDue && !(overdue && untilAllowedNanos(now) <= 0)) {
       return false;
     }
-    if (!overdue && askers.isEmpty() && routes.all().isEmpty() && effects.isJoiningLargeSwarm()) {
+    boolean isUnused = !overdue && askers.isEmpty() && routes.all().isEmpty();
+    if (distant.isGrowing() || (isUnused && effects.isJoiningLargeSwarm())) {
       // Nearly all links that are missing now will exist soon.
+      overdue = false;
+      active = true;
       nextNanos = now.nanos() + INTERVAL_NANOS;
       return false;
     }
@@ -210,6 +231,7 @@ final class Relays {
    */
   private boolean isRefreshDue(Now now) {
     return outdated
+        || routes.all().keySet().stream().anyMatch(distant::contains)
         || neighbors + routes.all().size() <= CROWD
         || !unanswered.isEmpty()
         || now.nanos() - refreshedNanos >= RTT_INTERVAL_NANOS
@@ -337,7 +359,7 @@ final class Relays {
       effects.send(to, content);
       return;
     }
-    Route route = routes.to(to);
+    Route route = routeTo(to);
     String via = route != null ? route.via() : lastHop;
     if (via != null && !via.equals(to)) {
       effects.send(via, wrap(to, incarnation, content));
@@ -347,6 +369,15 @@ final class Relays {
   private CommsMessage.Relayed wrap(
       String target, long incarnation, CommsMessage.Relayable content) {
     return new CommsMessage.Relayed(self, incarnation, ++number, target, 1, content);
+  }
+
+  /** Returns the neighbor to forward a message to; null if there is none but the way back. */
+  private @Nullable String nextHop(Now now, String from, CommsMessage.Relayed message) {
+    Route route = distant.routeTo(message.target());
+    if (route == null) {
+      return routes.viaTo(message.target(), links(now), from, message.origin());
+    }
+    return route.via().equals(from) || route.via().equals(message.origin()) ? null : route.via();
   }
 
   @Nullable String lastHop(String node) {
@@ -359,7 +390,8 @@ final class Relays {
    */
   CommsMessage.@Nullable Relayable handleRelayed(
       Now now, String from, CommsMessage.Relayed message) {
-    boolean sound = message.hops() >= 1 && message.hops() <= MAX_HOPS;
+    int maxHops = distant.contains(message.target()) ? MAX_DISTANT_HOPS : MAX_HOPS;
+    boolean sound = message.hops() >= 1 && message.hops() <= maxHops;
     if (!sound || message.origin().equals(self) || !carried.add(message)) {
       drops++;
       return null;
@@ -374,11 +406,8 @@ final class Relays {
     }
     CommsPeer target = peers.get(message.target());
     boolean direct = target != null && isNeighbor(target);
-    String next =
-        direct
-            ? message.target()
-            : routes.viaTo(message.target(), links(now), from, message.origin());
-    boolean tooFar = message.hops() + (direct ? 1 : 2) > MAX_HOPS;
+    String next = direct ? message.target() : nextHop(now, from, message);
+    boolean tooFar = message.hops() + (direct ? 1 : 2) > maxHops;
     if (next == null || tooFar || transport.pendingBytes(next) > MAX_PENDING_BYTES) {
       drops++;
       return null;

@@ -4,9 +4,9 @@ package dev.starling.core.comms;
  * A route to a node that is not connected.
  *
  * @param via the neighbor that relays messages to the node
- * @param links number of links on the route, 2 or 3
+ * @param links number of links on the route, at least 2
  * @param costMicros sum of the round-trip times, in microseconds; routes through preferred relays
- *     cost less
+ *     cost less. 0 if unknown
  * @param sinceNanos since when there has been any route to the node without interruption
  */
 public record Route(

@@ -46,6 +46,7 @@ final class Routes {
   private Set<String> heard = Set.of();
 
   private Predicate<String> preferred = node -> false;
+  private Predicate<String> ignored = node -> false;
 
   private List<Neighbor> list = List.of();
   private long listNanos;
@@ -87,6 +88,11 @@ final class Routes {
 
   void prefer(Predicate<String> relay) {
     preferred = relay;
+  }
+
+  /** Sets the nodes to which no routes are computed. */
+  void ignore(Predicate<String> nodes) {
+    ignored = nodes;
   }
 
   CommsMessage.LinksDigest digest() {
@@ -225,7 +231,7 @@ final class Routes {
     Map<String, Route> found = new TreeMap<>();
     for (Neighbor relay : direct.values()) {
       for (Neighbor link : linksOf(relay.node()).values()) {
-        if (!direct.containsKey(link.node()) && isUsable(link)) {
+        if (!direct.containsKey(link.node()) && isUsable(link) && !ignored.test(link.node())) {
           Route known = routes.get(link.node());
           boolean goesOn = known != null && known.creation() == link.creation();
           long since = known != null && goesOn ? known.sinceNanos() : nowNanos;

@@ -24,7 +24,9 @@ public enum Feature {
   /** Reads several {@linkplain CommsMessage.Critical critical messages} in one. */
   BATCHES,
   /** Takes part in elections. */
-  TOPOLOGY;
+  TOPOLOGY,
+  /** Replicates the records of members, and connects to only a few nodes of a large swarm. */
+  VIEWS;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 

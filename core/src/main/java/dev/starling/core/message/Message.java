@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * swarm} demands its format on the wire, or throws when the first node starts.
  */
 public sealed interface Message
-    permits SessionMessage, OverlayMessage, CommsMessage, TopologyMessage {
+    permits SessionMessage, OverlayMessage, CommsMessage, TopologyMessage, ViewMessage {
   /**
    * Returns the feature without which a node does not understand this message; null if all Starling
    * nodes understand it.
@@ -39,5 +39,7 @@ public sealed interface Message
     void handle(CommsMessage message);
 
     void handle(TopologyMessage message);
+
+    void handle(ViewMessage message);
   }
 }

@@ -32,6 +32,14 @@ final class Candidate {
    */
   boolean remembered;
 
+  /** Whether it is a member that this node reaches through others, and needs no connection to. */
+  boolean unneeded;
+
+  /** Whether its first dial waits, because it may turn out to be {@link #unneeded}. */
+  boolean deferred;
+
+  long addedNanos;
+
   /** Whether its dial counts toward {@link Connector#MAX_STRANGER_DIALS}. */
   boolean dialedAsStranger;
 
@@ -58,6 +66,11 @@ final class Candidate {
     this.node = node;
   }
 
+  /** Returns whether it is dialed when its time has come. */
+  boolean awaitsDial() {
+    return state == State.IDLE && (urgent || !(unneeded || deferred));
+  }
+
   /** Returns whether there is a reason to dial it. */
   boolean isWanted(long nowNanos) {
     return !isStranger() || sightedForever || (sighted && sightedUntilNanos - nowNanos > 0);
@@ -68,6 +81,10 @@ final class Candidate {
    */
   boolean isStranger() {
     return !urgent && !listed && !remembered;
+  }
+
+  boolean isUntriedStranger() {
+    return isStranger() && attempts == 0;
   }
 
   /** A report of this node counts for that long from now on. */

@@ -34,6 +34,8 @@ import java.util.random.RandomGenerator;
  * room, the new stranger is counted and dropped; its strategy will report it again. The list of
  * members has its own limit.
  *
+ * <p><b>Partial views.</b> In a large swarm, only the members that this node needs are dialed.
+ *
  * <p>Dials start in {@link #advance} only. If another connection replaces a lost one before that,
  * there is no retry.
  *
@@ -94,18 +96,20 @@ public final class Connector implements Timed {
   private final Effects effects;
   private final Map<String, Candidate> candidates = new LinkedHashMap<>();
 
-  /** Candidates without a connection. Usually few, even if there are many members. */
+  /** Candidates that lack a needed connection. Usually few, even if there are many members. */
   private final Set<Candidate> unconnected = new LinkedHashSet<>();
 
   /** Forgotten members that are still dialed, in the order in which they were forgotten. */
   private final Set<Candidate> remembered = new LinkedHashSet<>();
 
   private final DialQueue queue = new DialQueue();
+  private final DialSelection selection;
 
   /** When unwanted candidates were last removed. */
   private long sweptNanos;
 
   private boolean completesMesh;
+
   private boolean left;
   private int dials;
   private int strangerDials;
@@ -122,6 +126,12 @@ public final class Connector implements Timed {
     this.self = self;
     this.random = random;
     this.effects = effects;
+    this.selection = new DialSelection(this, candidates, unconnected, effects);
+  }
+
+  /** Returns the part through which a partial view selects the nodes to dial. */
+  public DialSelection selection() {
+    return selection;
   }
 
   /**
@@ -213,6 +223,12 @@ public final class Connector implements Timed {
     return true;
   }
 
+  /** Returns whether at least this many nodes are connected, or have not been tried yet. */
+  public boolean expectsAtLeast(int nodes) {
+    int missing = nodes - (candidates.size() - unconnected.size());
+    return candidates.size() >= nodes && (missing <= 0 || hasUntried(missing));
+  }
+
   /** Returns whether a requested node is about to be dialed. */
   public boolean isRequested(String node) {
     Candidate candidate = candidates.get(node);
@@ -260,7 +276,7 @@ public final class Connector implements Timed {
       return;
     }
     enter(candidate, Candidate.State.IDLE);
-    if (candidate.listed && !candidate.retriedAtOnce) {
+    if (candidate.listed && !candidate.retriedAtOnce && !candidate.unneeded) {
       candidate.retriedAtOnce = true;
       makeUrgent(now, candidate);
     } else {
@@ -295,6 +311,7 @@ public final class Connector implements Timed {
     boolean isStranger = candidate.isStranger() && !candidate.sightedForever;
     if (failure != DialFailure.SUPERSEDED
         && !candidate.remembered
+        && !candidate.unneeded
         && (!isStranger || candidate.attempts >= LASTING_FAILURES)) {
       effects.failing(now, node, isStranger, detail);
     }
@@ -312,6 +329,7 @@ public final class Connector implements Timed {
       return;
     }
     candidate.listed = false;
+    candidate.unneeded = false;
     if (candidate.strategy == null) {
       candidate.remembered = true;
       remembered.add(candidate);
@@ -320,10 +338,10 @@ public final class Connector implements Timed {
         stopRemembering(remembered.iterator().next());
       }
     }
-    queue.update(candidate);
+    place(candidate);
   }
 
-  private void stopRemembering(Candidate candidate) {
+  void stopRemembering(Candidate candidate) {
     candidate.remembered = false;
     remembered.remove(candidate);
     queue.update(candidate);
@@ -338,7 +356,10 @@ public final class Connector implements Timed {
   public void handleLeft(Now now, String node) {
     Candidate candidate = candidates.get(node);
     if (candidate != null) {
-      enter(candidate, Candidate.State.IDLE);
+      candidate.unneeded = false;
+      if (candidate.state != Candidate.State.DIALING) {
+        enter(candidate, Candidate.State.IDLE);
+      }
       candidate.sighted = false;
       candidate.listed = false;
       candidate.urgent = false;
@@ -383,9 +404,13 @@ public final class Connector implements Timed {
     return hasUntried(1);
   }
 
-  /** Returns whether this node is still connecting to a swarm in which not all watch each other. */
+  /**
+   * Returns whether this node is still connecting to a full mesh in which not all watch each other.
+   */
   public boolean isJoiningLargeSwarm() {
-    return candidates.size() >= WatchRing.MESH && hasUntried(MANY_UNTRIED);
+    return !selection.defersStrangers()
+        && candidates.size() >= WatchRing.MESH
+        && hasUntried(MANY_UNTRIED);
   }
 
   /** Returns the number of candidates, including connected ones. */
@@ -413,6 +438,8 @@ public final class Connector implements Timed {
 
   private Candidate add(Now now, String node) {
     Candidate candidate = new Candidate(node);
+    candidate.deferred = selection.defersStrangers();
+    candidate.addedNanos = now.nanos();
     candidate.nextDialNanos =
         now.nanos() + (hasUntried(MANY_UNTRIED) ? FirstDial.delayNanos(self, node, random) : 0);
     candidates.put(node, candidate);
@@ -487,9 +514,15 @@ public final class Connector implements Timed {
       candidate.dialedAsStranger = candidate.isStranger();
       strangerDials += candidate.dialedAsStranger ? 1 : 0;
     }
+    selection.entering(candidate, state);
     candidate.state = state;
+    place(candidate);
+  }
+
+  /** Puts a candidate into the collections that fit its state. */
+  void place(Candidate candidate) {
     queue.update(candidate);
-    if (state == Candidate.State.CONNECTED) {
+    if (candidate.state == Candidate.State.CONNECTED || candidate.unneeded) {
       unconnected.remove(candidate);
     } else {
       unconnected.add(candidate);

@@ -10,12 +10,17 @@ import dev.starling.core.api.NodeStatus;
 final class Deadlines {
   final long intervalNanos;
   final long suspectAfterNanos;
+
+  /** The silence after which other members are asked. */
+  final long probeAfterNanos;
+
   final long downAfterNanos;
   final long forgetAfterNanos;
 
   Deadlines(HealthConfig config) {
     this.intervalNanos = config.pingInterval().toNanos();
     this.suspectAfterNanos = config.suspectAfter().toNanos();
+    this.probeAfterNanos = suspectAfterNanos - intervalNanos;
     this.downAfterNanos = config.downAfter().toNanos();
     this.forgetAfterNanos = config.forgetAfter().toNanos();
   }
@@ -28,7 +33,7 @@ final class Deadlines {
     long untilNext = member.nextProbeNanos - nowNanos;
     return member.status == NodeStatus.SUSPECT
         ? untilNext
-        : Math.max(untilNext, suspectAfterNanos - intervalNanos - member.silentNanos(nowNanos));
+        : Math.max(untilNext, probeAfterNanos - member.silentNanos(nowNanos));
   }
 
   /**

@@ -28,7 +28,7 @@ final class DialQueue {
   /** Adds, moves or removes a candidate, according to its state. */
   void update(Candidate candidate) {
     remove(candidate);
-    if (candidate.state == Candidate.State.IDLE) {
+    if (candidate.awaitsDial()) {
       NavigableSet<Place> queue =
           candidate.urgent ? urgent : candidate.isStranger() ? strangers : members;
       candidate.place = new Place(queue, candidate.nextDialNanos, added++, candidate);

@@ -42,15 +42,18 @@ final class IndirectProbes {
     if (deadlines.untilProbeNanos(silent, now.nanos()) <= 0) {
       silent.nextProbeNanos = now.nanos() + deadlines.intervalNanos;
       boolean firstToNotice = silent.status == NodeStatus.HEALTHY && !silent.alerted;
-      ask(silent, schedule.isSparse() && firstToNotice ? Integer.MAX_VALUE : HELPERS);
+      ask(
+          silent,
+          (schedule.isSparse() || silent.alwaysWatched) && firstToNotice
+              ? Integer.MAX_VALUE
+              : HELPERS);
     }
   }
 
   private void ask(MonitoredNode silent, int most) {
     List<String> helpers = new ArrayList<>();
-    for (MonitoredNode other : members.sorted()) {
+    for (MonitoredNode other : members.connected()) {
       if (other != silent
-          && other.connected
           && other.kind == PeerKind.STARLING
           && other.status == NodeStatus.HEALTHY) {
         helpers.add(other.node);
@@ -86,7 +89,7 @@ final class IndirectProbes {
     if (schedule.isSilenceKnown(member)) {
       return;
     }
-    long sinceNanos = now.nanos() - (deadlines.suspectAfterNanos - deadlines.intervalNanos);
+    long sinceNanos = now.nanos() - deadlines.probeAfterNanos;
     member.alerted = true;
     member.silentSinceNanos =
         WatchSchedule.earlier(

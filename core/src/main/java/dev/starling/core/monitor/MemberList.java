@@ -19,6 +19,9 @@ final class MemberList {
   /** The members sorted by name; null if the list has to be rebuilt. */
   private @Nullable List<MonitoredNode> sorted;
 
+  /** The connected members sorted by name; null if the list has to be rebuilt. */
+  private @Nullable List<MonitoredNode> connected;
+
   private @Nullable List<NodeHealth> snapshot = List.of();
 
   @Nullable MonitoredNode get(String node) {
@@ -31,6 +34,7 @@ final class MemberList {
 
   /** Adds a member. It replaces one with the same name. */
   void put(MonitoredNode member) {
+    connected = null;
     MonitoredNode replaced = members.put(member.node, member);
     if (replaced != null) {
       inOrder.remove(replaced);
@@ -42,6 +46,7 @@ final class MemberList {
 
   void remove(MonitoredNode member) {
     inOrder.remove(members.remove(member.node));
+    connected = null;
     sorted = null;
     snapshot = null;
   }
@@ -60,6 +65,18 @@ final class MemberList {
       sorted = current;
     }
     return current;
+  }
+
+  /** A member was connected or disconnected. */
+  void connectionChanged() {
+    connected = null;
+  }
+
+  List<MonitoredNode> connected() {
+    if (connected == null) {
+      connected = sorted().stream().filter(member -> member.connected).toList();
+    }
+    return connected;
   }
 
   /** Returns the member that has been down for longest; null if none is down. */

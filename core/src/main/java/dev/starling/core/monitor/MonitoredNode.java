@@ -28,6 +28,12 @@ final class MonitoredNode {
   @Nullable String via;
   long lastSeenMillis;
 
+  /** The first node on a path of working links to it, possibly itself; null if none is known. */
+  @Nullable String firstHop;
+
+  /** Whether others rely on the link to it, so that it is pinged in every interval. */
+  boolean alwaysWatched;
+
   /** When its silence began; see {@link NodeMonitor}. */
   long silentSinceNanos;
 
@@ -81,6 +87,16 @@ final class MonitoredNode {
 
   boolean isDown() {
     return status == NodeStatus.DOWN;
+  }
+
+  /** Returns whether a path through other members proves that it is alive. */
+  boolean hasPath() {
+    return firstHop != null && !firstHop.equals(node);
+  }
+
+  /** Returns whether it is connected and answers the pings of this node. */
+  boolean isReachable() {
+    return connected && via == null && status == NodeStatus.HEALTHY;
   }
 
   /** Takes over what is remembered from the previous process with the same node name. */

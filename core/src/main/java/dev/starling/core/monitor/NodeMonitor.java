@@ -76,6 +76,7 @@ public final class NodeMonitor implements MembershipView, Timed {
   private final EndedIncarnations ended;
   private final MemberList members = new MemberList();
   private final IndirectProbes probes;
+  private final IndirectHealth indirect;
   private long lastSequence;
   private long refusedMembers;
 
@@ -91,6 +92,12 @@ public final class NodeMonitor implements MembershipView, Timed {
     this.schedule = new WatchSchedule(self, deadlines);
     this.probes = new IndirectProbes(members, schedule, deadlines, random, effects);
     this.ended = new EndedIncarnations(deadlines.downAfterNanos);
+    this.indirect = new IndirectHealth(this, members, schedule, deadlines, ended);
+  }
+
+  /** Returns the part that judges members by the links of other nodes. */
+  public IndirectHealth indirect() {
+    return indirect;
   }
 
   /**
@@ -118,6 +125,7 @@ public final class NodeMonitor implements MembershipView, Timed {
     MonitoredNode known = members.get(peer.node());
     if (known != null && known.creation == peer.creation()) {
       known.connected = true;
+      members.connectionChanged();
       schedule.memberChanged(known);
       if (known.isDown()) {
         // Its silence is measured from now on. If it does not answer, the connection is closed
@@ -139,7 +147,7 @@ public final class NodeMonitor implements MembershipView, Timed {
   /**
    * Adds a member in place of an earlier process of that node. Returns false if there is no room.
    */
-  private boolean add(Now now, MonitoredNode member) {
+  boolean add(Now now, MonitoredNode member) {
     MonitoredNode known = members.get(member.node);
     if (known != null) {
       member.follow(known);
@@ -233,54 +241,22 @@ public final class NodeMonitor implements MembershipView, Timed {
     }
   }
 
-  /**
-   * A relay has a link to a node that this node is not connected to. Called every second while that
-   * is so.
-   *
-   * @param creation creation of the process that the relay has a link to
-   * @param sinceNanos since when this has been reported without interruption
-   */
-  public void handleRelayed(
-      Now now, String node, long creation, long incarnation, String relay, long sinceNanos) {
+  /** Sets whether a connected member is pinged in every interval, however many others there are. */
+  public void setAlwaysWatched(Now now, String node, boolean watched) {
     MonitoredNode member = members.get(node);
-    if ((member != null && member.connected)
-        || ended.contains(now, node, creation)
-        || !hasAnsweredRecently(now, relay)) {
-      return;
-    }
-    // Usually a direct connection follows within a moment. Also, the failure of a pending dial may
-    // refer to an earlier process.
-    boolean steady = now.nanos() - sinceNanos >= deadlines.suspectAfterNanos;
-    if (member != null && member.creation != creation) {
-      if (!steady || incarnation <= member.highestIncarnation().orElse(Long.MIN_VALUE)) {
-        return;
-      }
-      declareDown(now, member, DownReason.NEW_INCARNATION);
-      ended.add(now, node, member.creation);
-      joinRelayed(now, node, creation, incarnation, relay);
-    } else if (member == null) {
-      if (steady) {
-        joinRelayed(now, node, creation, incarnation, relay);
-      }
-    } else if (!member.isDown()
-        || (steady
-            && now.nanos() - member.downSinceNanos
-                >= deadlines.suspectAfterNanos + 2 * deadlines.intervalNanos)) {
-      member.via = relay;
-      alive(now, member);
+    if (member != null && member.alwaysWatched != watched) {
+      member.alwaysWatched = watched;
+      schedule.watch(now, member);
     }
   }
 
-  private void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
-
-    MonitoredNode member =
-        new MonitoredNode(new ConnectedPeer(node, creation, true, true), PeerKind.STARLING, now);
-    member.connected = false;
-    member.via = relay;
-    member.silentSinceNanos = now.nanos();
-    if (add(now, member)) {
-      handleIdentified(node, PeerKind.STARLING, incarnation);
-    }
+  /** Returns whether a member answers this node itself, and is not about to become suspect. */
+  public boolean answersPings(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    return member != null
+        && member.isReachable()
+        && member.silentNanos(now.nanos()) < deadlines.probeAfterNanos
+        && member.isProven(now.nanos(), deadlines.suspectAfterNanos);
   }
 
   /**
@@ -340,10 +316,7 @@ public final class NodeMonitor implements MembershipView, Timed {
   @Override
   public boolean isReachable(String node) {
     MonitoredNode member = members.get(node);
-    return member != null
-        && member.connected
-        && member.via == null
-        && member.status == NodeStatus.HEALTHY;
+    return member != null && member.isReachable();
   }
 
   /**
@@ -399,7 +372,7 @@ public final class NodeMonitor implements MembershipView, Timed {
   /**
    * Subtracts the time in which this process itself was delayed from the silence of all members.
    */
-  private void subtractOwnDelay(Now now) {
+  void subtractOwnDelay(Now now) {
     long lateNanos = schedule.takeDelayNanos(now);
     if (lateNanos > 0) {
       for (MonitoredNode member : members.sorted()) {
@@ -412,6 +385,7 @@ public final class NodeMonitor implements MembershipView, Timed {
 
   private void judge(Now now, MonitoredNode member) {
     checkTraffic(now, member);
+    indirect.relyOnPath(now, member);
     long silentNanos = member.silentNanos(now.nanos());
     if (member.isDown()) {
       if (member.connected && silentNanos >= deadlines.suspectAfterNanos) {
@@ -463,7 +437,7 @@ public final class NodeMonitor implements MembershipView, Timed {
     effects.ping(member.node, member.kind, sequence);
   }
 
-  private void alive(Now now, MonitoredNode member) {
+  void alive(Now now, MonitoredNode member) {
     subtractOwnDelay(now);
     member.lastSeenMillis = now.epochMillis();
     member.lastSignNanos = now.nanos();
@@ -485,11 +459,12 @@ public final class NodeMonitor implements MembershipView, Timed {
     }
   }
 
-  private void declareDown(Now now, MonitoredNode member, DownReason reason) {
+  void declareDown(Now now, MonitoredNode member, DownReason reason) {
     if (member.isDown()) {
       return;
     }
     member.downSinceNanos = now.nanos();
+    member.firstHop = null;
     member.via = null;
     member.probers.clear();
     setStatus(now, member, NodeStatus.DOWN);
@@ -516,11 +491,16 @@ public final class NodeMonitor implements MembershipView, Timed {
 
   private void disconnected(MonitoredNode member) {
     member.disconnected();
+    members.connectionChanged();
+    member.alwaysWatched = false;
+    if (member.hasPath()) {
+      member.via = member.firstHop;
+    }
     schedule.memberChanged(member);
     changed(member);
   }
 
-  private void changed(MonitoredNode member) {
+  void changed(MonitoredNode member) {
     members.changed(member);
     schedule.touch(member);
   }

@@ -56,7 +56,15 @@ final class WatchSchedule {
 
   /** The deadlines of a member may have changed, or the member is new. */
   void touch(MonitoredNode member) {
-    queue.touch(member);
+    if (hasDeadlines(member)) {
+      queue.touch(member);
+    } else {
+      queue.remove(member);
+    }
+  }
+
+  private static boolean hasDeadlines(MonitoredNode member) {
+    return member.connected || !member.hasPath();
   }
 
   void remove(MonitoredNode member) {
@@ -79,6 +87,7 @@ final class WatchSchedule {
   boolean isSilenceKnown(MonitoredNode member) {
     return ring.watches(member.node)
         || member.alerted
+        || member.alwaysWatched
         || member.status != NodeStatus.HEALTHY
         || !member.isMeasured();
   }
@@ -90,7 +99,7 @@ final class WatchSchedule {
   /** Pings a member often until the quality of its link is up to date. */
   void addPings(MonitoredNode member) {
     member.extraPings = EXTRA_PINGS;
-    queue.touch(member);
+    touch(member);
   }
 
   /** A member has answered. If other nodes watch it, its next ping can wait. */
@@ -189,8 +198,9 @@ final class WatchSchedule {
     }
   }
 
-  private void watch(Now now, MonitoredNode member) {
-    if (isPingDue(now, member)) {
+  /** Pings a member next that was pinged rarely. */
+  void watch(Now now, MonitoredNode member) {
+    if (member.connected && isPingDue(now, member)) {
       member.silentSinceNanos = earlier(member.silentSinceNanos, now.nanos());
       queue.touch(member);
     }
@@ -201,6 +211,7 @@ final class WatchSchedule {
     asOfNanos = now.nanos();
     Long first = queue.firstNanos();
     return members.sorted().stream()
+        .filter(WatchSchedule::hasDeadlines)
         .allMatch(member -> first != null && first - dueNanos(member) <= 0);
   }
 

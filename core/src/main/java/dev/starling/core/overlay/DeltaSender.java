@@ -11,6 +11,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Sends changes to the members that lack them, as fast as each member acknowledges them. */
 final class DeltaSender {
@@ -46,6 +48,10 @@ final class DeltaSender {
     this.effects = effects;
     this.fanout = new Fanout(replica.node());
     this.flow = new FlowControl(syncNanos);
+  }
+
+  void setTree(@Nullable ForwardingTree tree) {
+    fanout.setTree(tree);
   }
 
   void handleConnected(String node) {
@@ -137,12 +143,12 @@ final class DeltaSender {
    * send.
    */
   private boolean send(Now now, SyncPeer peer) {
-    List<String> origins = fanout.origins(peer.node);
+    Predicate<String> origins = fanout.originsFor(peer.node);
     DeltaLog.Batch batch =
         replica.records.lacking(
             replica.vector(),
             peer.expectedVector,
-            origin -> peer.wantsAll || origins.contains(origin.node()),
+            origin -> peer.wantsAll || origins.test(origin.node()),
             MAX_BATCH_BYTES);
     if (batch.behind()) {
       peer.waits = true;

@@ -83,6 +83,7 @@ final class Expiry {
 
   private final RandomGenerator random;
   private int members;
+  private int swarmSize;
   private final Map<OverlayKey, Deadline> deadlines = new HashMap<>();
   private final TreeSet<Deadline> byRemoval = new TreeSet<>(Expiry::compare);
 
@@ -95,6 +96,11 @@ final class Expiry {
   /** Sets the number of connected members. */
   void setMembers(int members) {
     this.members = members;
+  }
+
+  /** Sets the number of nodes of a swarm in which this one is connected to only a few. */
+  void setSwarmSize(int nodes) {
+    swarmSize = nodes;
   }
 
   private static int compare(Deadline a, Deadline b) {
@@ -152,7 +158,9 @@ final class Expiry {
   }
 
   private long delayNanos() {
-    return OTHERS_NANOS + random.nextLong(Math.max(OTHERS_NANOS, members * NANOS_FOR_EACH_MEMBER));
+    return OTHERS_NANOS
+        + random.nextLong(
+            Math.max(OTHERS_NANOS, Math.max(members, swarmSize) * NANOS_FOR_EACH_MEMBER));
   }
 
   /** Sets the time of the removal. The deadline must not be in {@link #byRemoval}. */

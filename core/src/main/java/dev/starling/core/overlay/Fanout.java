@@ -3,6 +3,8 @@ package dev.starling.core.overlay;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the members to which this node sends a change immediately.
@@ -11,6 +13,8 @@ import java.util.List;
  * larger one, members form a tree with the writer as its root, in which each forwards the changes
  * to a few others. The tree follows from the sorted names, so all members compute the same one. If
  * members have different views or a link is missing, anti-entropy delivers the missing changes.
+ *
+ * <p>Without a full mesh, a {@link ForwardingTree} replaces these trees.
  */
 final class Fanout {
   /** Up to this number of other members, the writer sends its changes to all of them. */
@@ -23,9 +27,15 @@ final class Fanout {
   /** The sorted names of all members, including this node. */
   private final List<String> ring = new ArrayList<>();
 
+  private @Nullable ForwardingTree tree;
+
   Fanout(String self) {
     this.self = self;
     ring.add(self);
+  }
+
+  void setTree(@Nullable ForwardingTree next) {
+    tree = next;
   }
 
   void add(String peer) {
@@ -41,6 +51,11 @@ final class Fanout {
 
   /** Returns the members to which this node sends the changes of {@code origin}. */
   List<String> targets(String origin) {
+    if (tree != null) {
+      return origin.equals(self)
+          ? others().stream().filter(peer -> originsFor(peer).test(self)).toList()
+          : tree.neighbors();
+    }
     if (isDirect()) {
       return origin.equals(self) ? others() : List.of();
     }
@@ -56,8 +71,20 @@ final class Fanout {
     return children;
   }
 
+  /** Returns a test for the nodes whose changes this node sends to a member. */
+  Predicate<String> originsFor(String peer) {
+    if (tree == null) {
+      return origins(peer)::contains;
+    }
+    if (tree.neighbors().contains(peer)) {
+      return origin -> true;
+    }
+    return tree.included().contains(peer) ? origin -> false : self::equals;
+  }
+
   /**
-   * Returns the nodes whose changes this node sends to a member: the inverse of {@link #targets}.
+   * Returns the nodes whose changes this node sends to a member: the inverse of {@link #targets} in
+   * a full mesh.
    */
   List<String> origins(String peer) {
     if (isDirect()) {

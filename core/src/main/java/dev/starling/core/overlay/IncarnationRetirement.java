@@ -58,6 +58,7 @@ final class IncarnationRetirement {
   private long roundSinceNanos;
   private long countedNanos;
   private boolean late;
+  private boolean awaitsConfirmations;
 
   /** The replicas that are checked in this round, ascending. */
   private List<Replica> round = List.of();
@@ -97,7 +98,9 @@ final class IncarnationRetirement {
    */
   Map<String, Long> due(Now now, VersionVector vector, Replica self, Collection<SyncPeer> peers) {
     if (checked >= round.size()) {
-      if (untilNextNanos(now, vector, self) > 0) {
+      long untilNanos = untilNextNanos(now, vector, self);
+      if (untilNanos > 0) {
+        awaitsConfirmations &= untilNanos != Long.MAX_VALUE;
         return new TreeMap<>();
       }
       begin(now, vector);
@@ -118,9 +121,18 @@ final class IncarnationRetirement {
         blocked = replica.node();
       } else if (!replica.node().equals(blocked)) {
         due.put(replica.node(), replica.incarnation());
+        holds.remove(replica);
       }
     }
+    awaitsConfirmations =
+        holds.values().stream().anyMatch(hold -> !hold.begun || hold.ripe)
+            && !members.isMemberDown(now);
     return due;
+  }
+
+  /** Returns whether the next round needs the states of all members, and all can be connected. */
+  boolean awaitsConfirmations() {
+    return awaitsConfirmations;
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends changes to connected members that lack them, and asks for changes that this node lacks. See
@@ -136,6 +137,15 @@ final class Synchronizer {
       replica.expiry.setMembers(peers.size());
       transfer.handleDisconnected(now, node);
     }
+  }
+
+  void setTree(@Nullable ForwardingTree tree) {
+    deltas.setTree(tree);
+    replica.expiry.setSwarmSize(tree == null ? 0 : tree.size());
+  }
+
+  boolean awaitsConfirmations() {
+    return retirement.awaitsConfirmations();
   }
 
   void handlePace(String node, boolean slow) {

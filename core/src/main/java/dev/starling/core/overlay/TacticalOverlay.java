@@ -57,6 +57,11 @@ public final class TacticalOverlay implements Timed {
       return false;
     }
 
+    /** Returns whether a Starling member is down. */
+    default boolean isMemberDown(Now now) {
+      return false;
+    }
+
     /**
      * Returns whether a connected member may change the shared state. This node only sends changes
      * to others, and ignores which ones they have made.
@@ -306,6 +311,16 @@ public final class TacticalOverlay implements Timed {
    */
   public void handleLinkSpeed(String node, boolean slow) {
     synchronizer.handlePace(node, slow);
+  }
+
+  /** Sets the tree along which changes are forwarded; null in a full mesh. */
+  public void setTree(@Nullable ForwardingTree tree) {
+    synchronizer.setTree(tree);
+  }
+
+  /** Returns whether an old incarnation could be retired if all members were connected. */
+  public boolean awaitsConfirmations() {
+    return synchronizer.awaitsConfirmations();
   }
 
   /** A message of a connected member. */

@@ -56,8 +56,13 @@ final class ConnectedMembers {
     return unsettled.isEmpty();
   }
 
+  /** Returns the number of members, including those that are known from their records. */
+  int known() {
+    return Math.max(nodes.size(), states.all().size());
+  }
+
   boolean areMany() {
-    return nodes.size() >= MANY;
+    return known() >= MANY;
   }
 
   Collection<String> all() {
@@ -66,7 +71,7 @@ final class ConnectedMembers {
 
   /** Returns a few random members if there are many, and otherwise all. */
   Collection<String> some() {
-    if (!areMany()) {
+    if (nodes.size() < MANY) {
       return nodes;
     }
     List<String> some = new ArrayList<>(nodes);

@@ -143,6 +143,11 @@ final class JoinOrder {
     }
   }
 
+  /** Takes note of the final birth of a member that is not connected. */
+  void observe(long theirs) {
+    highest = Math.max(highest, theirs);
+  }
+
   private void settle() {
     standing = JoinState.FOUNDED;
     birth = Math.max(birth, 1 + highestElder);

@@ -1,13 +1,18 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.Token;
+import dev.starling.core.message.JoinState;
+import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.TopologyMessage;
+import dev.starling.core.message.VoteMemory;
 import dev.starling.core.monitor.MembershipView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The last state of each member, and the incarnations that have certainly ended. */
@@ -33,6 +38,36 @@ final class PeerStates {
     }
     peer.state = state;
     peer.connected = true;
+    return peer;
+  }
+
+  /** Derives the state of a member from its record. Returns null if that changes nothing. */
+  @Nullable PeerState update(String node, long incarnation, MemberRecord.Seniority seniority) {
+    long birth = seniority.birth();
+    Token token = seniority.term() == 0 ? null : new Token(seniority.term(), birth, node);
+    Commander own = token == null ? null : new Commander(incarnation, token);
+    PeerState known = states.get(node);
+    if (known != null
+        && known.isSettled()
+        && known.incarnation() == incarnation
+        && Objects.equals(known.ownCommand(), own)) {
+      return null;
+    }
+    PeerState peer =
+        update(
+            node,
+            new TopologyMessage.State(
+                incarnation,
+                birth,
+                JoinState.JOINED,
+                0,
+                seniority.role(),
+                birth,
+                VoteMemory.KEPT,
+                token,
+                own,
+                List.of()));
+    peer.connected = false;
     return peer;
   }
 

@@ -12,6 +12,7 @@ import dev.starling.core.api.Token;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.Vote;
@@ -56,6 +57,7 @@ public final class TopologyManager implements Timed {
   private final RoleTable roles;
   private long incarnation;
   private BooleanSupplier contacting = () -> false;
+  private BooleanSupplier learning = () -> false;
   private Predicate<String> mayLead = node -> true;
   private @Nullable Running running;
 
@@ -128,8 +130,11 @@ public final class TopologyManager implements Timed {
   /**
    * Sets how to find out whether this node has found others and waits for their first answer. A
    * node that has just started does not command meanwhile.
+   *
+   * @param isLearning whether it waits for the records of members that it is not connected to
    */
-  public void waitWhile(BooleanSupplier isContacting) {
+  public void waitWhile(BooleanSupplier isContacting, BooleanSupplier isLearning) {
+    learning = isLearning;
     contacting = isContacting;
   }
 
@@ -151,7 +156,9 @@ public final class TopologyManager implements Timed {
   /** Whether this node has found others that do not know their place in the order yet. */
   private boolean isContacting(Running run) {
     // Nodes that know their order do not wait for one that may be down.
-    return (!run.joinOrder.isSettled() && contacting.getAsBoolean()) || !connected.areAllSettled();
+    return (!run.joinOrder.isSettled() && contacting.getAsBoolean())
+        || !connected.areAllSettled()
+        || learning.getAsBoolean();
   }
 
   private Running running(Now now) {
@@ -324,6 +331,44 @@ public final class TopologyManager implements Timed {
     run.election.handleState(peer, reconnected);
   }
 
+  /** A member has published a record. Ignored while the member sends its state itself. */
+  public void handleRecord(Now now, MemberRecord record) {
+    MemberRecord.Seniority seniority = record.seniority();
+    if (seniority == null || connected.contains(record.node())) {
+      return;
+    }
+    PeerState peer =
+        peers.update(
+            record.node(),
+            record.incarnation(),
+            mayLead.test(record.node())
+                ? seniority
+                : new MemberRecord.Seniority(seniority.birth(), Role.OBSERVER, 0));
+    if (peer != null) {
+      Running run = running(now);
+      run.electorate.observe(peer.state.token());
+      run.joinOrder.observe(seniority.birth());
+      run.dirty = true;
+      run.urgent |= peer.ownCommand() != null;
+    }
+  }
+
+  /** Returns what this node publishes in its record; null until its birth is settled. */
+  public MemberRecord.@Nullable Seniority seniority() {
+    Running run = running;
+    if (run == null || !run.joinOrder.isSettled()) {
+      return null;
+    }
+    Commander followed = run.view.commander();
+    long term = followed != null && followed.node().equals(self) ? followed.token().term() : 0;
+    return new MemberRecord.Seniority(run.joinOrder.birth(), config.role(), term);
+  }
+
+  /** Returns whether this node votes in elections with a quorum above 1. */
+  public boolean votes() {
+    return config.quorum().size() > 1 && running != null && running.electorate.selfVotes();
+  }
+
   /** Processes the inputs since the last call, and performs what is due. */
   @Override
   public void advance(Now now) {
@@ -375,11 +420,12 @@ public final class TopologyManager implements Timed {
   }
 
   private long untilDueNanos(Now now, Running run) {
+
     if (run.urgent || (run.dirty && !connected.areMany())) {
       return 0;
     }
     long untilDueNanos = run.dueNanos - now.nanos();
-    long gapNanos = connected.all().size() * DECISION_GAP_NANOS_PER_MEMBER;
+    long gapNanos = connected.known() * DECISION_GAP_NANOS_PER_MEMBER;
     return run.dirty
         ? Math.min(untilDueNanos, run.decidedNanos + gapNanos - now.nanos())
         : untilDueNanos;

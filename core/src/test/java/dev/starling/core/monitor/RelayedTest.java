@@ -17,7 +17,7 @@ class RelayedTest {
   /** Node r reports every second that it has a link to x. */
   private void reportFor(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      bench.monitor.handleRelayed(bench.now(), "x", 5, 50, "r", saidSinceNanos);
+      bench.monitor.indirect().handleRelayed(bench.now(), "x", 5, 50, "r", saidSinceNanos);
       bench.advance(Duration.ofSeconds(1));
     }
   }

@@ -33,6 +33,7 @@ final class BeamView implements Beam {
 
   private final ErlNode node;
   private final Function<String, CompletionStage<Void>> connect;
+  private final Runnable connectToAll;
   private final ListenerExecutor executor;
   private final Permissions permissions;
   private final long maxWaitingBytes;
@@ -42,6 +43,8 @@ final class BeamView implements Beam {
 
   /**
    * @param connect connects to a node; the stage completes on the event loop
+   * @param connectToAll connects to all members, since only connected nodes learn of the processes
+   *     that join a group here
    * @param executor runs handlers and functions that depend on the results
    * @param permissions which nodes may send messages to registered processes and groups
    * @param maxWaitingBytes maximum memory of the messages that wait for one handler
@@ -49,11 +52,13 @@ final class BeamView implements Beam {
   BeamView(
       ErlNode node,
       Function<String, CompletionStage<Void>> connect,
+      Runnable connectToAll,
       ListenerExecutor executor,
       Permissions permissions,
       long maxWaitingBytes) {
     this.node = node;
     this.connect = connect;
+    this.connectToAll = connectToAll;
     this.executor = executor;
     this.permissions = permissions;
     this.maxWaitingBytes = maxWaitingBytes;
@@ -128,6 +133,7 @@ final class BeamView implements Beam {
 
   @Override
   public Subscription join(String group, Consumer<? super Value> handler) {
+    connectToAll.run();
     LocalProcess process = node.spawn(receiver(group, handler));
     groups().join(Atom.of(group), process);
     return () -> process.exit(Atom.of("normal"));
@@ -147,7 +153,14 @@ final class BeamView implements Beam {
   public PubSub pubSub(String name) {
     return pubSubs.computeIfAbsent(
         name.startsWith("Elixir.") ? name : "Elixir." + name,
-        key -> new PhoenixPubSub(node, key, handler -> receiver(key, handler)));
+        key ->
+            new PhoenixPubSub(
+                node,
+                key,
+                handler -> {
+                  connectToAll.run();
+                  return receiver(key, handler);
+                }));
   }
 
   private ProcessGroups groups() {

@@ -42,7 +42,10 @@ final class FieldReader {
   }
 
   boolean bool(String key) throws FieldException {
-    Term term = get(key);
+    return bool(key, get(key));
+  }
+
+  static boolean bool(String key, @Nullable Term term) throws FieldException {
     if (term != null && (term.equals(Atom.TRUE) || term.equals(Atom.FALSE))) {
       return term.equals(Atom.TRUE);
     }

@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class MessageTypes {
   private static final MessageTypes ALL =
       new MessageTypes(
-          Stream.of(SessionCodec.TYPES, OverlayCodec.TYPES, CommsCodec.TYPES, TopologyCodec.TYPES)
+          Stream.of(
+                  SessionCodec.TYPES,
+                  OverlayCodec.TYPES,
+                  CommsCodec.TYPES,
+                  TopologyCodec.TYPES,
+                  ViewCodec.TYPES)
               .flatMap(List::stream)
               .toList());
 

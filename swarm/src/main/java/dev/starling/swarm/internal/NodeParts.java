@@ -9,9 +9,11 @@ import dev.starling.core.message.Message;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.view.ViewConfig;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.erldist.tls.TlsFiles;
+import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TlsMode;
@@ -111,12 +113,14 @@ final class NodeParts {
     CoreConfig config =
         new CoreConfig(
             node.name(),
+            Incarnations.creation(incarnation),
             Release.VERSION,
             List.of(),
             settings.health(),
             memory.applyTo(settings.overlay()),
             memory.applyTo(settings.comms()),
             settings.topology(),
+            settings.mesh() == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
             settings.rights());
     StateJournal.Image kept = disk == null ? StateJournal.Image.EMPTY : disk.recoveredState();
     return new SwarmCore(
@@ -171,7 +175,13 @@ final class NodeParts {
 
   /** Returns the functions of other nodes, for the program. */
   BeamView beam() {
-    return new BeamView(node, connector::reach, executor, permissions, memory.share());
+    return new BeamView(
+        node,
+        connector::reach,
+        () -> loop.input((core, now) -> core.connectToAll()),
+        executor,
+        permissions,
+        memory.share());
   }
 
   private void emit(SwarmEvent event) {

@@ -113,7 +113,7 @@ public final class SwarmNode implements Swarm {
     if (parts.certificates != null) {
       new CertificateWatch(parts.certificates, loop).start(parts.node.eventLoop());
     }
-    if (settings.mesh() == Mesh.FULL && !settings.hidden()) {
+    if (settings.mesh() != Mesh.PARTIAL && !settings.hidden()) {
       parts.mesh.start();
       loop.input((core, now) -> core.connector().completeMesh());
     }

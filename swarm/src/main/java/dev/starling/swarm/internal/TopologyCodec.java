@@ -234,7 +234,7 @@ final class TopologyCodec {
     return value;
   }
 
-  private static <E extends Enum<E>> E constant(Class<E> type, String key, @Nullable Term term)
+  static <E extends Enum<E>> E constant(Class<E> type, String key, @Nullable Term term)
       throws FieldException {
     if (term instanceof Atom atom) {
       for (E constant : type.getEnumConstants()) {

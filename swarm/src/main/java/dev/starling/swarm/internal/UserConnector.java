@@ -69,12 +69,14 @@ final class UserConnector {
               if (call.isDone()) {
                 return;
               }
+              core.view().pin(to);
               if (isConnected(to)) {
                 call.complete(null);
                 return;
               }
               transport.rejoin(to);
               if (connecting.add(to, call) && !core.connector().handleRequested(now, to)) {
+                core.view().handleDialFailed(to);
                 connecting.failed(
                     to,
                     "connect: "

@@ -18,6 +18,7 @@ import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
+import dev.starling.core.view.ViewConfig;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import java.time.Duration;
 import java.util.List;
@@ -43,12 +44,14 @@ class CoreLoopTest {
     CoreConfig config =
         new CoreConfig(
             "a@h",
+            1,
             "1",
             List.of(),
             HealthConfig.DEFAULT,
             OverlayConfig.DEFAULT,
             CommsConfig.DEFAULT,
             TopologyConfig.DEFAULT,
+            ViewConfig.DEFAULT,
             Rights.ALL);
     return new CoreLoop(
         executor,

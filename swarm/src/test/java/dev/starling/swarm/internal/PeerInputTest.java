@@ -47,7 +47,7 @@ class PeerInputTest {
   @Test
   void everyNumberInAMessageHasAValidRange() throws Exception {
     int changed = 0;
-    for (String page : List.of("starling", "overlay", "topology", "comms", "relays")) {
+    for (String page : List.of("starling", "overlay", "topology", "comms", "relays", "views")) {
       for (Map.Entry<String, byte[]> example : MessageCodecTest.examples(page + ".md").entrySet()) {
         TupleTerm term = (TupleTerm) MessageCodecTest.decode(example.getValue());
         MapTerm fields = (MapTerm) term.get(3);

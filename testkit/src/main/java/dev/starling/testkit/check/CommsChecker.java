@@ -33,13 +33,14 @@ import org.jspecify.annotations.Nullable;
  *       the deadline, rejected only if the queue is full.
  *   <li>The quality of a link, which this class measures itself, allows the priority of each
  *       message sent.
- *   <li>No node forwards a relayed message twice, back to its origin, or over a fourth link.
+ *   <li>No node forwards a relayed message twice, back to its origin, or over too many links.
  * </ul>
  */
 public final class CommsChecker implements Observer {
   private static final int SAMPLED = 5;
   private static final double[] BOUNDS_MS = {10, 50, 200, 1_000};
   private static final int MAX_LINKS = 3;
+  private static final int MAX_LINKS_WITH_VIEWS = 16;
 
   private final MessageLog messageLog;
   private final SimulatedProcess self;
@@ -309,7 +310,8 @@ public final class CommsChecker implements Observer {
     String name = message.origin() + "#" + message.incarnation() + "#" + message.number();
     Set<Long> carriers = messageLog.forwarders.computeIfAbsent(name, key -> new HashSet<>());
     check(carriers.add(self.creation()), "%s is forwarded a second time", message);
-    check(carriers.size() <= MAX_LINKS, "%s crosses more than three links", message);
+    int most = self.core().view().isActive() ? MAX_LINKS_WITH_VIEWS : MAX_LINKS;
+    check(carriers.size() <= most, "%s crosses more than %d links", message, most);
   }
 
   private static int grade(LinkQuality quality) {

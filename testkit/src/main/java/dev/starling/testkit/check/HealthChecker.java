@@ -79,6 +79,12 @@ public final class HealthChecker implements Observer {
     long incarnation = Long.MIN_VALUE;
 
     boolean shownAsConnected;
+    boolean shownVia;
+
+    /** The process that a path leads to, and when it last ran. */
+    @Nullable SimulatedProcess process;
+
+    long ranNanos = Long.MIN_VALUE;
 
     /** The last snapshot entry that was checked; null after a status change or a disconnect. */
     @Nullable NodeHealth compared;
@@ -224,6 +230,7 @@ public final class HealthChecker implements Observer {
     Peer peer = peer(change.node());
     NodeStatus known = peer.status;
     peer.status = change.to();
+    peer.ranNanos = Long.MIN_VALUE;
     peer.compared = null;
     if (known == null) {
       replay = null;
@@ -263,7 +270,10 @@ public final class HealthChecker implements Observer {
           input.kind() == CoreInput.Kind.TIMER
               && self.awakeNanos() - peer(node).latestSignNanos < CONFIG.suspectAfter().toNanos();
       check(
-          input.isAnswerOf(node) || input.isReportAbout(node) || hasTraffic,
+          input.isAnswerOf(node)
+              || input.isReportAbout(node)
+              || hasTraffic
+              || (self.core().view().isActive() && isReportPossible(node)),
           "%s on %s",
           change,
           input);
@@ -311,6 +321,33 @@ public final class HealthChecker implements Observer {
     }
   }
 
+  /**
+   * Returns whether a node with a partial view shows a member as healthy because of other nodes.
+   */
+  private boolean hasPath(Peer peer) {
+    return peer.shownVia && peer.status == NodeStatus.HEALTHY && self.core().view().isActive();
+  }
+
+  /** A path counts as a sign of life only while the process at its end really runs. */
+  private void recordPath(Peer peer, boolean awake) {
+    peer.inspected = null;
+    SimulatedProcess process = peer.process;
+    if (process == null || process.isDead()) {
+      process = world.process(peer.node);
+      peer.process = process;
+    }
+    if (!awake
+        || peer.ranNanos == Long.MIN_VALUE
+        || (process != null && !process.isDead() && !process.isPaused())) {
+      peer.ranNanos = self.awakeNanos();
+    }
+    check(
+        self.awakeNanos() - peer.ranNanos <= BELIEVED_NANOS,
+        "%s has a path, but does not run",
+        peer);
+    peer.latestSignNanos = self.awakeNanos();
+  }
+
   private void checkSuspect(SwarmEvent.StatusChange change) {
     boolean unreachable =
         input.kind() == CoreInput.Kind.DIAL_FAILED && change.node().equals(input.about());
@@ -343,7 +380,12 @@ public final class HealthChecker implements Observer {
               !world.isAlive(peer(node).creation),
               "%s is down because of a new incarnation, but its old process runs",
               node);
-      case LEFT -> check(input.message() instanceof SessionMessage.Leave, "%s did not leave", node);
+      case LEFT ->
+          check(
+              input.message() instanceof SessionMessage.Leave
+                  || (self.core().view().isActive() && world.hasLeft(node)),
+              "%s did not leave",
+              node);
     }
   }
 
@@ -360,7 +402,12 @@ public final class HealthChecker implements Observer {
                 + slackNanos()
                 + maxSilenceNanos());
     for (Peer peer : replay()) {
-      recordRelayReport(peer, awake);
+      if (hasPath(peer)) {
+        recordPath(peer, awake);
+      } else {
+        peer.ranNanos = Long.MIN_VALUE;
+        recordRelayReport(peer, awake);
+      }
       check(
           peer.status == NodeStatus.DOWN || peer.latestSignNanos >= earliestNanos,
           "%s is %s, but has sent nothing recently",
@@ -441,6 +488,7 @@ public final class HealthChecker implements Observer {
     peer.incarnation = incarnation;
     peer.creation = health.creation();
     peer.shownAsConnected = health.connected();
+    peer.shownVia = health.via() != null;
     peer.compared = health;
   }
 

@@ -104,12 +104,14 @@ public final class SimulatedProcess implements Transport {
         new SwarmCore(
             new CoreConfig(
                 node,
+                creation,
                 VERSION,
                 List.of(),
                 HealthConfig.DEFAULT,
                 world.overlayConfig(),
                 world.commsConfig(),
                 world.topologyConfig(node),
+                world.viewConfig(node),
                 world.rights()),
             incarnation,
             kept,

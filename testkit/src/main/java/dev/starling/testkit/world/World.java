@@ -8,6 +8,7 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.view.ViewConfig;
 import dev.starling.journal.JournalException;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,9 +50,11 @@ public final class World {
   private final Map<String, HostClock> clocks = new HashMap<>();
   private final Map<String, Role> roles = new HashMap<>();
   private final Disks disks;
+  private final Set<String> left = new HashSet<>();
   private final Set<Long> alive = new HashSet<>();
   private final Map<String, Long> diedNanos = new HashMap<>();
   private Rights rights = Rights.ALL;
+  private Function<String, ViewConfig> views = node -> ViewConfig.DEFAULT;
   private ElectionBug electionBug = ElectionBug.NONE;
   private long creations;
   private long skippedMillis;
@@ -107,6 +111,15 @@ public final class World {
     roles.put(node, role);
   }
 
+  ViewConfig viewConfig(String node) {
+    return views.apply(node);
+  }
+
+  /** Sets the configuration of partial views by node name, for processes that start from now on. */
+  public void setViews(Function<String, ViewConfig> byNode) {
+    views = byNode;
+  }
+
   Rights rights() {
     return rights;
   }
@@ -154,6 +167,11 @@ public final class World {
   /** Returns when a process of that node last ran: now if one runs, 0 if none ever did. */
   public long lastAliveNanos(String node) {
     return processes.get(node) != null ? nowNanos() : diedNanos.getOrDefault(node, 0L);
+  }
+
+  /** Returns whether any process of that node was shut down cleanly. */
+  public boolean hasLeft(String node) {
+    return left.contains(node);
   }
 
   public boolean isAlive(long creation) {
@@ -287,6 +305,7 @@ public final class World {
     SimulatedProcess process = processes.get(node);
     if (process != null && !process.isPaused()) {
       log("leave", node);
+      left.add(node);
       process.leave();
       kill(node);
     }
@@ -400,8 +419,8 @@ public final class World {
   }
 
   /**
-   * Returns whether every node sees all others as healthy and connected, with their current
-   * incarnation.
+   * Returns whether every node sees all others as healthy, with their current incarnation, and has
+   * all connections that it needs.
    */
   public boolean isFullyConnected() {
     return processes.keySet().stream()
@@ -433,12 +452,18 @@ public final class World {
 
   private boolean sees(String observer, String node) {
     SimulatedProcess process = processes.get(node);
-    return process != null && health(observer, node).filter(h -> isTrue(h, process)).isPresent();
+    return process != null
+        && health(observer, node)
+            .filter(h -> isTrue(h, process) && (h.connected() || needsNoConnection(observer, node)))
+            .isPresent();
+  }
+
+  private boolean needsNoConnection(String observer, String node) {
+    return requireProcess(observer).core.connector().selection().isUnneeded(node);
   }
 
   private static boolean isTrue(NodeHealth health, SimulatedProcess process) {
     return health.status() == NodeStatus.HEALTHY
-        && health.connected()
         && health.creation() == process.creation
         && health.incarnation().isPresent()
         && health.incarnation().getAsLong() == process.core.incarnation();

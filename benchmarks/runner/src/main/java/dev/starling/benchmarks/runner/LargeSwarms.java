@@ -13,40 +13,34 @@ record LargeSwarms(
   private static final Duration SIMULATION_TIMEOUT = Duration.ofMinutes(20);
 
   /**
-   * The connections of 300 nodes take 90,000 file descriptors, which many systems do not allow to
-   * one process.
-   */
-  private static final int PROCESSES_OF_300 = 6;
-
-  /**
    * Returns the milliseconds until 100 nodes agree, and the kilobytes per second of an idle node
    * among 10 and among 100.
    */
   List<Double> hundred() throws IOException, MeasurementException, InterruptedException {
     double amongTen;
-    try (ClusterRun run = swarm(1, 10)) {
+    try (ClusterRun run = swarm(10)) {
       run.start(1);
       amongTen = idleTraffic() / 10;
     }
     int nodes = effort.nodes(100);
-    try (ClusterRun run = swarm(1, nodes)) {
+    try (ClusterRun run = swarm(nodes)) {
       return List.of(run.start(1), amongTen, idleTraffic() / nodes);
     }
   }
 
   /** Returns the milliseconds until 300 nodes agree. */
   List<Double> threeHundred() throws IOException, MeasurementException, InterruptedException {
-    try (ClusterRun run = swarm(PROCESSES_OF_300, effort.nodes(300) / PROCESSES_OF_300)) {
-      return List.of(run.start(PROCESSES_OF_300));
+    try (ClusterRun run = swarm(effort.nodes(300))) {
+      return List.of(run.start(1));
     }
   }
 
-  private ClusterRun swarm(int processes, int nodesInEach) {
+  private ClusterRun swarm(int nodes) {
     return new ClusterRun(
         FORMATION_TIMEOUT,
         process -> {
-          ClusterSettings settings = ClusterRun.settings(process, processes);
-          return starter.start(network.inside(commands.manyNodes(settings, nodesInEach)));
+          ClusterSettings settings = ClusterRun.settings(process, 1);
+          return starter.start(network.inside(commands.manyNodes(settings, nodes)));
         });
   }
 
@@ -54,7 +48,8 @@ record LargeSwarms(
    * Measures for a shorter time than with three nodes, because the result is an average of many.
    */
   private double idleTraffic() throws IOException, InterruptedException {
-    TimeUnit.MILLISECONDS.sleep(effort.settle().toMillis());
+    // Connections that only the start has needed are closed meanwhile.
+    TimeUnit.MILLISECONDS.sleep(effort.idle().dividedBy(2).toMillis());
     return network.kilobytesPerSecond(effort.idle().dividedBy(3));
   }
 

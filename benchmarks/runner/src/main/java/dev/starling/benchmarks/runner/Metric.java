@@ -55,7 +55,7 @@ enum Metric {
   FORMATION_OF_100("100 nodes in one JVM, until all see all and agree", "s", "", 1e3, false),
   IDLE_AMONG_10("traffic of an idle node among 10", "kB/s"),
   IDLE_AMONG_100("traffic of an idle node among 100", "kB/s"),
-  FORMATION_OF_300("300 nodes in six JVMs, until all see all and agree", "s", "", 1e3, false),
+  FORMATION_OF_300("300 nodes in one JVM, until all see all and agree", "s", "", 1e3, false),
   SIMULATION("1,000 simulated nodes, one virtual minute", "s"),
   SIMULATION_BYTES("all messages of that simulation", "MB"),
   LOAD_AMONG_100("traffic of a simulated node among 100", "kB/s"),

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * its nodes follow that one and see all other nodes.
  */
 public final class StarlingMany {
-  /** The number of nodes in each process. */
+
   private static final int NODES = Integer.getInteger("starling.nodes");
 
   private static final long POLL_MILLIS = 20;
@@ -29,33 +29,31 @@ public final class StarlingMany {
       throws InterruptedException {
     List<CompletableFuture<Swarm>> starting = new ArrayList<>();
     for (int i = 1; i <= NODES; i++) {
-      int number = (settings.node() - 1) * NODES + i;
+      int number = i;
       starting.add(
           CompletableFuture.supplyAsync(
               () -> StarlingCluster.startNode(number, settings),
               start -> new Thread(start).start()));
     }
     List<Swarm> nodes = starting.stream().map(CompletableFuture::join).toList();
-    int others = settings.nodes() * NODES - 1;
+    int others = NODES - 1;
     // The parent ends this process if that takes too long.
     while (!agree(nodes, others)) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
-    int processOfLeader = 1 + (StarlingCluster.leader(nodes.get(0)) - 1) / NODES;
-    view.changed(processOfLeader, settings.nodes());
+    view.changed(settings.node(), settings.nodes());
   }
 
   private static boolean agree(List<Swarm> nodes, int others) {
     int leader = StarlingCluster.leader(nodes.get(0));
     return leader > 0
         && nodes.stream()
-            .allMatch(node -> StarlingCluster.leader(node) == leader && connected(node) == others);
+            .allMatch(node -> StarlingCluster.leader(node) == leader && healthy(node) == others);
   }
 
-  /** Does not count members that are only reached through others. */
-  private static long connected(Swarm node) {
+  private static long healthy(Swarm node) {
     return node.monitor().all().stream()
-        .filter(other -> other.connected() && other.status() == NodeStatus.HEALTHY)
+        .filter(other -> other.status() == NodeStatus.HEALTHY)
         .count();
   }
 }

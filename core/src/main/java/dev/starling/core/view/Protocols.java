@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.core.view;
 
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.monitor.Connector;
@@ -6,8 +6,8 @@ import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.topology.TopologyManager;
 
-/** The protocols of a node. */
-record Protocols(
+/** The protocols of a node that work with any set of connections. */
+public record Protocols(
     Connector connector,
     NodeMonitor monitor,
     TacticalOverlay overlay,

@@ -1,0 +1,126 @@
+package dev.starling.core.message;
+
+import dev.starling.core.api.Right;
+import dev.starling.core.view.Protocols;
+import java.util.List;
+
+/** Messages that replicate the records of members, and close connections that nobody needs. */
+public sealed interface ViewMessage extends Message {
+  /** Maximum number of records that one message offers, requests or contains. */
+  int MAX_RECORDS = 256;
+
+  @Override
+  default Feature feature() {
+    return Feature.VIEWS;
+  }
+
+  /** A record can name a commander. */
+  @Override
+  default Right right() {
+    return Right.LEAD;
+  }
+
+  @Override
+  default void routeTo(Protocols protocols) {
+    protocols.handle(this);
+  }
+
+  /** Calls the method for this type of message. */
+  void passTo(Handler handler);
+
+  /** Handles each type of message. */
+  interface Handler {
+    void handle(Digest digest);
+
+    void handle(Offer offer);
+
+    void handle(Request request);
+
+    void handle(Records records);
+
+    void handle(Close close);
+
+    void handle(Keep keep);
+  }
+
+  /** A hash of the sender's records. A receiver with other records offers all of them. */
+  record Digest(long digest) implements ViewMessage {
+    @Override
+    public void check(MessageCheck check) {}
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** The sender has these versions of records. An id is the {@link NameHash} of a member. */
+  record Offer(LongList ids, LongList versions) implements ViewMessage {
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of ids", ids.size(), 0, MAX_RECORDS);
+      check.range("the number of versions", versions.size(), ids.size(), ids.size());
+      for (int i = 0; i < versions.size(); i++) {
+        check.incarnation("version", versions.get(i));
+      }
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** Asks for records that were offered. */
+  record Request(LongList ids) implements ViewMessage {
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of ids", ids.size(), 0, MAX_RECORDS);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** Answers a {@link Request}, or announces that the sender leaves. */
+  record Records(List<MemberRecord> records) implements ViewMessage {
+    public Records {
+      records = List.copyOf(records);
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of records", records.size(), 0, MAX_RECORDS);
+      records.forEach(record -> record.check(check));
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** The sender does not need this connection. The receiver closes it, or answers {@link Keep}. */
+  record Close() implements ViewMessage {
+    @Override
+    public void check(MessageCheck check) {}
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** Answers {@link Close}: the sender still needs this connection. */
+  record Keep() implements ViewMessage {
+    @Override
+    public void check(MessageCheck check) {}
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+}

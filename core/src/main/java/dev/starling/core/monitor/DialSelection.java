@@ -1,0 +1,146 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The part of the {@link Connector} through which a partial view selects the nodes to dial. */
+public final class DialSelection {
+  private final Connector connector;
+  private final Map<String, Candidate> candidates;
+  private final Set<Candidate> unconnected;
+  private final Connector.Effects effects;
+  private boolean defersStrangers;
+  private long changesOfUntried;
+
+  DialSelection(
+      Connector connector,
+      Map<String, Candidate> candidates,
+      Set<Candidate> unconnected,
+      Connector.Effects effects) {
+    this.connector = connector;
+    this.candidates = candidates;
+    this.unconnected = unconnected;
+    this.effects = effects;
+  }
+
+  boolean defersStrangers() {
+    return defersStrangers;
+  }
+
+  /** A candidate is about to enter a state. */
+  void entering(Candidate candidate, Candidate.State state) {
+    if (candidate.isUntriedStranger() && state != Candidate.State.DIALING) {
+      changesOfUntried++;
+    }
+    candidate.deferred &= state == Candidate.State.IDLE;
+  }
+
+  /** From now on, the first dial of each stranger waits for {@link #dialDeferred}. */
+  public void deferStrangers() {
+    defersStrangers = true;
+    for (Candidate candidate : unconnected) {
+      candidate.deferred = candidate.state == Candidate.State.IDLE && candidate.isUntriedStranger();
+      connector.place(candidate);
+    }
+  }
+
+  /** Dials a stranger whose first dial was deferred. */
+  public void dialDeferred(String node) {
+    Candidate candidate = candidates.get(node);
+    if (candidate != null && candidate.deferred) {
+      candidate.deferred = false;
+      connector.place(candidate);
+    }
+  }
+
+  /** Dials at most so many strangers that were deferred for this long. Returns their number. */
+  public int dialDeferred(Now now, long waitedNanos, int most) {
+    int dialed = 0;
+    for (Candidate candidate : unconnected) {
+      if (dialed < most
+          && candidate.deferred
+          && now.nanos() - candidate.addedNanos >= waitedNanos) {
+        dialDeferred(candidate.node);
+        dialed++;
+      }
+    }
+    return dialed;
+  }
+
+  /** Returns whether the first dial of a stranger is in progress. */
+  public boolean isDialingStrangers() {
+    return unconnected.stream()
+        .anyMatch(c -> c.state == Candidate.State.DIALING && c.isUntriedStranger());
+  }
+
+  /** Returns a new list of the strangers whose first dial has no result yet. */
+  public List<String> untriedStrangers() {
+    List<String> nodes = new ArrayList<>();
+    for (Candidate candidate : unconnected) {
+      if (candidate.isUntriedStranger()) {
+        nodes.add(candidate.node);
+      }
+    }
+    return nodes;
+  }
+
+  /** Returns a number that rises when {@link #untriedStrangers} may have changed. */
+  public long changesOfUntried() {
+    return changesOfUntried;
+  }
+
+  /** This node reaches a member through others. It is not dialed until {@link #handleNeeded}. */
+  public void handleUnneeded(Now now, String node) {
+    Candidate candidate = member(now, node);
+    if (!candidate.unneeded) {
+      candidate.unneeded = true;
+      candidate.attempts = 0;
+      connector.place(candidate);
+      effects.noLongerFailing(node);
+    }
+  }
+
+  /** This node needs a connection to a member. If that is new, it dials after the delay. */
+  public void handleNeeded(Now now, String node, long delayNanos) {
+    Candidate candidate = member(now, node);
+    if (candidate.unneeded) {
+      candidate.unneeded = false;
+      candidate.nextDialNanos = now.nanos() + delayNanos;
+    }
+    connector.place(candidate);
+  }
+
+  /** Returns whether this node reaches a member through others, and does not dial it. */
+  public boolean isUnneeded(String node) {
+    Candidate candidate = candidates.get(node);
+    return candidate != null && candidate.unneeded;
+  }
+
+  /** Returns whether a node is connected or is being dialed. */
+  public boolean isInContact(String node) {
+    Candidate candidate = candidates.get(node);
+    return candidate != null && candidate.state != Candidate.State.IDLE;
+  }
+
+  /** Returns whether there is a connection to a node, which need not be a member yet. */
+  public boolean isConnected(String node) {
+    Candidate candidate = candidates.get(node);
+    return candidate != null && candidate.state == Candidate.State.CONNECTED;
+  }
+
+  private Candidate member(Now now, String node) {
+    Candidate candidate = candidates.computeIfAbsent(node, Candidate::new);
+    if (!candidate.listed) {
+      candidate.listed = true;
+      candidate.deferred = false;
+      candidate.nextDialNanos = now.nanos();
+      if (candidate.remembered) {
+        connector.stopRemembering(candidate);
+      }
+    }
+    return candidate;
+  }
+}

@@ -1,0 +1,185 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.api.DownReason;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.message.MemberRecord;
+import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Now;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the {@link NodeMonitor} that judges members by the links of other nodes.
+ *
+ * <p>A relay reports its links every second, and each report is a sign of life. With partial views,
+ * a member is healthy for as long as a path of working links leads to it. Its neighbors withdraw
+ * their links one interval before it becomes suspect, so this node assumes that much silence when
+ * the last path is lost.
+ */
+public final class IndirectHealth {
+  private final NodeMonitor monitor;
+  private final MemberList members;
+  private final WatchSchedule schedule;
+  private final Deadlines deadlines;
+  private final EndedIncarnations ended;
+
+  IndirectHealth(
+      NodeMonitor monitor,
+      MemberList members,
+      WatchSchedule schedule,
+      Deadlines deadlines,
+      EndedIncarnations ended) {
+    this.monitor = monitor;
+    this.members = members;
+    this.schedule = schedule;
+    this.deadlines = deadlines;
+    this.ended = ended;
+  }
+
+  /**
+   * A relay has a link to a node that this node is not connected to. Called every second while that
+   * is so.
+   *
+   * @param creation creation of the process that the relay has a link to
+   * @param sinceNanos since when this has been reported without interruption
+   */
+  public void handleRelayed(
+      Now now, String node, long creation, long incarnation, String relay, long sinceNanos) {
+    MonitoredNode member = members.get(node);
+    if ((member != null && member.connected)
+        || ended.contains(now, node, creation)
+        || !monitor.hasAnsweredRecently(now, relay)) {
+      return;
+    }
+    // Usually a direct connection follows within a moment. Also, the failure of a pending dial may
+    // refer to an earlier process.
+    boolean steady = now.nanos() - sinceNanos >= deadlines.suspectAfterNanos;
+    if (member != null && member.creation != creation) {
+      if (!steady || incarnation <= member.highestIncarnation().orElse(Long.MIN_VALUE)) {
+        return;
+      }
+      monitor.declareDown(now, member, DownReason.NEW_INCARNATION);
+      ended.add(now, node, member.creation);
+      joinRelayed(now, node, creation, incarnation, relay);
+    } else if (member == null) {
+      if (steady) {
+        joinRelayed(now, node, creation, incarnation, relay);
+      }
+    } else if (!member.isDown() || mayReturn(now, member, sinceNanos)) {
+      member.via = relay;
+      monitor.alive(now, member);
+    }
+  }
+
+  /** Returns whether a member that is down was reported for so long that it must be alive. */
+  private boolean mayReturn(Now now, MonitoredNode member, long reportedSinceNanos) {
+    return now.nanos() - reportedSinceNanos >= deadlines.suspectAfterNanos
+        && now.nanos() - member.downSinceNanos
+            >= deadlines.suspectAfterNanos + 2 * deadlines.intervalNanos;
+  }
+
+  /**
+   * A path of working links leads to the process that has published a record. That holds until
+   * {@link #handlePathLost}.
+   *
+   * @param firstHop the first node on the path, which may be the member itself
+   * @param sinceNanos since when there has been a path without interruption
+   * @return false if the path was ignored, because this node knows another process of that name or
+   *     has seen this one fail
+   */
+  public boolean handlePath(Now now, MemberRecord record, String firstHop, long sinceNanos) {
+    MonitoredNode member = members.get(record.node());
+    if (isSuccessor(record, member) && !ended.contains(now, record.node(), record.creation())) {
+      if (member == null || member.isDown()) {
+        joinRelayed(now, record.node(), record.creation(), record.incarnation(), firstHop);
+        member = members.get(record.node());
+      } else if (now.nanos() - sinceNanos >= deadlines.suspectAfterNanos) {
+        monitor.declareDown(now, member, DownReason.NEW_INCARNATION);
+      }
+    }
+    if (member == null
+        || member.creation != record.creation()
+        || !trustsPath(now, member, sinceNanos)) {
+      handlePathLost(now, record.node());
+      return false;
+    }
+    member.firstHop = firstHop;
+    if (!member.connected) {
+      member.identified(record.incarnation());
+    }
+    relyOnPath(now, member);
+    monitor.changed(member);
+    return true;
+  }
+
+  /** When a link is restored, the records behind it are outdated for a moment. */
+  private boolean trustsPath(Now now, MonitoredNode member, long sinceNanos) {
+    return switch (member.status) {
+      case HEALTHY -> true;
+      case SUSPECT -> now.nanos() - sinceNanos >= deadlines.intervalNanos;
+      case DOWN -> !member.connected && mayReturn(now, member, sinceNanos);
+    };
+  }
+
+  private static boolean isSuccessor(MemberRecord record, @Nullable MonitoredNode known) {
+    return known == null
+        || (!known.connected
+            && known.creation != record.creation()
+            && record.incarnation() > known.highestIncarnation().orElse(Long.MIN_VALUE));
+  }
+
+  /** Keeps a member healthy that does not answer this node, if there is a path through others. */
+  void relyOnPath(Now now, MonitoredNode member) {
+    if (!member.hasPath()
+        || (member.connected
+            && member.status == NodeStatus.HEALTHY
+            && member.silentNanos(now.nanos()) < deadlines.probeAfterNanos)) {
+      return;
+    }
+    member.via = member.firstHop;
+    if (member.status == NodeStatus.HEALTHY) {
+      member.silentSinceNanos = now.nanos();
+      monitor.changed(member);
+    } else {
+      monitor.alive(now, member);
+    }
+  }
+
+  /** No path leads to a node any more. */
+  public void handlePathLost(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    if (member == null || member.firstHop == null) {
+      return;
+    }
+    if (member.hasPath() && (member.via != null || !schedule.isSilenceKnown(member))) {
+      monitor.subtractOwnDelay(now);
+      member.alerted = true;
+      member.silentSinceNanos =
+          WatchSchedule.later(member.lastSignNanos, now.nanos() - deadlines.probeAfterNanos);
+    }
+    member.firstHop = null;
+    monitor.changed(member);
+  }
+
+  /** Updates the time at which members were last seen, for those that have a path. */
+  public void handlePathsConfirmed(Now now) {
+    for (MonitoredNode member : members.sorted()) {
+      if (member.hasPath() && member.via != null) {
+        member.lastSeenMillis = now.epochMillis();
+        members.changed(member);
+      }
+    }
+  }
+
+  private void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
+
+    MonitoredNode member =
+        new MonitoredNode(new ConnectedPeer(node, creation, true, true), PeerKind.STARLING, now);
+    member.connected = false;
+    member.via = relay;
+    member.silentSinceNanos = now.nanos();
+    if (monitor.add(now, member)) {
+      monitor.handleIdentified(node, PeerKind.STARLING, incarnation);
+    }
+  }
+}

@@ -1,0 +1,322 @@
+package dev.starling.core.view;
+
+import dev.starling.core.comms.DistantMembers;
+import dev.starling.core.comms.Route;
+import dev.starling.core.message.LongList;
+import dev.starling.core.message.MemberRecord;
+import dev.starling.core.message.NameHash;
+import dev.starling.core.message.ViewMessage;
+import dev.starling.core.monitor.DialSelection;
+import dev.starling.core.overlay.ForwardingTree;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.Timed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a {@link PartialView} from the moment in which the swarm has become large. */
+final class ActiveView implements Timed, DistantMembers {
+  private static final long TICK_NANOS = 1_000_000_000;
+
+  /** Minimum time between two updates, since each takes time for every member. */
+  private static final long GAP_NANOS = 5_000_000;
+
+  private static final long GAP_NANOS_PER_MEMBER = 50_000;
+  private static final long GAP_WHILE_GROWING_NANOS = 100_000_000;
+
+  /** While the swarm grows, neighbors stay the same for this time multiplied by its size. */
+  private static final long KEEP_NEIGHBORS_NANOS = 30_000_000;
+
+  /** How often the monitor notes that members with a path were seen. */
+  private static final long SEEN_NANOS = 30_000_000_000L;
+
+  private final ViewConfig config;
+  private final MemberTable table;
+  private final Connections connections;
+  private final Demand demand;
+  private final Protocols protocols;
+  private final PartialView.Effects effects;
+  private final DialSelection dials;
+  private final OwnRecord own;
+  private final RecordExchange exchange;
+  private final MemberReports reports;
+  private final StrangerDials strangers;
+  private final Growth discovered = new Growth();
+  private final Growth joined = new Growth();
+
+  /** Whether an update is due as soon as the gap allows. */
+  private boolean outdated = true;
+
+  /** Whether an update is due at the next tick, because something waits for time to pass. */
+  private boolean waiting;
+
+  private boolean large = true;
+  private boolean lacksRecords;
+  private long changesOfUntried;
+  private MemberRecord.@Nullable Seniority seniority;
+  private long nextUpdateNanos;
+  private long nextTickNanos;
+  private long seenNanos;
+  private long nextSelectionNanos;
+  private boolean growing = true;
+
+  ActiveView(
+      Now now,
+      ViewConfig config,
+      MemberTable table,
+      Connections connections,
+      Demand demand,
+      Protocols protocols,
+      RandomGenerator random,
+      PartialView.Effects effects) {
+    this.config = config;
+    this.table = table;
+    this.connections = connections;
+    this.demand = demand;
+    this.protocols = protocols;
+    this.effects = effects;
+    this.dials = protocols.connector().selection();
+    this.own = new OwnRecord(now, table.self());
+    this.exchange = new RecordExchange(now, table, effects);
+    this.reports = new MemberReports(demand, protocols, random);
+    this.nextUpdateNanos = now.nanos();
+    this.nextTickNanos = now.nanos();
+    this.seenNanos = now.nanos();
+    this.nextSelectionNanos = now.nanos();
+    this.strangers = new StrangerDials(dials);
+  }
+
+  @Override
+  public boolean isGrowing() {
+    return growing;
+  }
+
+  /** Returns whether this node knows of other nodes whose records it still expects. */
+  boolean isIncomplete() {
+    return growing && lacksRecords;
+  }
+
+  /** Sends an empty offer, which starts this protocol on the other node, too. */
+  void handleConnected(String node) {
+    effects.send(node, new ViewMessage.Offer(LongList.EMPTY, LongList.EMPTY));
+    strangers.slowDown();
+    changed(node);
+  }
+
+  /** The connection to a node or its status has changed. */
+  void changed(String node) {
+    outdated = true;
+    Member member = table.get(node);
+    if (member != null) {
+      member.reported = false;
+    }
+  }
+
+  void handleMessage(Now now, String from, ViewMessage message) {
+    message.passTo(
+        new ViewMessage.Handler() {
+          @Override
+          public void handle(ViewMessage.Digest digest) {
+            exchange.handleDigest(from, digest);
+          }
+
+          @Override
+          public void handle(ViewMessage.Offer offer) {
+            exchange.handleOffer(from, offer);
+          }
+
+          @Override
+          public void handle(ViewMessage.Request request) {
+            exchange.handleRequest(from, request);
+          }
+
+          @Override
+          public void handle(ViewMessage.Records records) {
+            records.records().forEach(record -> handleRecord(now, record));
+          }
+
+          @Override
+          public void handle(ViewMessage.Close close) {
+            connections.handleClose(now, from);
+          }
+
+          @Override
+          public void handle(ViewMessage.Keep keep) {
+            connections.handleKeep(now, from);
+          }
+        });
+  }
+
+  private void handleRecord(Now now, MemberRecord record) {
+    if (record.node().equals(table.self().node())) {
+      own.handleVersion(record.version());
+      outdated = true;
+    } else if (table.put(now, record)) {
+      outdated = true;
+      if (record.term() > 0) {
+        // Nodes without a commander wait for this record.
+        nextUpdateNanos = now.nanos();
+      }
+    }
+  }
+
+  void handleLeave() {
+    own.handleLeave();
+    exchange.handleLeave();
+  }
+
+  @Override
+  public boolean contains(String node) {
+    return table.get(node) != null;
+  }
+
+  @Override
+  public @Nullable Route routeTo(String node) {
+    Member member = table.get(node);
+    if (member == null || member.firstHop == null || member.firstHop == member) {
+      return null;
+    }
+    return new Route(
+        node,
+        member.record.incarnation(),
+        member.record.creation(),
+        member.firstHop.node(),
+        member.distance,
+        0,
+        member.sinceNanos);
+  }
+
+  @Override
+  public void connect(Now now, String node) {
+    Member member = demand.handleMessage(now, node) ? table.get(node) : null;
+    if (member != null && member.unneeded) {
+      member.unneeded = false;
+      dials.handleNeeded(now, node, 0);
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    long untilTick = nextTickNanos - now.nanos();
+    return isOutdated(now) ? Math.min(untilTick, untilUpdateNanos(now)) : untilTick;
+  }
+
+  private long untilUpdateNanos(Now now) {
+    return own.hasOtherTerm(protocols.topology().seniority()) ? 0 : nextUpdateNanos - now.nanos();
+  }
+
+  private boolean isOutdated(Now now) {
+    return outdated
+        || changesOfUntried != dials.changesOfUntried()
+        || !Objects.equals(seniority, protocols.topology().seniority())
+        || demand.includesAll() != needsAll()
+        || connections.hasNewLink(now);
+  }
+
+  private boolean needsAll() {
+    return (!large && !growing) || effects.needsAllMembers();
+  }
+
+  @Override
+  public void advance(Now now) {
+    if (now.nanos() - nextTickNanos >= 0) {
+      tick(now);
+    }
+    // The monitor wakes this node when a link has been silent for too long.
+    outdated = outdated || connections.hasObsoleteLink(now);
+    if (isOutdated(now) && untilUpdateNanos(now) <= 0) {
+      update(now);
+    }
+  }
+
+  private void tick(Now now) {
+    nextTickNanos = now.nanos() + TICK_NANOS;
+    outdated |=
+        demand.expire(now) || waiting || effects.incarnation() != table.self().record.incarnation();
+    exchange.repair(now);
+    if (!growing) {
+      strangers.dialOverdue(now);
+    }
+    connections.closeUnneeded(now);
+    if (now.nanos() - seenNanos >= SEEN_NANOS) {
+      seenNanos = now.nanos();
+      protocols.monitor().indirect().handlePathsConfirmed(now);
+    }
+  }
+
+  private void update(Now now) {
+    table.removeLost(now);
+    Rings rings = selectNeighbors(now);
+    updatePaths(now);
+    exchange.update(connections.linked());
+    boolean reported = reports.update(now, table.others());
+
+    int size = table.reachable().size();
+    int lost = table.others().size() + 1 - size;
+    boolean findsMany = discovered.update(now, rings.size());
+    growing = joined.update(now, size) || findsMany;
+    lacksRecords = rings.size() > size || lost > 0 || table.lacksRecords();
+    waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;
+    protocols.overlay().setTree(config.isLarge(size) ? tree(size) : null);
+    nextUpdateNanos =
+        now.nanos() + size * GAP_NANOS_PER_MEMBER + (growing ? GAP_WHILE_GROWING_NANOS : GAP_NANOS);
+  }
+
+  /** Publishes the links of this node, and follows them to the other members. */
+  private void updatePaths(Now now) {
+    boolean linkFailed = connections.selectLinks(now, table);
+    LongList neighbors = connections.neighbors();
+    LongList bridges = connections.bridges();
+    seniority = protocols.topology().seniority();
+    boolean published =
+        own.update(now, effects.incarnation(), seniority, neighbors, bridges, linkFailed);
+    // The rings change if members are lost or found.
+    outdated = table.findPaths(now, neighbors, bridges) || !published;
+  }
+
+  private ForwardingTree tree(int size) {
+    return new ForwardingTree(table.treeNeighbors(), Set.copyOf(connections.nodes()), size);
+  }
+
+  /** The rings include nodes that will probably become members, so that neighbors rarely change. */
+  private Rings rings(List<String> untried) {
+    Rings rings = new Rings(table.self().id, config.rings());
+    for (Member member : table.others()) {
+      if (!member.lost) {
+        rings.add(member.node(), member.id);
+      }
+    }
+    List<String> expected = new ArrayList<>(untried);
+    expected.addAll(connections.nodes());
+    for (String node : expected) {
+      long id = NameHash.of(node);
+      if (table.get(id) == null) {
+        rings.add(node, id);
+      }
+    }
+    return rings;
+  }
+
+  /** Selects the neighbors, and dials those that are not members yet. */
+  private Rings selectNeighbors(Now now) {
+    changesOfUntried = dials.changesOfUntried();
+    List<String> untried = dials.untriedStrangers();
+    Rings rings = rings(untried);
+    large = config.isLarge(rings.size());
+    Set<String> neighbors = demand.neighbors();
+    if (!growing || now.nanos() - nextSelectionNanos >= 0) {
+      neighbors = rings.neighbors();
+      nextSelectionNanos = now.nanos() + rings.size() * KEEP_NEIGHBORS_NANOS;
+    }
+    demand.update(neighbors, needsAll());
+    for (String node : untried) {
+      if (demand.includes(node)) {
+        dials.dialDeferred(node);
+      }
+    }
+    return rings;
+  }
+}

@@ -1,0 +1,241 @@
+package dev.starling.core.view;
+
+import dev.starling.core.comms.CommsManager;
+import dev.starling.core.message.LongList;
+import dev.starling.core.message.MemberRecord;
+import dev.starling.core.message.NameHash;
+import dev.starling.core.message.ViewMessage;
+import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections to members that use partial views. Selects those that this node publishes as
+ * links, and closes those that neither side needs.
+ */
+final class Connections {
+  /**
+   * How long a link is still published when it is no longer needed. Other nodes must learn of the
+   * links that replace it first.
+   */
+  private static final long UNLINK_AFTER_NANOS = 10_000_000_000L;
+
+  private static final long CLOSE_AFTER_NANOS = 15_000_000_000L;
+  private static final long ASK_AGAIN_NANOS = 60_000_000_000L;
+
+  private enum Link {
+    NONE,
+    NEIGHBOR,
+    BRIDGE
+  }
+
+  private static final class Connection {
+    final String node;
+    final long id;
+    Link link = Link.NONE;
+
+    /** Whether this node has asked to close it, and waits for the answer. */
+    boolean closing;
+
+    long nextAskNanos;
+
+    /** Whether the other node shares its records. It does not if it denies this node a right. */
+    boolean heard;
+
+    boolean works;
+    boolean linkNeeded;
+
+    /** When it was opened, or was last needed as a link. */
+    long neededNanos;
+
+    Connection(Now now, String node) {
+      this.node = node;
+      this.id = NameHash.of(node);
+      this.neededNanos = now.nanos();
+      this.nextAskNanos = now.nanos();
+    }
+  }
+
+  private final Map<String, Connection> connections = new LinkedHashMap<>();
+  private final Demand demand;
+  private final NodeMonitor monitor;
+  private final CommsManager comms;
+  private final PartialView.Effects effects;
+
+  /** The connections that are links, or become links when they work. */
+  private final List<Connection> watched = new ArrayList<>();
+
+  private boolean linkFailed;
+
+  Connections(Demand demand, NodeMonitor monitor, CommsManager comms, PartialView.Effects effects) {
+    this.demand = demand;
+    this.monitor = monitor;
+    this.comms = comms;
+    this.effects = effects;
+  }
+
+  void add(Now now, String node) {
+    connections.putIfAbsent(node, new Connection(now, node));
+  }
+
+  void remove(String node) {
+    Connection connection = connections.remove(node);
+    if (connection != null) {
+      linkFailed |= connection.link != Link.NONE;
+      watched.remove(connection);
+    }
+  }
+
+  /** A node has sent a message of this protocol. Returns false if it may not take part. */
+  boolean handleHeard(String node) {
+    Connection connection = connections.get(node);
+    if (connection != null) {
+      connection.heard = true;
+    }
+    return connection != null;
+  }
+
+  Set<String> nodes() {
+    return connections.keySet();
+  }
+
+  /** Returns whether a connection that is needed as a link has started to work. */
+  boolean hasNewLink(Now now) {
+    for (Connection connection : watched) {
+      if (!connection.works && works(now, connection)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether a link has stopped working, or has not been needed for long. */
+  boolean hasObsoleteLink(Now now) {
+    for (Connection connection : watched) {
+      if ((connection.works && !works(now, connection)) || hasExpired(now, connection)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean works(Now now, Connection connection) {
+    return connection.heard && monitor.answersPings(now, connection.node);
+  }
+
+  private static boolean hasExpired(Now now, Connection connection) {
+    return !connection.linkNeeded && now.nanos() - connection.neededNanos >= UNLINK_AFTER_NANOS;
+  }
+
+  /** Selects the links. Returns whether one has failed since the last call. */
+  boolean selectLinks(Now now, MemberTable table) {
+    for (Connection connection : connections.values()) {
+      connection.works = works(now, connection);
+      if (!connection.works) {
+        linkFailed |= connection.link != Link.NONE;
+        connection.link = Link.NONE;
+      } else if (demand.isNeighbor(connection.node)) {
+        connection.link = Link.NEIGHBOR;
+      } else if (connection.link == Link.NEIGHBOR) {
+        connection.link = Link.BRIDGE;
+      }
+    }
+    table.findRings(neighbors());
+    watched.clear();
+    for (Connection connection : connections.values()) {
+      selectBridge(now, connection, table.get(connection.id));
+    }
+    boolean failed = linkFailed;
+    linkFailed = false;
+    return failed;
+  }
+
+  private void selectBridge(Now now, Connection connection, @Nullable Member member) {
+    if (connection.linkNeeded) {
+      connection.neededNanos = now.nanos();
+    }
+    connection.linkNeeded = demand.isNeighbor(connection.node) || member == null || !member.onRings;
+    if (connection.linkNeeded && connection.works && connection.link == Link.NONE) {
+      connection.link = Link.BRIDGE;
+    } else if (hasExpired(now, connection)) {
+      connection.link = Link.NONE;
+    }
+    boolean isWatched = connection.linkNeeded || connection.link != Link.NONE;
+    monitor.setAlwaysWatched(now, connection.node, isWatched);
+    if (isWatched) {
+      watched.add(connection);
+    }
+  }
+
+  LongList neighbors() {
+    return ids(Link.NEIGHBOR);
+  }
+
+  LongList bridges() {
+    return ids(Link.BRIDGE);
+  }
+
+  private LongList ids(Link link) {
+    long[] ids = new long[Math.min(connections.size(), MemberRecord.MAX_LINKS)];
+    int count = 0;
+    for (Connection connection : connections.values()) {
+      if (connection.link == link && count < ids.length) {
+        ids[count++] = connection.id;
+      }
+    }
+    return LongList.wrap(Arrays.copyOf(ids, count));
+  }
+
+  /** Returns the names of the neighbors and bridges. */
+  List<String> linked() {
+    List<String> nodes = new ArrayList<>();
+    for (Connection connection : watched) {
+      if (connection.link != Link.NONE) {
+        nodes.add(connection.node);
+      }
+    }
+    return nodes;
+  }
+
+  /** Asks to close unneeded connections. Messages of users wait for the answer, so none is lost. */
+  void closeUnneeded(Now now) {
+    for (Connection connection : connections.values()) {
+      if (!connection.closing
+          && now.nanos() - connection.nextAskNanos >= 0
+          && !isNeeded(now, connection)) {
+        connection.closing = true;
+        connection.nextAskNanos = now.nanos() + ASK_AGAIN_NANOS;
+        comms.setClosing(now, connection.node, true);
+        effects.send(connection.node, new ViewMessage.Close());
+      }
+    }
+  }
+
+  private boolean isNeeded(Now now, Connection connection) {
+    return connection.linkNeeded
+        || connection.link != Link.NONE
+        || now.nanos() - connection.neededNanos < CLOSE_AFTER_NANOS
+        || demand.includes(connection.node)
+        || !comms.isIdle(connection.node);
+  }
+
+  void handleClose(Now now, String from) {
+    if (isNeeded(now, Objects.requireNonNull(connections.get(from)))) {
+      effects.send(from, new ViewMessage.Keep());
+    } else {
+      effects.disconnect(now, from);
+    }
+  }
+
+  void handleKeep(Now now, String from) {
+    Objects.requireNonNull(connections.get(from)).closing = false;
+    comms.setClosing(now, from, false);
+  }
+}

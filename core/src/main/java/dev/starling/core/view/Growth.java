@@ -1,0 +1,28 @@
+package dev.starling.core.view;
+
+import dev.starling.core.port.Now;
+
+/**
+ * Notices when a number of nodes rises quickly. Single nodes that join a large swarm do not count.
+ */
+final class Growth {
+  private static final long QUIET_NANOS = 3_000_000_000L;
+
+  /** Nodes that fail and return within this time do not count again. */
+  private static final long FORGET_NANOS = 60_000_000_000L;
+
+  private int size;
+  private long grownNanos;
+
+  /** Returns whether the number has risen by a sixteenth within the last seconds. */
+  boolean update(Now now, int nodes) {
+    if (nodes > size + size / 16) {
+      size = nodes;
+      grownNanos = now.nanos();
+    }
+    if (now.nanos() - grownNanos >= FORGET_NANOS) {
+      size = Math.min(size, nodes);
+    }
+    return now.nanos() - grownNanos < QUIET_NANOS;
+  }
+}

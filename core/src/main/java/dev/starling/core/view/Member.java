@@ -1,0 +1,53 @@
+package dev.starling.core.view;
+
+import dev.starling.core.message.MemberRecord;
+import org.jspecify.annotations.Nullable;
+
+/** The latest record of one member, and what this node has concluded from all records. */
+final class Member {
+  final long id;
+  MemberRecord record;
+
+  /** The first node on the shortest path to it, possibly itself; null if there is no path. */
+  @Nullable Member firstHop;
+
+  /** The number of links on that path. */
+  int distance;
+
+  /** Whether the last search found no path. False before the first search. */
+  boolean lost;
+
+  /** Since when there has been a path to this process, or none. */
+  long sinceNanos;
+
+  /** Whether there is a path without bridges. */
+  boolean onRings;
+
+  /** Whether this node has offered the record to others since it found a path. */
+  boolean offered;
+
+  /** Whether the other protocols know the record and the path. */
+  boolean reported;
+
+  /** Whether the connector was told not to dial it. */
+  boolean unneeded;
+
+  /** The number of the last search that reached it, and the member before it in that search. */
+  long search;
+
+  Member parent = this;
+
+  Member(long id, MemberRecord record, long nowNanos) {
+    this.id = id;
+    this.record = record;
+    this.sinceNanos = nowNanos;
+  }
+
+  String node() {
+    return record.node();
+  }
+
+  boolean isReachable() {
+    return firstHop != null;
+  }
+}

@@ -1,0 +1,103 @@
+package dev.starling.core.view;
+
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.comms.CommsManager;
+import dev.starling.core.monitor.Connector;
+import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.TopologyManager;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Tells the other protocols which members have a path, and which of them to dial. */
+final class MemberReports {
+  /** If many members are lost at once, their dials are spread over this time for each of them. */
+  private static final long DIAL_SPREAD_NANOS = 20_000_000;
+
+  /** After this time with a path, a member that is still down is dialed. */
+  private static final long MAX_DOWN_NANOS = 10_000_000_000L;
+
+  private final Demand demand;
+  private final Connector connector;
+  private final NodeMonitor monitor;
+  private final CommsManager comms;
+  private final TopologyManager topology;
+  private final RandomGenerator random;
+
+  MemberReports(Demand demand, Protocols protocols, RandomGenerator random) {
+    this.demand = demand;
+    this.connector = protocols.connector();
+    this.monitor = protocols.monitor();
+    this.comms = protocols.comms();
+    this.topology = protocols.topology();
+    this.random = random;
+  }
+
+  /** Reports what has changed. Returns false if a report has to be repeated later. */
+  boolean update(Now now, List<Member> members) {
+    boolean complete = true;
+    List<Member> lost = new ArrayList<>();
+    for (Member member : members) {
+      Member firstHop = member.firstHop;
+      if (firstHop != null) {
+        reportPath(now, member, firstHop);
+        complete &= member.reported;
+      } else if (!member.reported) {
+        lost.add(member);
+      }
+    }
+    for (Member member : lost) {
+      reportLoss(now, member, random.nextLong(1 + (lost.size() - 1) * DIAL_SPREAD_NANOS));
+    }
+    comms.handleRoutesChanged(now);
+    return complete;
+  }
+
+  private void reportPath(Now now, Member member, Member firstHop) {
+    boolean isNews = !member.reported;
+    // A dial that is in progress may still report the end of an earlier process of that name.
+    if (isNews
+        && (monitor.isLive(member.node()) || !connector.selection().isInContact(member.node()))) {
+      member.reported =
+          monitor.indirect().handlePath(now, member.record, firstHop.node(), member.sinceNanos);
+      if (member.reported) {
+        topology.handleRecord(now, member.record);
+      }
+    }
+    boolean unneeded =
+        (member.reported || awaitsReturn(now, member)) && !demand.includes(member.node());
+    if ((isNews || unneeded != member.unneeded) && monitor.isMember(member.node())) {
+      member.unneeded = unneeded;
+      if (unneeded) {
+        connector.selection().handleUnneeded(now, member.node());
+        comms.handleForgotten(member.node());
+      } else {
+        connector.selection().handleNeeded(now, member.node(), 0);
+      }
+    }
+  }
+
+  /** The monitor accepts the path to a member that is down only after a few seconds. */
+  private boolean awaitsReturn(Now now, Member member) {
+    return !monitor.isLive(member.node()) && now.nanos() - member.sinceNanos < MAX_DOWN_NANOS;
+  }
+
+  /** This node dials a member without a path, and so finds out by itself whether it has ended. */
+  private void reportLoss(Now now, Member member, long dialDelayNanos) {
+    member.reported = true;
+    NodeHealth health = monitor.health(now, member.node());
+    if (health == null) {
+      return;
+    }
+    if (member.record.left()
+        && !connector.selection().isConnected(member.node())
+        && health.creation() == member.record.creation()) {
+      monitor.handleLeft(now, member.node());
+      connector.handleLeft(now, member.node());
+    } else {
+      monitor.indirect().handlePathLost(now, member.node());
+      connector.selection().handleNeeded(now, member.node(), dialDelayNanos);
+    }
+  }
+}

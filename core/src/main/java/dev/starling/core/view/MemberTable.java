@@ -1,0 +1,205 @@
+package dev.starling.core.view;
+
+import dev.starling.core.message.LongList;
+import dev.starling.core.message.MemberRecord;
+import dev.starling.core.message.NameHash;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of all members, and the paths that follow from their links. A record proves nothing
+ * by itself: a member counts as alive only while working links lead from this node to it.
+ *
+ * <p>Source: the link-state database of OSPF, RFC 2328.
+ */
+final class MemberTable {
+  /** How long a record without a path is kept. The record that links to it may arrive later. */
+  private static final long KEEP_LOST_NANOS = 20_000_000_000L;
+
+  private final int capacity;
+  private final Member self;
+  private final Map<Long, Member> byId = new HashMap<>();
+  private final List<Member> others = new ArrayList<>();
+  private List<Member> reachable;
+  private long searches;
+  private boolean lacksRecords;
+
+  /** Creates a table with the record of this node, and room for {@code capacity} others. */
+  MemberTable(MemberRecord own, int capacity) {
+    this.capacity = capacity;
+    this.self = new Member(NameHash.of(own.node()), own, 0);
+    this.reachable = List.of(self);
+    byId.put(self.id, self);
+  }
+
+  Member self() {
+    return self;
+  }
+
+  List<Member> others() {
+    return others;
+  }
+
+  /** Returns this node, and the members to which {@link #findPaths} has found a path. */
+  List<Member> reachable() {
+    return reachable;
+  }
+
+  @Nullable Member get(long id) {
+    return byId.get(id);
+  }
+
+  @Nullable Member get(String node) {
+    return get(NameHash.of(node));
+  }
+
+  /** Stores the record of another member. Returns false if it is not newer, or there is no room. */
+  boolean put(Now now, MemberRecord record) {
+    long id = NameHash.of(record.node());
+    Member member = byId.get(id);
+    if (member == null && others.size() < capacity) {
+      member = new Member(id, record, now.nanos());
+      byId.put(id, member);
+      others.add(member);
+      return true;
+    }
+    if (member == null || member == self || record.version() <= member.record.version()) {
+      return false;
+    }
+    if (member.lost || record.creation() != member.record.creation()) {
+      member.sinceNanos = now.nanos();
+    }
+    member.reported &= differOnlyInLinks(record, member.record);
+    member.offered = false;
+    member.record = record;
+    return true;
+  }
+
+  private static boolean differOnlyInLinks(MemberRecord a, MemberRecord b) {
+    return a.incarnation() == b.incarnation()
+        && a.creation() == b.creation()
+        && a.left() == b.left()
+        && Objects.equals(a.seniority(), b.seniority());
+  }
+
+  /** Updates {@link Member#onRings}, given the neighbors that answer this node. */
+  void findRings(LongList neighbors) {
+    search(self, neighbors, LongList.EMPTY, false);
+    for (Member member : others) {
+      member.onRings = member.search == searches;
+    }
+  }
+
+  /**
+   * Finds the shortest path to each member, given the links of this node.
+   *
+   * @return whether a member was lost, or was found again
+   */
+  boolean findPaths(Now now, LongList neighbors, LongList bridges) {
+    reachable = search(self, neighbors, bridges, true);
+    boolean changed = false;
+    for (Member member : reachable.subList(1, reachable.size())) {
+      member.distance = member.parent.distance + 1;
+      changed |= setPath(now, member, member.parent == self ? member : member.parent.firstHop);
+    }
+    for (Member member : others) {
+      if (member.search != searches) {
+        changed |= setPath(now, member, null);
+      }
+    }
+    return changed;
+  }
+
+  private static boolean setPath(Now now, Member member, @Nullable Member firstHop) {
+    member.reported &= member.firstHop == firstHop;
+    member.firstHop = firstHop;
+    if (member.lost == (firstHop == null)) {
+      return false;
+    }
+    member.lost = firstHop == null;
+    member.sinceNanos = now.nanos();
+    member.offered = false;
+    return true;
+  }
+
+  /**
+   * Returns the parent and the children of this node in a spanning tree. Nodes with the same
+   * records compute the same tree.
+   */
+  List<String> treeNeighbors() {
+    Member root = self;
+    for (Member member : reachable) {
+      root = member.id < root.id ? member : root;
+    }
+    List<String> neighbors = new ArrayList<>();
+    List<Member> tree = search(root, root.record.neighbors(), root.record.bridges(), true);
+    for (Member member : tree.subList(1, tree.size())) {
+      if (member == self) {
+        neighbors.add(member.parent.node());
+      } else if (member.parent == self) {
+        neighbors.add(member.node());
+      }
+    }
+    return neighbors;
+  }
+
+  /** Searches breadth first from a member with these links. Returns all that it finds, in order. */
+  private List<Member> search(
+      Member root, LongList neighbors, LongList bridges, boolean followsBridges) {
+    List<Member> found = new ArrayList<>(byId.size());
+    root.search = ++searches;
+    lacksRecords = false;
+    found.add(root);
+    follow(root, neighbors, found);
+    follow(root, bridges, found);
+    for (int i = 1; i < found.size() && found.size() < byId.size(); i++) {
+      Member member = found.get(i);
+      follow(member, member.record.neighbors(), found);
+      if (followsBridges) {
+        follow(member, member.record.bridges(), found);
+      }
+    }
+    return found;
+  }
+
+  private void follow(Member from, LongList links, List<Member> found) {
+    for (int i = 0; i < links.size(); i++) {
+      Member next = byId.get(links.get(i));
+      if (next == null) {
+        lacksRecords = true;
+      } else if (next.search != searches && !next.record.left()) {
+        next.search = searches;
+        next.parent = from;
+        found.add(next);
+      }
+    }
+  }
+
+  /** Returns whether the last search found a link to a member without a record. */
+  boolean lacksRecords() {
+    return lacksRecords;
+  }
+
+  /** Removes the records that have had no path for long. */
+  void removeLost(Now now) {
+    others.removeIf(
+        member ->
+            member.lost
+                && now.nanos() - member.sinceNanos >= KEEP_LOST_NANOS
+                && byId.remove(member.id, member));
+  }
+
+  /** Returns a hash of the versions of all reachable members. */
+  long digest() {
+    long digest = 0;
+    for (Member member : reachable) {
+      digest += NameHash.mix(NameHash.mix(member.id + member.record.version()));
+    }
+    return digest;
+  }
+}

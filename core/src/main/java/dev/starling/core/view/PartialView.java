@@ -1,0 +1,178 @@
+package dev.starling.core.view;
+
+import dev.starling.core.api.Right;
+import dev.starling.core.message.LongList;
+import dev.starling.core.message.MemberRecord;
+import dev.starling.core.message.ViewMessage;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.Timed;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the number of connections of a node constant in a large swarm. The node connects to a few
+ * neighbors, publishes these links, and learns of all other members from their links. It connects
+ * to such a member when it has messages for it, or when no path leads to it any more. See {@code
+ * docs/protocols/views.md}.
+ *
+ * <p>In a small swarm this protocol sends nothing. It starts when this node knows too many nodes
+ * for a full mesh, or when a member uses it. Not thread-safe.
+ */
+public final class PartialView implements Timed {
+  /** Effects on the outside, and what the view has to know about this node. */
+  public interface Effects extends ProtocolEffects {
+    /** Closes a connection that neither side needs. */
+    void disconnect(Now now, String node);
+
+    /** Returns the current incarnation of this node. */
+    long incarnation();
+
+    /** Returns whether this node needs a connection to every member at the moment. */
+    boolean needsAllMembers();
+  }
+
+  private final String self;
+  private final long creation;
+  private final ViewConfig config;
+  private final int maxMembers;
+  private final Protocols protocols;
+  private final RandomGenerator random;
+  private final Effects effects;
+  private final Demand demand = new Demand();
+  private final Connections connections;
+  private @Nullable ActiveView active;
+
+  /**
+   * Creates the view of a node that starts.
+   *
+   * @param creation the creation of this node in the distribution protocol
+   */
+  public PartialView(
+      String self,
+      long creation,
+      ViewConfig config,
+      int maxMembers,
+      Protocols protocols,
+      RandomGenerator random,
+      Effects effects) {
+    this.self = self;
+    this.creation = creation;
+    this.config = config;
+    this.maxMembers = maxMembers;
+    this.protocols = protocols;
+    this.random = random;
+    this.effects = effects;
+    this.connections = new Connections(demand, protocols.monitor(), protocols.comms(), effects);
+  }
+
+  /** Returns whether a node may forward records, changes and messages for others. */
+  public static boolean mayTakePart(Set<Right> rights) {
+    return rights.contains(Right.LEAD)
+        && rights.contains(Right.WRITE)
+        && rights.contains(Right.SEND);
+  }
+
+  /** Returns whether the protocol has started. It never stops. */
+  public boolean isActive() {
+    return active != null;
+  }
+
+  /** Returns whether this node knows of other nodes whose records it still expects. */
+  public boolean isIncomplete() {
+    return active != null && active.isIncomplete();
+  }
+
+  /** Keeps the current or next connection to a node open, since calls and monitors depend on it. */
+  public void pin(String node) {
+    demand.pin(node);
+  }
+
+  /** A node could not be connected. */
+  public void handleDialFailed(String node) {
+    demand.unpin(node);
+  }
+
+  /** A member that takes part in this protocol is connected. */
+  public void handleConnected(Now now, String node) {
+    if (config.isEnabled()) {
+      connections.add(now, node);
+    }
+    if (active != null) {
+      active.handleConnected(node);
+    }
+  }
+
+  /** A connection ended. */
+  public void handleDisconnected(String node) {
+    demand.unpin(node);
+    connections.remove(node);
+    handleChanged(node);
+  }
+
+  /** Another protocol has learned something about a node that may contradict its record. */
+  public void handleChanged(String node) {
+    if (active != null) {
+      active.changed(node);
+    }
+  }
+
+  /** A message of a connected member. */
+  public void handleMessage(Now now, String from, ViewMessage message) {
+    if (connections.handleHeard(from)) {
+      start(now).handleMessage(now, from, message);
+    } else if (message instanceof ViewMessage.Close) {
+      effects.send(from, new ViewMessage.Keep());
+    }
+  }
+
+  /** This node leaves the swarm. */
+  public void handleLeave() {
+    if (active != null) {
+      active.handleLeave();
+    }
+  }
+
+  private ActiveView start(Now now) {
+    if (active == null) {
+      long incarnation = effects.incarnation();
+      MemberRecord first =
+          new MemberRecord(
+              self,
+              incarnation,
+              creation,
+              incarnation,
+              null,
+              LongList.EMPTY,
+              LongList.EMPTY,
+              false);
+      active =
+          new ActiveView(
+              now,
+              config,
+              new MemberTable(first, maxMembers),
+              connections,
+              demand,
+              protocols,
+              random,
+              effects);
+      protocols.comms().setDistantMembers(active);
+      protocols.connector().selection().deferStrangers();
+      connections.nodes().forEach(active::handleConnected);
+    }
+    return active;
+  }
+
+  @Override
+  public void advance(Now now) {
+    if (active != null || protocols.connector().expectsAtLeast(config.maxFullMesh())) {
+      start(now).advance(now);
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return active == null ? Long.MAX_VALUE : active.untilNextNanos(now);
+  }
+}
