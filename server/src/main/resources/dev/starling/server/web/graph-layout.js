@@ -18,8 +18,10 @@ export function place(members, width, height) {
   const self = members[0];
   const others = members.slice(1).sort((a, b) => (a.node < b.node ? -1 : 1));
   const byName = new Map(members.map((member) => [member.node, member]));
-  const relayed = others.filter((member) => relayOf(member, byName));
-  const direct = others.filter((member) => !relayOf(member, byName));
+  // In a large swarm most members are reached through others. They would not fit behind their relays.
+  const behindRelays = others.filter((member) => relayOf(member, byName));
+  const relayed = behindRelays.length > ONE_RING ? [] : behindRelays;
+  const direct = others.filter((member) => !relayed.includes(member));
   const isDense = members.length > 40;
   const margin = isDense ? { x: 24, top: 30, bottom: 24 } : MARGIN;
   const cx = width / 2;

@@ -28,7 +28,7 @@ export const TERMS = {
   good: ["Good", "Round-trip time below 50 ms. All messages are sent."],
   degraded: ["Degraded", "Round-trip time below 200 ms, or some loss. Messages of low priority are dropped."],
   poor: ["Poor", "Round-trip time below 1 s, or high loss. Only high and critical messages are sent."],
-  disconnected: ["Disconnected", "No direct connection, or a round-trip time above 1 s. Critical and high messages wait or are relayed."],
+  disconnected: ["Disconnected", "No direct connection, or a round-trip time above 1 s. Critical and high messages wait or are relayed. A large swarm connects most nodes only on demand."],
   via: ["Via", "There is no direct link to this node. The named node relays messages."],
   rtt: ["RTT", "Round-trip time, from a ping to its answer. The line shows the last 60 pings, oldest on the left."],
   p50: ["p50", "Median of the last 60 round-trip times."],
