@@ -178,7 +178,8 @@ public final class Demo {
           wasElected = true;
           report.note("every JVM node follows " + CommanderVotes.poll(jvmNodes).commander());
         }
-        if (isTimeToKill(beginNanos)) {
+        // Entities that only the commander has would be lost with it.
+        if (wasReplicated && isTimeToKill(beginNanos)) {
           failOver();
         }
         messages.sendDue(running());
