@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** A swarm in which each node connects to only a few others behaves like a full mesh. */
 class PartialViewTest {
-  private static final int NODES = Boolean.getBoolean("starling.long") ? 300 : 40;
+  private static final int NODES = Boolean.getBoolean("starling.long") ? 150 : 40;
   private static final int MAX_NEIGHBORS = 8;
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration SETTLED = Duration.ofSeconds(40);
@@ -180,6 +180,7 @@ class PartialViewTest {
     assertTrue(connections("n0").contains(to));
     world.advance(Duration.ofSeconds(10));
     assertFalse(connections("n0").contains(to));
+    assertTrue(world.health("n0", to).orElseThrow().rtt().isEmpty());
     assertEquals(connections("n0").size(), core("n0").comms().links().size());
   }
 

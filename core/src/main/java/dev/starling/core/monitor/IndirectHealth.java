@@ -161,6 +161,15 @@ public final class IndirectHealth {
     monitor.changed(member);
   }
 
+  /** A member needs no connection. The delays and losses of a closed one would never be updated. */
+  public void handleUnneeded(String node) {
+    MonitoredNode member = members.get(node);
+    if (member != null && !member.connected && member.isMeasured()) {
+      member.forgetPings();
+      members.changed(member);
+    }
+  }
+
   /** Updates the time at which members were last seen, for those that have a path. */
   public void handlePathsConfirmed(Now now) {
     for (MonitoredNode member : members.sorted()) {

@@ -69,8 +69,8 @@ final class MonitoredNode {
 
   private OptionalLong incarnation = OptionalLong.empty();
   private OptionalLong highestIncarnation = OptionalLong.empty();
-  private final PingLog pings = new PingLog();
-  private final RttWindow rtts = new RttWindow();
+  private PingLog pings = new PingLog();
+  private RttWindow rtts = new RttWindow();
   private @Nullable NodeHealth snapshot;
 
   MonitoredNode(ConnectedPeer peer, PeerKind kind, Now now) {
@@ -125,6 +125,11 @@ final class MonitoredNode {
     connected = false;
     pings.abandon();
     changed();
+  }
+
+  void forgetPings() {
+    pings = new PingLog();
+    rtts = new RttWindow();
   }
 
   long silentNanos(long nowNanos) {

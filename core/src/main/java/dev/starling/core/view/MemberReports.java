@@ -71,6 +71,7 @@ final class MemberReports {
       member.unneeded = unneeded;
       if (unneeded) {
         connector.selection().handleUnneeded(now, member.node());
+        monitor.indirect().handleUnneeded(member.node());
         comms.handleForgotten(member.node());
       } else {
         connector.selection().handleNeeded(now, member.node(), 0);
