@@ -231,8 +231,8 @@ final class Relays {
    */
   private boolean isRefreshDue(Now now) {
     return outdated
-        || routes.all().keySet().stream().anyMatch(distant::contains)
         || neighbors + routes.all().size() <= CROWD
+        || routes.all().keySet().stream().anyMatch(distant::contains)
         || !unanswered.isEmpty()
         || now.nanos() - refreshedNanos >= RTT_INTERVAL_NANOS
         || (!routes.all().isEmpty() && links(now).size() != neighbors);
@@ -371,7 +371,7 @@ final class Relays {
     return new CommsMessage.Relayed(self, incarnation, ++number, target, 1, content);
   }
 
-  /** Returns the neighbor to forward a message to; null if there is none but the way back. */
+  /** Returns the neighbor to forward a message to; null if every route leads back. */
   private @Nullable String nextHop(Now now, String from, CommsMessage.Relayed message) {
     Route route = distant.routeTo(message.target());
     if (route == null) {

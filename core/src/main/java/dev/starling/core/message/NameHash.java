@@ -1,10 +1,10 @@
 package dev.starling.core.message;
 
-/** The 64-bit hash that stands for a node name in messages. All releases compute the same. */
+/** Hashes a node name to a 64-bit id. The hash is part of the wire format and must not change. */
 public final class NameHash {
   private NameHash() {}
 
-  /** Returns FNV-1a of the characters, with the bits mixed once more. */
+  /** Applies FNV-1a to the characters of the name, and then {@link #mix}. */
   public static long of(String name) {
     long hash = 0xcbf29ce484222325L;
     for (int i = 0; i < name.length(); i++) {

@@ -66,7 +66,7 @@ final class Candidate {
     this.node = node;
   }
 
-  /** Returns whether it is dialed when its time has come. */
+  /** Returns whether the candidate belongs in the dial queue. */
   boolean awaitsDial() {
     return state == State.IDLE && (urgent || !(unneeded || deferred));
   }

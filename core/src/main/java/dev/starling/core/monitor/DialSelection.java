@@ -87,7 +87,7 @@ public final class DialSelection {
     return nodes;
   }
 
-  /** Returns a number that rises when {@link #untriedStrangers} may have changed. */
+  /** Returns the modification count of {@link #untriedStrangers}. */
   public long changesOfUntried() {
     return changesOfUntried;
   }

@@ -161,7 +161,7 @@ public final class IndirectHealth {
     monitor.changed(member);
   }
 
-  /** A member needs no connection. The delays and losses of a closed one would never be updated. */
+  /** Clears the ping statistics of a member after its unneeded connection has closed. */
   public void handleUnneeded(String node) {
     MonitoredNode member = members.get(node);
     if (member != null && !member.connected && member.isMeasured()) {

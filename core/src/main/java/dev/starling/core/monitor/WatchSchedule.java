@@ -198,7 +198,7 @@ final class WatchSchedule {
     }
   }
 
-  /** Pings a member next that was pinged rarely. */
+  /** Schedules an immediate ping if this node has just started to watch the member. */
   void watch(Now now, MonitoredNode member) {
     if (member.connected && isPingDue(now, member)) {
       member.silentSinceNanos = earlier(member.silentSinceNanos, now.nanos());

@@ -132,7 +132,7 @@ final class JoinOrder {
       }
       return;
     }
-    highest = Math.max(highest, Math.max(theirs, peer.state.highest()));
+    observe(Math.max(theirs, peer.state.highest()));
     if (isSettled()) {
       return;
     }
@@ -143,7 +143,7 @@ final class JoinOrder {
     }
   }
 
-  /** Takes note of the final birth of a member that is not connected. */
+  /** Raises the highest known birth to that of a member. */
   void observe(long theirs) {
     highest = Math.max(highest, theirs);
   }

@@ -47,10 +47,10 @@ final class ActiveView implements Timed, DistantMembers {
   private final Growth discovered = new Growth();
   private final Growth joined = new Growth();
 
-  /** Whether an update is due as soon as the gap allows. */
+  /** Whether an update is pending. It runs when the rate limit allows it. */
   private boolean outdated = true;
 
-  /** Whether an update is due at the next tick, because something waits for time to pass. */
+  /** Whether the next tick must run an update to check timeouts. */
   private boolean waiting;
 
   private boolean large = true;
@@ -106,7 +106,7 @@ final class ActiveView implements Timed, DistantMembers {
     changed(node);
   }
 
-  /** The connection to a node or its status has changed. */
+  /** Schedules an update after a node has connected, disconnected or gone down. */
   void changed(String node) {
     outdated = true;
     Member member = table.get(node);
@@ -281,7 +281,9 @@ final class ActiveView implements Timed, DistantMembers {
     return new ForwardingTree(table.treeNeighbors(), Set.copyOf(connections.nodes()), size);
   }
 
-  /** The rings include nodes that will probably become members, so that neighbors rarely change. */
+  /**
+   * Builds the rings. They include discovered nodes, so neighbors stay the same when these join.
+   */
   private Rings rings(List<String> untried) {
     Rings rings = new Rings(table.self().id, config.rings());
     for (Member member : table.others()) {

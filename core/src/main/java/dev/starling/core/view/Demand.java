@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** The connections that this node needs. */
 final class Demand {
-  /** How long a connection is needed after the last message of a user. */
+  /** Idle timeout of a connection that carries user messages. */
   private static final long AFTER_MESSAGE_NANOS = 60_000_000_000L;
 
   private final Set<String> pinned = new HashSet<>();
@@ -50,7 +50,7 @@ final class Demand {
     return lastMessageNanos.put(node, now.nanos()) == null;
   }
 
-  /** Forgets old messages. Returns whether there were any. */
+  /** Removes the nodes whose idle timeout has expired. Returns whether there were any. */
   boolean expire(Now now) {
     return lastMessageNanos.values().removeIf(nanos -> now.nanos() - nanos >= AFTER_MESSAGE_NANOS);
   }

@@ -17,7 +17,7 @@ final class Member {
   /** Whether the last search found no path. False before the first search. */
   boolean lost;
 
-  /** Since when there has been a path to this process, or none. */
+  /** When the member last became reachable or unreachable, or restarted. */
   long sinceNanos;
 
   /** Whether there is a path without bridges. */

@@ -42,7 +42,7 @@ final class RecordExchange {
     this.repairedNanos = now.nanos();
   }
 
-  /** Offers new records to these nodes. Those that are new partners are offered all records. */
+  /** Offers changed records on existing links, and all records on new links. */
   void update(List<String> linked) {
     List<Member> news = new ArrayList<>();
     addIfNew(table.self(), news);

@@ -72,7 +72,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             parser,
             fragments ? assembler(parser.unfinished()) : null,
             new Received(),
-            // Netty's pool would keep about 2 MB of heap for each event loop.
+            // With Netty's pool, 300 nodes in one JVM filled a heap of 1 GB.
             UnpooledByteBufAllocator.DEFAULT,
             new LargePayloadDecoding(large));
     this.outbound = new OutboundQueue(channel, fragments, settings.maxFrameBytes());
