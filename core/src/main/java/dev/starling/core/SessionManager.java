@@ -305,7 +305,7 @@ public final class SessionManager implements Timed {
     if (session.member
         && session.supports(Feature.VIEWS)
         && PartialView.mayTakePart(session.rights)) {
-      view.handleConnected(now, node);
+      view.handleConnected(now, node, session.peer.creation());
     }
     long seen = hello.seen().orElse(incarnation.micros());
     if (seen > incarnation.micros() && session.rights.contains(Right.WRITE)) {

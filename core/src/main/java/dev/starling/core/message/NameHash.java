@@ -13,7 +13,10 @@ public final class NameHash {
     return mix(hash);
   }
 
-  /** Maps similar numbers to very different ones. */
+  /** Returns the id of one process of the node with this id. */
+public static long ofProcess(long id, long creation) { return mix(id + creation); }
+
+/** Maps similar numbers to very different ones. */
   public static long mix(long value) {
     return (value ^ (value >>> 29)) * 0xbf58476d1ce4e5b9L;
   }

@@ -54,7 +54,7 @@ final class ActiveView implements Timed, DistantMembers {
   private boolean waiting;
 
   private boolean large = true;
-  private boolean lacksRecords;
+  private boolean incomplete;
   private long changesOfUntried;
   private MemberRecord.@Nullable Seniority seniority;
   private long nextUpdateNanos;
@@ -96,7 +96,7 @@ final class ActiveView implements Timed, DistantMembers {
 
   /** Returns whether this node knows of other nodes whose records it still expects. */
   boolean isIncomplete() {
-    return growing && lacksRecords;
+    return incomplete;
   }
 
   /** Sends an empty offer, which starts this protocol on the other node, too. */
@@ -258,7 +258,7 @@ final class ActiveView implements Timed, DistantMembers {
     int lost = table.others().size() + 1 - size;
     boolean findsMany = discovered.update(now, rings.size());
     growing = joined.update(now, size) || findsMany;
-    lacksRecords = rings.size() > size || lost > 0 || table.lacksRecords();
+    incomplete = growing && (rings.size() > size || lost > 0 || table.lacksRecords());
     waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;
     protocols.overlay().setTree(config.isLarge(size) ? tree(size) : null);
     nextUpdateNanos =

@@ -38,7 +38,7 @@ final class Connections {
 
   private static final class Connection {
     final String node;
-    final long id;
+    final long id; final long processId;
     Link link = Link.NONE;
 
     /** Whether this node has asked to close it, and waits for the answer. */
@@ -55,9 +55,9 @@ final class Connections {
     /** When it was opened, or was last needed as a link. */
     long neededNanos;
 
-    Connection(Now now, String node) {
+    Connection(Now now, String node, long creation) {
       this.node = node;
-      this.id = NameHash.of(node);
+      this.id = NameHash.of(node); this.processId = NameHash.ofProcess(id, creation);
       this.neededNanos = now.nanos();
       this.nextAskNanos = now.nanos();
     }
@@ -81,8 +81,8 @@ final class Connections {
     this.effects = effects;
   }
 
-  void add(Now now, String node) {
-    connections.putIfAbsent(node, new Connection(now, node));
+  void add(Now now, String node, long creation) {
+    connections.putIfAbsent(node, new Connection(now, node, creation));
   }
 
   void remove(String node) {
@@ -187,7 +187,7 @@ final class Connections {
     int count = 0;
     for (Connection connection : connections.values()) {
       if (connection.link == link && count < ids.length) {
-        ids[count++] = connection.id;
+        ids[count++] = connection.processId;
       }
     }
     return LongList.wrap(Arrays.copyOf(ids, count));

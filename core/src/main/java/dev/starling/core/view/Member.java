@@ -1,5 +1,6 @@
 package dev.starling.core.view;
 
+import dev.starling.core.message.NameHash;
 import dev.starling.core.message.MemberRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,10 @@ final class Member {
     this.sinceNanos = nowNanos;
   }
 
-  String node() {
+  /** Returns the id by which links refer to the process that has published the record. */
+long processId() { return NameHash.ofProcess(id, record.creation()); }
+
+String node() {
     return record.node();
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.core.view;
 
+import java.util.Iterator;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.NameHash;
@@ -23,18 +24,23 @@ final class MemberTable {
 
   private final int capacity;
   private final Member self;
-  private final Map<Long, Member> byId = new HashMap<>();
+  private final MemberIndex byId = new MemberIndex();
+
+/** A link to a restarted node must not lead to the record of its earlier process. */
+private final MemberIndex byProcess = new MemberIndex();
+
+
   private final List<Member> others = new ArrayList<>();
   private List<Member> reachable;
   private long searches;
-  private boolean lacksRecords;
+  
 
   /** Creates a table with the record of this node, and room for {@code capacity} others. */
   MemberTable(MemberRecord own, int capacity) {
     this.capacity = capacity;
     this.self = new Member(NameHash.of(own.node()), own, 0);
     this.reachable = List.of(self);
-    byId.put(self.id, self);
+    byId.put(self.id, self); byProcess.put(self.processId(), self);
   }
 
   Member self() {
@@ -64,7 +70,7 @@ final class MemberTable {
     Member member = byId.get(id);
     if (member == null && others.size() < capacity) {
       member = new Member(id, record, now.nanos());
-      byId.put(id, member);
+      byId.put(id, member); byProcess.put(member.processId(), member);
       others.add(member);
       return true;
     }
@@ -76,7 +82,7 @@ final class MemberTable {
     }
     member.reported &= differOnlyInLinks(record, member.record);
     member.offered = false;
-    member.record = record;
+    byProcess.remove(member.processId()); member.record = record; byProcess.put(member.processId(), member);
     return true;
   }
 
@@ -151,13 +157,13 @@ final class MemberTable {
   /** Searches breadth first from a member with these links. Returns all that it finds, in order. */
   private List<Member> search(
       Member root, LongList neighbors, LongList bridges, boolean followsBridges) {
-    List<Member> found = new ArrayList<>(byId.size());
+    List<Member> found = new ArrayList<>(others.size() + 1);
     root.search = ++searches;
-    lacksRecords = false;
+    
     found.add(root);
     follow(root, neighbors, found);
     follow(root, bridges, found);
-    for (int i = 1; i < found.size() && found.size() < byId.size(); i++) {
+    for (int i = 1; i < found.size() && found.size() <= others.size(); i++) {
       Member member = found.get(i);
       follow(member, member.record.neighbors(), found);
       if (followsBridges) {
@@ -169,10 +175,8 @@ final class MemberTable {
 
   private void follow(Member from, LongList links, List<Member> found) {
     for (int i = 0; i < links.size(); i++) {
-      Member next = byId.get(links.get(i));
-      if (next == null) {
-        lacksRecords = true;
-      } else if (next.search != searches && !next.record.left()) {
+      Member next = byProcess.get(links.get(i));
+      if (next != null &&next.search != searches && !next.record.left()) {
         next.search = searches;
         next.parent = from;
         found.add(next);
@@ -180,18 +184,18 @@ final class MemberTable {
     }
   }
 
-  /** Returns whether the last search found a link to a member without a record. */
-  boolean lacksRecords() {
-    return lacksRecords;
-  }
+  /** Returns whether a reachable member has a link to a process without a record. */
+boolean lacksRecords() {
+// The most distant members are the most likely ones.
+for (int i = reachable.size() - 1; i >= 0; i--) { MemberRecord record = reachable.get(i).record;
+if (lacksRecords(record.neighbors()) || lacksRecords(record.bridges())) { return true; } } return false; }
+
+private boolean lacksRecords(LongList links) { for (int i = 0; i < links.size(); i++) { if (byProcess.get(links.get(i)) == null) { return true; } } return false; }
 
   /** Removes the records that have had no path for long. */
   void removeLost(Now now) {
-    others.removeIf(
-        member ->
-            member.lost
-                && now.nanos() - member.sinceNanos >= KEEP_LOST_NANOS
-                && byId.remove(member.id, member));
+    for (Iterator<Member> members = others.iterator(); members.hasNext(); ) { Member member = members.next();
+if (member.lost && now.nanos() - member.sinceNanos >= KEEP_LOST_NANOS) { members.remove(); byId.remove(member.id); byProcess.remove(member.processId()); } }
   }
 
   /** Returns a hash of the versions of all reachable members. */

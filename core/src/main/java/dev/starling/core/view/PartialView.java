@@ -95,9 +95,9 @@ public final class PartialView implements Timed {
   }
 
   /** A member that takes part in this protocol is connected. */
-  public void handleConnected(Now now, String node) {
+  public void handleConnected(Now now, String node, long itsCreation) {
     if (config.isEnabled()) {
-      connections.add(now, node);
+      connections.add(now, node, itsCreation);
     }
     if (active != null) {
       active.handleConnected(node);
