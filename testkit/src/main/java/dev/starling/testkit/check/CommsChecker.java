@@ -278,7 +278,9 @@ public final class CommsChecker implements Observer {
     while (grade < BOUNDS_MS.length && millis >= BOUNDS_MS[grade]) {
       grade++;
     }
-    grade = Math.min(4, grade + (health.loss() >= 0.2 ? 2 : health.loss() >= 0.05 ? 1 : 0));
+    // The loss in the snapshot may be older than this sample.
+double loss = self.core().monitor().loss(self.now(), node);
+grade = Math.min(4, grade + (loss >= 0.2 ? 2 : loss >= 0.05 ? 1 : 0));
     if (gauge.grade < 0) {
       gauge.grade = grade;
     } else if (grade > gauge.grade && gauge.last > gauge.grade) {
@@ -331,13 +333,7 @@ public final class CommsChecker implements Observer {
       check(link.queued() == expected, "%s; %d messages have no last outcome", link, expected);
       Gauge gauge = gauges.get(link.node());
       boolean connected = self.connectedTo().contains(link.node());
-      int core = grade(link.quality());
-      int apart = gauge == null || gauge.grade < 0 ? 0 : Math.abs(gauge.grade - core);
-      if (gauge != null && link.loss() > 0 && apart > 0 && apart <= 2) {
-        // The reported loss may be one ping old.
-        gauge.grade = core;
-        gauge.last = core;
-      }
+      
       if (connected && gauge != null && gauge.grade >= 0) {
         check(
             grade(link.quality()) == gauge.grade,
