@@ -58,6 +58,7 @@ final class CoreLoop implements CoreAccess {
   private boolean handling;
   private boolean endScheduled;
   private boolean emitting;
+  private boolean timersRan;
   private final StepTimer steps = new StepTimer();
   private boolean clockReported;
   private @Nullable ScheduledFuture<?> wake;
@@ -270,7 +271,7 @@ final class CoreLoop implements CoreAccess {
     guard(() -> publish(now));
     guard(() -> awaited.removeIf(condition -> condition.test(core)));
     emitEvents();
-    guard(() -> scheduleWake(now));
+    guard(() -> runOrScheduleTimers(now));
   }
 
   /** Updates the snapshots, now or as soon as their rate allows it. */
@@ -297,8 +298,22 @@ final class CoreLoop implements CoreAccess {
     }
   }
 
-  private void scheduleWake(Now now) {
+  /**
+   * Runs due timers in this turn. A scheduled task would not run while inputs keep arriving,
+   * because each turn replaces it. If timers are still due afterwards, the loop reads its sockets
+   * first.
+   */
+  private void runOrScheduleTimers(Now now) {
     long untilNanos = core.untilNextNanos(now);
+    timersRan = untilNanos <= 0 && !timersRan;
+    if (timersRan) {
+      handle(SwarmCore::advance);
+    } else {
+      scheduleWake(now, untilNanos);
+    }
+  }
+
+  private void scheduleWake(Now now, long untilNanos) {
     long nextNanos = now.nanos() + untilNanos;
     ScheduledFuture<?> current = wake;
     if (current != null && !current.isDone()) {

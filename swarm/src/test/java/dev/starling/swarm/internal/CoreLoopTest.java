@@ -23,6 +23,7 @@ import io.netty.util.concurrent.DefaultEventExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -118,6 +119,21 @@ class CoreLoopTest {
     for (int i = 0; i < 200; i++) {
       assertEquals(true, shown.poll(10, TimeUnit.SECONDS));
     }
+  }
+
+  @Test
+  void dueTimersRunBeforeTheInputsOfTheNextTurn() throws Exception {
+    CoreLoop loop = loop(event -> {});
+    CompletableFuture<Long> dials = new CompletableFuture<>();
+    loop.input(
+        (core, now) -> {
+          core.connector().handleRequested(now, "b@h");
+          // The inner task is queued behind the end of this turn.
+          executor.execute(
+              () -> executor.execute(() -> dials.complete(core.connector().startedDials())));
+        });
+
+    assertEquals(1, dials.get(10, TimeUnit.SECONDS));
   }
 
   @Test
