@@ -1,6 +1,7 @@
 package dev.starling.crdt;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -119,13 +120,23 @@ public record Delta<K, V>(List<Span> spans, List<Entry<K, V>> entries) {
    * them, and may overlap.
    */
   public static final class Builder<K, V> {
-    private static final class Keyed<K, V> {
-      final Set<Dot> replaced = new LinkedHashSet<>();
+    /** The effect of several entries on one key. */
+    private static final class Merged<K, V> {
+      final Set<Dot> replaced;
       final Map<Dot, Write<K, V>> writes = new LinkedHashMap<>();
+
+      Merged(Entry<K, V> first) {
+        replaced = new LinkedHashSet<>(first.replaced());
+        first.writes().forEach(write -> writes.put(write.dot(), write));
+      }
     }
 
     private final Map<Replica, List<Span>> spans = new LinkedHashMap<>();
-    private final Map<K, Keyed<K, V>> entries = new LinkedHashMap<>();
+
+    /** The first entry of each key. Most keys have no other, and need no merge. */
+    private final Map<K, Entry<K, V>> entries = new LinkedHashMap<>();
+
+    private final Map<K, Merged<K, V>> merged = new HashMap<>();
 
     /** Creates a builder without changes. */
     public Builder() {}
@@ -133,23 +144,29 @@ public record Delta<K, V>(List<Span> spans, List<Entry<K, V>> entries) {
     /** Adds all changes of {@code delta}. */
     public void add(Delta<K, V> delta) {
       for (Entry<K, V> entry : delta.entries()) {
-        Keyed<K, V> keyed = entries.computeIfAbsent(entry.key(), key -> new Keyed<>());
-        Map<Dot, Write<K, V>> added = new LinkedHashMap<>();
-        for (Write<K, V> write : entry.writes()) {
-          Dot dot = write.dot();
-          if (keyed.writes.containsKey(dot) || !(isSpanned(dot) || keyed.replaced.contains(dot))) {
-            added.put(dot, write);
-          }
+        Entry<K, V> first = entries.putIfAbsent(entry.key(), entry);
+        if (first != null) {
+          merge(merged.computeIfAbsent(entry.key(), key -> new Merged<>(first)), entry, delta);
         }
-        entry.replaced().forEach(keyed.writes::remove);
-        keyed.writes.keySet().removeIf(delta::spans);
-        keyed.writes.putAll(added);
-        keyed.replaced.addAll(entry.replaced());
       }
       for (Span span : delta.spans()) {
         List<Span> others = spans.getOrDefault(span.replica(), List.of());
         spans.put(span.replica(), joined(others, span));
       }
+    }
+
+    private void merge(Merged<K, V> into, Entry<K, V> entry, Delta<K, V> delta) {
+      Map<Dot, Write<K, V>> added = new LinkedHashMap<>();
+      for (Write<K, V> write : entry.writes()) {
+        Dot dot = write.dot();
+        if (into.writes.containsKey(dot) || !(isSpanned(dot) || into.replaced.contains(dot))) {
+          added.put(dot, write);
+        }
+      }
+      entry.replaced().forEach(into.writes::remove);
+      into.writes.keySet().removeIf(delta::spans);
+      into.writes.putAll(added);
+      into.replaced.addAll(entry.replaced());
     }
 
     /** Inserts a span and joins it with those that it touches or overlaps. The result ascends. */
@@ -186,12 +203,16 @@ public record Delta<K, V>(List<Span> spans, List<Entry<K, V>> entries) {
 
     public Delta<K, V> build() {
       List<Entry<K, V>> all = new ArrayList<>(entries.size());
-      entries.forEach(
-          (key, keyed) -> {
-            List<Dot> replaced = new ArrayList<>(keyed.replaced);
-            replaced.removeIf(this::isSpanned);
-            all.add(new Entry<>(key, replaced, List.copyOf(keyed.writes.values())));
-          });
+      for (Entry<K, V> first : entries.values()) {
+        Merged<K, V> several = merged.get(first.key());
+        if (several == null) {
+          all.add(first);
+        } else {
+          List<Dot> replaced = new ArrayList<>(several.replaced);
+          replaced.removeIf(this::isSpanned);
+          all.add(new Entry<>(first.key(), replaced, List.copyOf(several.writes.values())));
+        }
+      }
       List<Span> allSpans = new ArrayList<>(spans.size());
       spans.values().forEach(allSpans::addAll);
       return new Delta<>(allSpans, all);

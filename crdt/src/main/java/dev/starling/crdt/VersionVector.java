@@ -101,7 +101,7 @@ public final class VersionVector {
    */
   public long get(Replica replica) {
     int index = indexOf(replica);
-    return index >= 0 ? counters[index] : isRetiredAt(-index - 1, replica) ? ALL : 0;
+    return index >= 0 ? counters[index] : counterOfAbsent(-index - 1, replica);
   }
 
   /**
@@ -313,17 +313,13 @@ public final class VersionVector {
     if (counters == that.counters) {
       return true;
     }
-    int ours = 0;
-    for (int i = 0; i < that.replicas.length; i++) {
+    for (int i = 0, ours = 0; i < that.replicas.length; i++) {
       Replica replica = that.replicas[i];
-      // Usually both have the same replica here, and equals is cheaper than compareTo.
-      if (ours == replicas.length || !replicas[ours].equals(replica)) {
-        ours = nextFrom(ours, replica);
-      }
-      if (getAt(ours, replica) < that.counters[i]) {
+      ours = nextFrom(ours, replica);
+      long known = isAt(ours, replica) ? counters[ours++] : counterOfAbsent(ours, replica);
+      if (known < that.counters[i]) {
         return false;
       }
-      ours += ours < replicas.length && replicas[ours].equals(replica) ? 1 : 0;
     }
     return true;
   }
@@ -341,7 +337,10 @@ public final class VersionVector {
   public void forEachNewerThan(VersionVector that, NewerChanges action) {
     for (int i = 0, theirs = 0; i < replicas.length; i++) {
       theirs = that.nextFrom(theirs, replicas[i]);
-      long known = that.getAt(theirs, replicas[i]);
+      long known =
+          that.isAt(theirs, replicas[i])
+              ? that.counters[theirs++]
+              : that.counterOfAbsent(theirs, replicas[i]);
       if (known < counters[i] && counters[i] != ALL) {
         action.accept(replicas[i], known, counters[i]);
       }
@@ -358,7 +357,11 @@ public final class VersionVector {
     int size = 0;
     for (int i = 0, theirs = 0; i < replicas.length; i++) {
       theirs = that.nextFrom(theirs, replicas[i]);
-      if (that.getAt(theirs, replicas[i]) < counters[i]) {
+      long known =
+          that.isAt(theirs, replicas[i])
+              ? that.counters[theirs++]
+              : that.counterOfAbsent(theirs, replicas[i]);
+      if (known < counters[i]) {
         more[size] = replicas[i];
         moreCounters[size++] = counters[i];
       }
@@ -377,13 +380,13 @@ public final class VersionVector {
     return next;
   }
 
-  /**
-   * Same as {@link #get}, for a caller that knows the first index whose replica is not less than
-   * {@code replica}.
-   */
-  private long getAt(int index, Replica replica) {
-    boolean found = index < replicas.length && replicas[index].equals(replica);
-    return found ? counters[index] : isRetiredAt(index, replica) ? ALL : 0;
+  private boolean isAt(int index, Replica replica) {
+    return index < replicas.length && replicas[index].equals(replica);
+  }
+
+  /** Returns the counter of a replica without an entry, given the index of the next entry. */
+  private long counterOfAbsent(int index, Replica replica) {
+    return isRetiredAt(index, replica) ? ALL : 0;
   }
 
   /**
@@ -400,8 +403,8 @@ public final class VersionVector {
     int theirs = 0;
     for (int i = 0; i < shared.length; i++) {
       theirs = that.nextFrom(theirs, shared[i]);
-      if (theirs < that.replicas.length && that.replicas[theirs].equals(shared[i])) {
-        shared[i] = that.replicas[theirs];
+      if (that.isAt(theirs, shared[i])) {
+        shared[i] = that.replicas[theirs++];
       }
     }
     return new VersionVector(shared, counters);

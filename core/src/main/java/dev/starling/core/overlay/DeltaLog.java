@@ -7,8 +7,9 @@ import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,7 +28,22 @@ final class DeltaLog {
   private static final int OBJECTS_BYTES = 200;
 
   /** A delta, and its approximate sizes on the wire and on the heap. */
-  private record Kept(Delta<OverlayKey, Value.Dictionary> delta, long bytes, long heapBytes) {}
+  private static final class Kept {
+    final Delta<OverlayKey, Value.Dictionary> delta;
+    final long position;
+    final long bytes;
+    final long heapBytes;
+
+    /** The delta that was applied after this one. */
+    @Nullable Kept next;
+
+    Kept(Delta<OverlayKey, Value.Dictionary> delta, long position) {
+      this.delta = delta;
+      this.position = position;
+      this.bytes = size(delta);
+      this.heapBytes = heapSize(delta);
+    }
+  }
 
   /**
    * The next changes for a member.
@@ -45,14 +61,14 @@ final class DeltaLog {
   private final int maxRecords;
   private final long maxBytes;
 
-  /** Deltas by position, in the order in which they were applied. */
-  private final TreeMap<Long, Kept> kept = new TreeMap<>();
+  /** The deltas in the order in which they were applied. */
+  private final Deque<Kept> kept = new ArrayDeque<>();
 
   /**
-   * For each replica, the positions of the deltas that contained its changes first, by the counter
-   * of the last of these changes. The log has no gaps after the first one.
+   * For each replica, the deltas that contained its changes first, by the counter of the last of
+   * these changes. The log has no gaps after the first one.
    */
-  private final Map<Replica, TreeMap<Long, Long>> positions = new HashMap<>();
+  private final Map<Replica, TreeMap<Long, Kept>> byReplica = new HashMap<>();
 
   private long added;
   private long heapBytes;
@@ -72,13 +88,15 @@ final class DeltaLog {
    * @param before the vector of this node before the delta was applied
    */
   void add(VersionVector before, Delta<OverlayKey, Value.Dictionary> delta) {
-    long position = added++;
-    Kept entry = new Kept(delta, size(delta), heapSize(delta));
-    kept.put(position, entry);
-    heapBytes += entry.heapBytes();
+    Kept entry = new Kept(delta, added++);
+    if (!kept.isEmpty()) {
+      kept.getLast().next = entry;
+    }
+    kept.add(entry);
+    heapBytes += entry.heapBytes;
     for (Delta.Span span : delta.spans()) {
       if (span.upTo() > before.get(span.replica())) {
-        positions.computeIfAbsent(span.replica(), r -> new TreeMap<>()).put(span.upTo(), position);
+        byReplica.computeIfAbsent(span.replica(), r -> new TreeMap<>()).put(span.upTo(), entry);
       }
     }
     while (kept.size() > maxRecords || heapBytes > maxBytes) {
@@ -87,26 +105,26 @@ final class DeltaLog {
   }
 
   private void dropOldest() {
-    Map.Entry<Long, Kept> oldest = kept.pollFirstEntry();
-    heapBytes -= oldest.getValue().heapBytes();
-    for (Delta.Span span : oldest.getValue().delta().spans()) {
-      TreeMap<Long, Long> ofReplica = positions.get(span.replica());
-      if (ofReplica != null
-          && ofReplica.remove(span.upTo(), oldest.getKey())
-          && ofReplica.isEmpty()) {
-        positions.remove(span.replica());
+    Kept oldest = kept.remove();
+    // A dropped entry in the old generation would keep all later ones from being collected.
+    oldest.next = null;
+    heapBytes -= oldest.heapBytes;
+    for (Delta.Span span : oldest.delta.spans()) {
+      TreeMap<Long, Kept> ofReplica = byReplica.get(span.replica());
+      if (ofReplica != null && ofReplica.remove(span.upTo(), oldest) && ofReplica.isEmpty()) {
+        byReplica.remove(span.replica());
       }
     }
   }
 
   /** Removes replicas whose changes arrived in a snapshot instead of deltas. */
   void forget(Set<Replica> replicas) {
-    positions.keySet().removeAll(replicas);
+    byReplica.keySet().removeAll(replicas);
   }
 
   /** Removes retired replicas, whose changes are no longer sent one by one. */
   void forgetRetired(VersionVector ours) {
-    positions.keySet().removeIf(replica -> ours.get(replica) == VersionVector.ALL);
+    byReplica.keySet().removeIf(replica -> ours.get(replica) == VersionVector.ALL);
   }
 
   /**
@@ -125,51 +143,52 @@ final class DeltaLog {
     if (!theirs.coversRetired(ours)) {
       return Batch.BEHIND;
     }
-    Set<Replica> replicas = new HashSet<>();
-    long[] first = {Long.MAX_VALUE};
-    boolean[] behind = {false};
+    Map<Replica, Long> known = new HashMap<>();
     ours.forEachNewerThan(
         theirs,
         (replica, after, upTo) -> {
           if (wanted.test(replica)) {
-            Long position = positionOf(replica, after + 1);
-            behind[0] |= position == null;
-            first[0] = Math.min(first[0], position == null ? first[0] : position);
-            replicas.add(replica);
+            known.put(replica, after);
           }
         });
-    if (behind[0] || replicas.isEmpty()) {
-      return behind[0] ? Batch.BEHIND : Batch.NOTHING;
+    Kept first = null;
+    for (Map.Entry<Replica, Long> each : known.entrySet()) {
+      Kept found = find(each.getKey(), each.getValue() + 1);
+      if (found == null) {
+        return Batch.BEHIND;
+      }
+      first = first == null || found.position < first.position ? found : first;
+    }
+    return first == null ? Batch.NOTHING : batchFrom(first, known, maxBatchBytes);
+  }
+
+  /** Combines the deltas from {@code first} on that have changes above the known counters. */
+  private static Batch batchFrom(Kept first, Map<Replica, Long> known, int maxBatchBytes) {
+    if (first.next == null) {
+      return new Batch(first.delta, false, false);
     }
     Delta.Builder<OverlayKey, Value.Dictionary> batch = new Delta.Builder<>();
     long size = 0;
-    for (Kept next : kept.tailMap(first[0]).values()) {
-      if (containsMissing(next.delta(), theirs, replicas)) {
-        if (size > 0 && size + next.bytes() > maxBatchBytes) {
+    for (Kept next = first; next != null; next = next.next) {
+      if (containsMissing(next.delta, known)) {
+        if (size > 0 && size + next.bytes > maxBatchBytes) {
           return new Batch(batch.build(), true, false);
         }
-        size += next.bytes();
-        batch.add(next.delta());
+        size += next.bytes;
+        batch.add(next.delta);
       }
     }
     return new Batch(batch.build(), false, false);
   }
 
-  /**
-   * Returns the position of the first delta with that change, or null if it is no longer in the
-   * log.
-   */
-  private @Nullable Long positionOf(Replica replica, long counter) {
-    TreeMap<Long, Long> ofReplica = positions.get(replica);
-    Map.Entry<Long, Long> entry = ofReplica == null ? null : ofReplica.ceilingEntry(counter);
+  /** Returns the first delta with that change, or null if it is no longer in the log. */
+  private @Nullable Kept find(Replica replica, long counter) {
+    TreeMap<Long, Kept> ofReplica = byReplica.get(replica);
+    Map.Entry<Long, Kept> entry = ofReplica == null ? null : ofReplica.ceilingEntry(counter);
     if (entry == null) {
       return null;
     }
-    Kept record = kept.get(entry.getValue());
-    if (record == null) {
-      return null;
-    }
-    for (Delta.Span span : record.delta().spans()) {
+    for (Delta.Span span : entry.getValue().delta.spans()) {
       if (span.replica().equals(replica) && span.after() < counter && counter <= span.upTo()) {
         return entry.getValue();
       }
@@ -178,9 +197,9 @@ final class DeltaLog {
   }
 
   private static boolean containsMissing(
-      Delta<OverlayKey, Value.Dictionary> delta, VersionVector theirs, Set<Replica> replicas) {
+      Delta<OverlayKey, Value.Dictionary> delta, Map<Replica, Long> known) {
     for (Delta.Span span : delta.spans()) {
-      if (span.upTo() > theirs.get(span.replica()) && replicas.contains(span.replica())) {
+      if (span.upTo() > known.getOrDefault(span.replica(), VersionVector.ALL)) {
         return true;
       }
     }

@@ -9,6 +9,7 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,11 +29,8 @@ final class OwnWrites {
    */
   static final int MAX_REMEMBERED = 10_000;
 
-  /**
-   * The replaced writes of other replicas for each key. Sorted, so that the repeated changes have a
-   * defined order.
-   */
-  private final Map<OverlayKey, Set<Dot>> replaced = new TreeMap<>();
+  /** The replaced writes of other replicas for each key. */
+  private final Map<OverlayKey, Set<Dot>> replaced = new HashMap<>();
 
   private int remembered;
   private boolean forgotten;
@@ -72,7 +70,7 @@ final class OwnWrites {
     }
     List<Change<OverlayKey, Value.Dictionary>> changes = new ArrayList<>();
     long counter = store.vector().get(present);
-    for (Map.Entry<OverlayKey, Set<Dot>> entry : replaced.entrySet()) {
+    for (Map.Entry<OverlayKey, Set<Dot>> entry : new TreeMap<>(replaced).entrySet()) {
       List<Dot> gone = new ArrayList<>(entry.getValue());
       Value.Dictionary value = null;
       long stamp = 0;
