@@ -1,13 +1,17 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.core.api.Value;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.FieldReader.FieldException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of the maps in a message. Maps with the same keys are sent as tuples that refer to them:
@@ -19,6 +23,9 @@ final class FieldNames {
   private static final int MAX_LISTS = 16;
 
   private final List<Term> lists;
+
+  /** The lists as values, by index. Each list is converted once for all of its maps. */
+  private final Map<Integer, List<Value>> converted = new HashMap<>();
 
   FieldNames() {
     this.lists = new ArrayList<>();
@@ -34,34 +41,54 @@ final class FieldNames {
   }
 
   /** Returns a map without its keys, which are added to this list. */
-  Term remove(Term value) {
-    if (!(value instanceof MapTerm map)) {
-      return value;
-    }
-    List<Term> keys = new ArrayList<>(map.size());
-    List<Term> elements = new ArrayList<>(1 + map.size());
-    elements.add(IntegerTerm.of(0));
-    for (int i = 0; i < map.size(); i++) {
-      keys.add(map.keyAt(i));
-      elements.add(map.valueAt(i));
-    }
-    Term names = new ListTerm(keys);
-    int index = lists.indexOf(names);
-    if (index < 0) {
-      if (lists.size() == MAX_LISTS) {
-        return value;
+  Term remove(Value.Dictionary map) {
+    for (int index = 0; index < MAX_LISTS; index++) {
+      if (index == lists.size()) {
+        addKeys((MapTerm) ValueCodec.toExactTerm(map));
       }
-      index = lists.size();
-      lists.add(names);
+      List<Value> row = row(index, map.entries());
+      if (row != null) {
+        return ValueCodec.toExactTerm(new Value.Tuple(row));
+      }
     }
-    elements.set(0, IntegerTerm.of(index));
-    return new TupleTerm(elements);
+    return ValueCodec.toExactTerm(map);
   }
 
-  /** Returns the map with its keys. */
-  Term restore(Term value) throws FieldException {
+  private void addKeys(MapTerm map) {
+    List<Term> keys = new ArrayList<>(map.size());
+    for (int i = 0; i < map.size(); i++) {
+      keys.add(map.keyAt(i));
+    }
+    converted.put(lists.size(), ValueCodec.fromExactTerms(keys));
+    lists.add(new ListTerm(keys));
+  }
+
+  /** Returns the index and then the values; null if the map has other keys than that list. */
+  private @Nullable List<Value> row(int index, Map<Value, Value> map) {
+    List<Value> keys = Objects.requireNonNull(converted.get(index));
+    if (keys.size() != map.size()) {
+      return null;
+    }
+    List<Value> row = new ArrayList<>(1 + keys.size());
+    row.add(Value.of(index));
+    for (Value key : keys) {
+      Value value = map.get(key);
+      if (value == null) {
+        return null;
+      }
+      row.add(value);
+    }
+    return row;
+  }
+
+  /**
+   * Returns the map with its keys.
+   *
+   * @throws IllegalArgumentException if a key or a value is invalid
+   */
+  Value restore(Term value) throws FieldException {
     if (!(value instanceof TupleTerm tuple)) {
-      return value;
+      return ValueCodec.fromExactTerm(value);
     }
     long index = tuple.arity() == 0 ? -1 : FieldReader.integer("value", tuple.get(0));
     if (index < 0 || index >= lists.size()) {
@@ -72,11 +99,8 @@ final class FieldNames {
       throw new FieldException(
           "a value has " + (tuple.arity() - 1) + " of " + keys.size() + " fields");
     }
-    Term[] pairs = new Term[2 * keys.size()];
-    for (int i = 0; i < keys.size(); i++) {
-      pairs[2 * i] = keys.get(i);
-      pairs[2 * i + 1] = tuple.get(i + 1);
-    }
-    return MapTerm.wrap(pairs);
+    return Value.map(
+        converted.computeIfAbsent((int) index, unused -> ValueCodec.fromExactTerms(keys)),
+        ValueCodec.fromExactTerms(tuple.elements().subList(1, tuple.arity())));
   }
 }

@@ -314,12 +314,12 @@ final class OverlayCodec {
     }
 
     private Term write(Write<OverlayKey, Value.Dictionary> write) {
-      Term value = ValueCodec.toExactTerm(write.value());
+
       return TupleTerm.of(
           index(write.dot().replica()),
           IntegerTerm.of(write.dot().counter()),
           IntegerTerm.of(write.stamp()),
-          names == null ? value : names.remove(value));
+          names == null ? ValueCodec.toExactTerm(write.value()) : names.remove(write.value()));
     }
 
     private static Term kind(OverlayKey key) {
@@ -424,8 +424,9 @@ final class OverlayCodec {
         TupleTerm write = FieldReader.tuple("writes", term, 4);
         Dot dot = new Dot(replica(write.get(0)), FieldReader.integer("counter", write.get(1)));
         long stamp = FieldReader.integer("stamp", write.get(2));
-        Term fields = names == null ? write.get(3) : names.restore(write.get(3));
-        Value.Dictionary value = key == null ? null : refusals.value(key.id(), stamp, fields);
+
+        Value.Dictionary value =
+            key == null ? null : refusals.value(key.id(), stamp, write.get(3), names);
         if (key != null && value != null) {
           writes.add(new Write<>(dot, stamp, key, value));
         }

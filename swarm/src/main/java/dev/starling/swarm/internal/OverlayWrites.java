@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Right;
 import dev.starling.core.overlay.TacticalOverlay;
@@ -39,56 +40,63 @@ final class OverlayWrites {
     if (written.isDone()) {
       return written; // The node is closing.
     }
-    Backlog backlog = loop.backlog();
-    backlog.enter(bytes);
-    boolean accepted =
-        loop.input(
-            (core, now) -> {
-              CompletableFuture<@Nullable Void> stored = new CompletableFuture<>();
-              var unusedRelease = stored.whenComplete((done, refused) -> backlog.leave(bytes));
-              if (written.isDone()) {
-                stored.complete(null);
-                return;
-              }
-              try {
-                if (!core.sessions().ownRights().contains(Right.WRITE)) {
-                  throw new OverlayException(
-                      OverlayException.Reason.NOT_ALLOWED,
-                      "this node may not write: its own rights do not grant it \"write\"");
-                }
-                @Nullable T result = action.perform(core.overlay(), now, outcome(stored));
-                var unused =
-                    stored.whenComplete(
-                        (done, refused) -> {
-                          if (refused == null) {
-                            loop.afterInput(() -> written.complete(result));
-                          } else {
-                            written.completeExceptionally(refused);
-                          }
-                        });
-              } catch (Throwable e) {
-                written.completeExceptionally(e);
-                stored.complete(null);
-              }
-            });
-    if (!accepted) {
-      backlog.leave(bytes);
+    loop.backlog().enter(bytes);
+    if (!loop.input(new PendingWrite<>(bytes, action, written)::start)) {
+      loop.backlog().leave(bytes);
       calls.fail(written);
     }
     return written;
   }
 
-  private static WriteCallback outcome(CompletableFuture<@Nullable Void> stored) {
-    return new WriteCallback() {
-      @Override
-      public void done() {
-        stored.complete(null);
-      }
+  /** A write that counts toward the backlog until it is stored or refused. Only for the loop. */
+  private final class PendingWrite<T> implements WriteCallback {
+    private final long bytes;
+    private final Action<T> action;
+    private final CompletableFuture<T> written;
+    private @Nullable T result;
+    private boolean released;
 
-      @Override
-      public void refused(OverlayException why) {
-        stored.completeExceptionally(why);
+    PendingWrite(long bytes, Action<T> action, CompletableFuture<T> written) {
+      this.bytes = bytes;
+      this.action = action;
+      this.written = written;
+    }
+
+    void start(SwarmCore core, Now now) {
+      try {
+        if (written.isDone()) {
+          release();
+        } else if (core.sessions().ownRights().contains(Right.WRITE)) {
+          result = action.perform(core.overlay(), now, this);
+        } else {
+          refused(
+              new OverlayException(
+                  OverlayException.Reason.NOT_ALLOWED,
+                  "this node may not write: its own rights do not grant it \"write\""));
+        }
+      } catch (Throwable e) {
+        release();
+        written.completeExceptionally(e);
       }
-    };
+    }
+
+    @Override
+    public void done() {
+      release();
+      loop.afterInput(() -> written.complete(result));
+    }
+
+    @Override
+    public void refused(OverlayException why) {
+      release();
+      written.completeExceptionally(why);
+    }
+
+    private void release() {
+      if (!released) {
+        released = true;
+        loop.backlog().leave(bytes);
+      }
+    }
   }
 }

@@ -67,12 +67,18 @@ final class WriteValidation {
     return null;
   }
 
-  /** Reads a value. Returns null if it is invalid. */
-  Value.@Nullable Dictionary value(String id, long stamp, Term term) {
+  /**
+   * Reads a value. Returns null if it is invalid.
+   *
+   * @param names null unless the message lists the keys of its maps separately
+   */
+  Value.@Nullable Dictionary value(String id, long stamp, Term term, @Nullable FieldNames names)
+      throws FieldException {
     try {
+      Value read = names == null ? ValueCodec.fromExactTerm(term) : names.restore(term);
       if (stamp < 0 || stamp > HybridClock.MAX_STAMP) {
         add("the stamp of " + id + " is " + stamp + ", plausible is 0 to " + HybridClock.MAX_STAMP);
-      } else if (ValueCodec.fromExactTerm(term) instanceof Value.Dictionary value) {
+      } else if (read instanceof Value.Dictionary value) {
         OverlayLimits.DEFAULT.checkValue(value);
         return value;
       } else {
