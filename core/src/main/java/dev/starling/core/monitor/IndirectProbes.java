@@ -75,7 +75,9 @@ final class IndirectProbes {
     if (!target.connected || target.probers.size() >= MAX_PROBERS) {
       return false;
     }
-    target.probers.add(asker);
+    if (!target.probers.contains(asker)) {
+      target.probers.add(asker);
+    }
     alert(now, target);
     return !target.awaitsAnswer(now.nanos() - deadlines.intervalNanos / 2);
   }

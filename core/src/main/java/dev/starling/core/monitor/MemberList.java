@@ -3,6 +3,8 @@ package dev.starling.core.monitor;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +26,12 @@ final class MemberList {
 
   private @Nullable List<NodeHealth> snapshot = List.of();
 
+  /** The entries of the last snapshot; null if members were added or removed since then. */
+  private NodeHealth @Nullable [] entries;
+
+  /** The positions of the members that have changed since the last snapshot. */
+  private final BitSet outdated = new BitSet();
+
   @Nullable MonitoredNode get(String node) {
     return members.get(node);
   }
@@ -40,12 +48,14 @@ final class MemberList {
       inOrder.remove(replaced);
     }
     inOrder.add(member);
+    entries = null;
     sorted = null;
     snapshot = null;
   }
 
   void remove(MonitoredNode member) {
     inOrder.remove(members.remove(member.node));
+    entries = null;
     connected = null;
     sorted = null;
     snapshot = null;
@@ -54,6 +64,7 @@ final class MemberList {
   /** The state of a member has changed. */
   void changed(MonitoredNode member) {
     member.changed();
+    outdated.set(member.position);
     snapshot = null;
   }
 
@@ -95,11 +106,21 @@ final class MemberList {
   List<NodeHealth> snapshot(Now now) {
     List<NodeHealth> current = snapshot;
     if (current == null) {
-      List<NodeHealth> all = new ArrayList<>(size());
-      for (MonitoredNode member : sorted()) {
-        all.add(member.snapshot(now.nanos()));
+      List<MonitoredNode> all = sorted();
+      NodeHealth[] next = entries == null ? new NodeHealth[all.size()] : entries.clone();
+      if (entries == null) {
+        outdated.set(0, next.length);
       }
-      current = Collections.unmodifiableList(all);
+      for (int i = outdated.nextSetBit(0);
+          i >= 0 && i < next.length;
+          i = outdated.nextSetBit(i + 1)) {
+        MonitoredNode member = all.get(i);
+        member.position = i;
+        next[i] = member.snapshot(now.nanos());
+      }
+      outdated.clear();
+      entries = next;
+      current = Collections.unmodifiableList(Arrays.asList(next));
       snapshot = current;
     }
     return current;

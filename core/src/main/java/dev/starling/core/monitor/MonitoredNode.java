@@ -5,9 +5,9 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one node in the {@link NodeMonitor}. */
@@ -20,7 +20,7 @@ final class MonitoredNode {
    * Members that asked this node for a probe, and wait for the next answer. At most {@link
    * IndirectProbes.MAX_PROBERS}.
    */
-  final Set<String> probers = new LinkedHashSet<>();
+  final List<String> probers = new ArrayList<>();
 
   PeerKind kind;
   NodeStatus status = NodeStatus.HEALTHY;
@@ -66,6 +66,9 @@ final class MonitoredNode {
 
   boolean placed;
   boolean touched;
+
+  /** Its position in the last snapshot of the {@link MemberList}. */
+  int position;
 
   private OptionalLong incarnation = OptionalLong.empty();
   private OptionalLong highestIncarnation = OptionalLong.empty();
