@@ -65,7 +65,7 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   ECHO(
       new Patch(
           "overlay/Synchronizer",
-          "VersionVector before = replica.vector(); expect(peer, delta);",
+          "VersionVector before = replica.vector(); peer.expect(delta, before);",
           "VersionVector before = replica.vector();")),
 
   /** Timestamps of other nodes move the clock however far ahead they are. */

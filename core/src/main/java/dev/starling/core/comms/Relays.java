@@ -212,8 +212,7 @@ final class Relays {
     if (refreshed) {
       refresh(now);
     }
-    unanswered.forEach(
-        (node, pull) -> routes.answer(pull).forEach(piece -> effects.send(node, piece)));
+    unanswered.forEach(this::sendLinks);
     unanswered.clear();
     int informed = askers.isEmpty() ? 0 : inform(askers::contains, 0);
     inform(node -> true, informed);
@@ -223,6 +222,11 @@ final class Relays {
     active = more || !askers.isEmpty();
     nextNanos = now.nanos() + (more ? INTERVAL_NANOS : RTT_INTERVAL_NANOS);
     return refreshed;
+  }
+
+  /** Members with partial views learn the links between each other from their records. */
+  private void sendLinks(String node, CommsMessage.LinksPull pull) {
+    routes.answer(pull, distant.contains(node)).forEach(piece -> effects.send(node, piece));
   }
 
   /**

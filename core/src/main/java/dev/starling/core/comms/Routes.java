@@ -176,8 +176,12 @@ final class Routes {
     reports.remove(neighbor);
   }
 
-  /** Returns the links of this node that a neighbor has requested, split into messages. */
-  List<CommsMessage.Links> answer(CommsMessage.LinksPull pull) {
+  /**
+   * Returns the links of this node that a neighbor has requested, split into messages.
+   *
+   * @param skipIgnored whether to leave out the links to {@linkplain #ignore ignored} nodes
+   */
+  List<CommsMessage.Links> answer(CommsMessage.LinksPull pull, boolean skipIgnored) {
     List<Neighbor> links = list;
     if (!pull.known().isEmpty()) {
       // Links of neighbors are not in the hashes.
@@ -185,6 +189,9 @@ final class Routes {
           list.stream()
               .filter(link -> link.via() != null || hashes.differs(link.node(), pull.known()))
               .toList();
+    }
+    if (skipIgnored) {
+      links = links.stream().filter(link -> !ignored.test(link.node())).toList();
     }
     List<CommsMessage.Links> pieces = new ArrayList<>();
     for (int from = 0; from == 0 || from < links.size(); from += LINKS_IN_A_PIECE) {

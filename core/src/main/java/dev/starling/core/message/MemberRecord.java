@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version rises with each change, and across restarts
  * @param seniority null until the member knows its place in the join order
- * @param neighbors the {@linkplain NameHash#ofProcess process id} of each neighbor on the rings that answers the member
+ * @param neighbors the {@linkplain NameHash#ofProcess process id} of each neighbor on the rings
+ *     that answers the member
  * @param bridges the same for other nodes that the rest of the swarm may not reach otherwise
  * @param left whether the member has left the swarm
  */

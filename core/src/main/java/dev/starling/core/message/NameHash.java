@@ -14,9 +14,11 @@ public final class NameHash {
   }
 
   /** Returns the id of one process of the node with this id. */
-public static long ofProcess(long id, long creation) { return mix(id + creation); }
+  public static long ofProcess(long id, long creation) {
+    return mix(id + creation);
+  }
 
-/** Maps similar numbers to very different ones. */
+  /** Maps similar numbers to very different ones. */
   public static long mix(long value) {
     return (value ^ (value >>> 29)) * 0xbf58476d1ce4e5b9L;
   }

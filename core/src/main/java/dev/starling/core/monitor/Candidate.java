@@ -40,8 +40,11 @@ final class Candidate {
 
   long addedNanos;
 
-  /** Whether its dial counts toward {@link Connector#MAX_STRANGER_DIALS}. */
-  boolean dialedAsStranger;
+  /** Whether the paths to it and to many others were lost together, as in a partition. */
+  boolean lostInGroup;
+
+  /** The lane whose limit its dial counts toward; null unless it is being dialed. */
+  DialQueue.@Nullable Lane dialedIn;
 
   /** Whether it is dialed once before all others, because it was lost or asked for. */
   boolean urgent;

@@ -111,8 +111,7 @@ public final class Connector implements Timed {
   private boolean completesMesh;
 
   private boolean left;
-  private int dials;
-  private int strangerDials;
+
   private long refusedCandidates;
   private long startedDials;
   private long failedDials;
@@ -239,6 +238,7 @@ public final class Connector implements Timed {
   public void handleConnected(Now now, String node) {
     Candidate candidate = candidates.computeIfAbsent(node, Candidate::new);
     enter(candidate, Candidate.State.CONNECTED);
+    queue.handleConnected(now.nanos(), candidate);
     candidate.connectedNanos = now.nanos();
     candidate.nextDialNanos = now.nanos();
     candidate.urgent = false;
@@ -371,9 +371,7 @@ public final class Connector implements Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    return dials >= MAX_DIALS
-        ? Long.MAX_VALUE
-        : queue.untilDueNanos(now.nanos(), mayDialStrangers());
+    return queue.untilDueNanos(now.nanos());
   }
 
   /** Dials the candidates that are due, in the order of the {@link DialQueue}. */
@@ -385,11 +383,9 @@ public final class Connector implements Timed {
         dropIfUnwanted(now, candidate);
       }
     }
-    while (dials < MAX_DIALS) {
-      Candidate candidate = queue.due(now.nanos(), mayDialStrangers());
-      if (candidate == null) {
-        return;
-      }
+    for (Candidate candidate = queue.due(now.nanos());
+        candidate != null;
+        candidate = queue.due(now.nanos())) {
       if (!dropIfUnwanted(now, candidate)) {
         enter(candidate, Candidate.State.DIALING);
         candidate.urgent = false;
@@ -483,10 +479,6 @@ public final class Connector implements Timed {
     return true;
   }
 
-  private boolean mayDialStrangers() {
-    return strangerDials < MAX_STRANGER_DIALS;
-  }
-
   /** Returns whether at least this many candidates wait for their first dial, or for its result. */
   private boolean hasUntried(int count) {
     int untried = 0;
@@ -505,15 +497,7 @@ public final class Connector implements Timed {
   }
 
   private void enter(Candidate candidate, Candidate.State state) {
-    if (candidate.state == Candidate.State.DIALING) {
-      dials--;
-      strangerDials -= candidate.dialedAsStranger ? 1 : 0;
-    }
-    if (state == Candidate.State.DIALING) {
-      dials++;
-      candidate.dialedAsStranger = candidate.isStranger();
-      strangerDials += candidate.dialedAsStranger ? 1 : 0;
-    }
+    queue.entering(candidate, state);
     selection.entering(candidate, state);
     candidate.state = state;
     place(candidate);

@@ -5,12 +5,39 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The candidates that wait for a dial. Among those that are due, urgent ones come first, then
- * members, then strangers, and the longest overdue of each first.
+ * The candidates that wait for a dial, and the limits on concurrent dials. Among those that are
+ * due, urgent ones come first, then members, then members that were lost in a group, then
+ * strangers, and the longest overdue of each first.
  */
 final class DialQueue {
-  /** The position of a candidate in one of the queues. */
-  record Place(NavigableSet<Place> queue, long dueNanos, long number, Candidate candidate)
+  /** Dials into a partition hang until they time out, and all succeed when it heals. */
+  private static final int MAX_GROUP_DIALS = 8;
+
+  /** One connection to a lost group probably restores the paths to all of it within this time. */
+  private static final long GROUP_PAUSE_NANOS = 2_000_000_000L;
+
+  /** Candidates of the same priority. */
+  static final class Lane {
+    private final NavigableSet<Place> waiting = new TreeSet<>();
+    private final int maxDials;
+    private int dials;
+    private @Nullable Long pausedUntilNanos;
+
+    private Lane(int maxDials) {
+      this.maxDials = maxDials;
+    }
+
+    private long untilDueNanos(long nowNanos) {
+      if (waiting.isEmpty() || dials >= maxDials) {
+        return Long.MAX_VALUE;
+      }
+      long pauseNanos = pausedUntilNanos == null ? 0 : Math.max(pausedUntilNanos - nowNanos, 0);
+      return Math.max(waiting.first().dueNanos() - nowNanos, pauseNanos);
+    }
+  }
+
+  /** The position of a candidate in its lane. */
+  record Place(Lane lane, long dueNanos, long number, Candidate candidate)
       implements Comparable<Place> {
     @Override
     public int compareTo(Place other) {
@@ -20,49 +47,90 @@ final class DialQueue {
     }
   }
 
-  private final NavigableSet<Place> urgent = new TreeSet<>();
-  private final NavigableSet<Place> members = new TreeSet<>();
-  private final NavigableSet<Place> strangers = new TreeSet<>();
+  private final Lane urgent = new Lane(Connector.MAX_DIALS);
+  private final Lane members = new Lane(Connector.MAX_DIALS);
+  private final Lane lostGroups = new Lane(MAX_GROUP_DIALS);
+  private final Lane strangers = new Lane(Connector.MAX_STRANGER_DIALS);
+  private final Lane[] lanes = {urgent, members, lostGroups, strangers};
+  private int dials;
+  private int waiting;
   private long added;
 
   /** Adds, moves or removes a candidate, according to its state. */
   void update(Candidate candidate) {
     remove(candidate);
     if (candidate.awaitsDial()) {
-      NavigableSet<Place> queue =
-          candidate.urgent ? urgent : candidate.isStranger() ? strangers : members;
-      candidate.place = new Place(queue, candidate.nextDialNanos, added++, candidate);
-      queue.add(candidate.place);
+      Lane lane = laneOf(candidate);
+      candidate.place = new Place(lane, candidate.nextDialNanos, added++, candidate);
+      lane.waiting.add(candidate.place);
+      waiting++;
+    }
+  }
+
+  private Lane laneOf(Candidate candidate) {
+    if (candidate.urgent) {
+      return urgent;
+    }
+    if (candidate.isStranger()) {
+      return strangers;
+    }
+    return candidate.lostInGroup ? lostGroups : members;
+  }
+
+  /** Counts the dial of a candidate that enters a state, or stops counting it. */
+  void entering(Candidate candidate, Candidate.State state) {
+    if (candidate.dialedIn != null) {
+      candidate.dialedIn.dials--;
+      candidate.dialedIn = null;
+      dials--;
+    }
+    if (state == Candidate.State.DIALING) {
+      candidate.dialedIn = laneOf(candidate);
+      candidate.dialedIn.dials++;
+      dials++;
+    }
+  }
+
+  /** A candidate has connected. If it was lost in a group, the dials to the others wait. */
+  void handleConnected(long nowNanos, Candidate candidate) {
+    if (candidate.lostInGroup) {
+      candidate.lostInGroup = false;
+      lostGroups.pausedUntilNanos = nowNanos + GROUP_PAUSE_NANOS;
     }
   }
 
   void remove(Candidate candidate) {
     if (candidate.place != null) {
-      candidate.place.queue().remove(candidate.place);
+      candidate.place.lane().waiting.remove(candidate.place);
+      waiting--;
       candidate.place = null;
     }
   }
 
   /** Returns the candidate to dial next; null if none is due. */
-  @Nullable Candidate due(long nowNanos, boolean withStrangers) {
-    if (untilNanos(urgent, nowNanos) == 0) {
-      return urgent.first().candidate();
+  @Nullable Candidate due(long nowNanos) {
+    if (mayDial()) {
+      for (Lane lane : lanes) {
+        if (lane.untilDueNanos(nowNanos) == 0) {
+          return lane.waiting.first().candidate();
+        }
+      }
     }
-    if (untilNanos(members, nowNanos) == 0) {
-      return members.first().candidate();
-    }
-    return withStrangers && untilNanos(strangers, nowNanos) == 0
-        ? strangers.first().candidate()
-        : null;
+    return null;
   }
 
   /** Returns the nanoseconds until a candidate is due; {@link Long#MAX_VALUE} if there is none. */
-  long untilDueNanos(long nowNanos, boolean withStrangers) {
-    long until = Math.min(untilNanos(urgent, nowNanos), untilNanos(members, nowNanos));
-    return withStrangers ? Math.min(until, untilNanos(strangers, nowNanos)) : until;
+  long untilDueNanos(long nowNanos) {
+    long until = Long.MAX_VALUE;
+    if (mayDial()) {
+      for (Lane lane : lanes) {
+        until = Math.min(until, lane.untilDueNanos(nowNanos));
+      }
+    }
+    return until;
   }
 
-  private static long untilNanos(NavigableSet<Place> queue, long nowNanos) {
-    return queue.isEmpty() ? Long.MAX_VALUE : Math.max(queue.first().dueNanos() - nowNanos, 0);
+  private boolean mayDial() {
+    return waiting > 0 && dials < Connector.MAX_DIALS;
   }
 }

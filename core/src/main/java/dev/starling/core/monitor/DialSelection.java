@@ -5,9 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /** The part of the {@link Connector} through which a partial view selects the nodes to dial. */
 public final class DialSelection {
+  /** If several members are lost at once, their dials are spread over this time for each. */
+  private static final long SPREAD_NANOS = 20_000_000;
+
+  private static final int MIN_GROUP = 8;
+
   private final Connector connector;
   private final Map<String, Candidate> candidates;
   private final Set<Candidate> unconnected;
@@ -97,15 +103,32 @@ public final class DialSelection {
     Candidate candidate = member(now, node);
     if (!candidate.unneeded) {
       candidate.unneeded = true;
+      candidate.lostInGroup = false;
       candidate.attempts = 0;
       connector.place(candidate);
       effects.noLongerFailing(node);
     }
   }
 
-  /** This node needs a connection to a member. If that is new, it dials after the delay. */
-  public void handleNeeded(Now now, String node, long delayNanos) {
-    Candidate candidate = member(now, node);
+  /** This node needs a connection to a member. */
+  public void handleNeeded(Now now, String node) {
+    need(now, member(now, node), 0, false);
+  }
+
+  /**
+   * No path leads to these members any more, so this node dials them. The dials are spread over
+   * time, and only a few members of a large group are dialed at once.
+   */
+  public void handleLost(Now now, List<String> nodes, RandomGenerator random) {
+    for (String node : nodes) {
+      Candidate candidate = member(now, node);
+      long delayNanos = random.nextLong(1 + (nodes.size() - 1) * SPREAD_NANOS);
+      need(now, candidate, delayNanos, candidate.lostInGroup || nodes.size() >= MIN_GROUP);
+    }
+  }
+
+  private void need(Now now, Candidate candidate, long delayNanos, boolean lostInGroup) {
+    candidate.lostInGroup = lostInGroup;
     if (candidate.unneeded) {
       candidate.unneeded = false;
       candidate.nextDialNanos = now.nanos() + delayNanos;

@@ -143,6 +143,11 @@ final class DeltaSender {
    * send.
    */
   private boolean send(Now now, SyncPeer peer) {
+    if (peer.expectedVector.equals(replica.vector())) {
+      peer.hasMore = false;
+      peer.wantsAll = false;
+      return false;
+    }
     Predicate<String> origins = fanout.originsFor(peer.node);
     DeltaLog.Batch batch =
         replica.records.lacking(
@@ -161,9 +166,7 @@ final class DeltaSender {
     if (delta == null) {
       return false;
     }
-    for (Delta.Span span : delta.spans()) {
-      peer.expectedVector = peer.expectedVector.with(span.replica(), span.upTo());
-    }
+    peer.expect(delta, replica.vector());
     peer.sentNanos = now.nanos();
     List<OverlayMessage.RemainingLife> lives = new ArrayList<>(0);
     delta.entries().forEach(entry -> lives.addAll(replica.expiry.lives(now, entry.writes())));

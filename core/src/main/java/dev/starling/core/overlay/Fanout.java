@@ -29,6 +29,9 @@ final class Fanout {
 
   private @Nullable ForwardingTree tree;
 
+  /** Null until a change has to be forwarded along the current tree. */
+  private @Nullable List<String> treeNeighbors;
+
   Fanout(String self) {
     this.self = self;
     ring.add(self);
@@ -36,6 +39,14 @@ final class Fanout {
 
   void setTree(@Nullable ForwardingTree next) {
     tree = next;
+    treeNeighbors = null;
+  }
+
+  private List<String> neighborsIn(ForwardingTree current) {
+    if (treeNeighbors == null) {
+      treeNeighbors = current.neighbors().get();
+    }
+    return treeNeighbors;
   }
 
   void add(String peer) {
@@ -54,7 +65,7 @@ final class Fanout {
     if (tree != null) {
       return origin.equals(self)
           ? others().stream().filter(peer -> originsFor(peer).test(self)).toList()
-          : tree.neighbors();
+          : neighborsIn(tree);
     }
     if (isDirect()) {
       return origin.equals(self) ? others() : List.of();
@@ -76,7 +87,7 @@ final class Fanout {
     if (tree == null) {
       return origins(peer)::contains;
     }
-    if (tree.neighbors().contains(peer)) {
+    if (neighborsIn(tree).contains(peer)) {
       return origin -> true;
     }
     return tree.included().contains(peer) ? origin -> false : self::equals;

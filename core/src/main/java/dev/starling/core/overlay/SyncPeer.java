@@ -1,5 +1,6 @@
 package dev.starling.core.overlay;
 
+import dev.starling.crdt.Delta;
 import dev.starling.crdt.VersionVector;
 
 /** The state of synchronization with one connected member. */
@@ -97,5 +98,16 @@ final class SyncPeer {
     pulled = true;
     pullAgainNanos = nowNanos + PULL_AGAIN_NANOS;
     askNanos = pullAgainNanos;
+  }
+
+  /** The member has these changes, or is about to receive them. */
+  void expect(Delta<?, ?> delta, VersionVector ours) {
+    for (Delta.Span span : delta.spans()) {
+      expectedVector = expectedVector.with(span.replica(), span.upTo());
+    }
+    // Comparing a vector with itself takes no time, however long it is.
+    if (expectedVector.equals(ours)) {
+      expectedVector = ours;
+    }
   }
 }

@@ -141,6 +141,7 @@ final class Synchronizer {
 
   void setTree(@Nullable ForwardingTree tree) {
     deltas.setTree(tree);
+    vectors.setTree(tree);
     replica.expiry.setSwarmSize(tree == null ? 0 : tree.size());
   }
 
@@ -200,15 +201,8 @@ final class Synchronizer {
   void handleRefused(String from, OverlayMessage.Changes changes) {
     SyncPeer peer = peers.get(from);
     if (peer != null) {
-      expect(peer, changes.delta());
+      peer.expect(changes.delta(), replica.vector());
       effects.send(from, new OverlayMessage.Ack(changes.number(), true));
-    }
-  }
-
-  /** The member has changes, and need not receive them from this node. */
-  private static void expect(SyncPeer peer, Delta<OverlayKey, Value.Dictionary> delta) {
-    for (Delta.Span span : delta.spans()) {
-      peer.expectedVector = peer.expectedVector.with(span.replica(), span.upTo());
     }
   }
 
@@ -294,7 +288,7 @@ final class Synchronizer {
   private void handleChanges(Now now, SyncPeer peer, OverlayMessage.Changes changes) {
     Delta<OverlayKey, Value.Dictionary> delta = changes.delta();
     VersionVector before = replica.vector();
-    expect(peer, delta);
+    peer.expect(delta, before);
     if (!replica.receive(now, delta)) {
       nacks++;
       effects.send(peer.node, new OverlayMessage.Nack(changes.number(), replica.vector()));
@@ -326,7 +320,9 @@ final class Synchronizer {
     if (heardBefore != null && mayWrite) {
       adopt(now, heardBefore, theirs);
     }
-    peer.expectedVector = peer.expectedVector.join(peer.theirVector);
+    VersionVector expected = peer.expectedVector;
+    boolean wasReceiving = peer.known && !peer.waits;
+    peer.expectedVector = expected.join(peer.theirVector);
     peer.known = true;
     peer.waits = false;
     VersionVector ours = replica.vector();
@@ -336,12 +332,26 @@ final class Synchronizer {
       effects.send(peer.node, new OverlayMessage.Offer());
     }
     if (!peer.expectedVector.covers(ours)) {
-      peer.wantsAll = true;
+      peer.wantsAll |= !wasReceiving || isStalled(peer, expected);
       deltas.sendTo(now, peer);
     }
     if (mayWrite && !ours.covers(peer.theirVector) && asking.add(peer)) {
       peer.askNanos = now.nanos() + ASK_AFTER_NANOS;
     }
+  }
+
+  /**
+   * Returns whether a member lacks changes of a replica, and has received none of that replica from
+   * other nodes since its previous vector. Otherwise the rest is probably on its way, too.
+   */
+  private boolean isStalled(SyncPeer peer, VersionVector expectedBefore) {
+    boolean[] stalled = {false};
+    replica
+        .vector()
+        .forEachNewerThan(
+            peer.expectedVector,
+            (origin, known, upTo) -> stalled[0] |= known == expectedBefore.get(origin));
+    return stalled[0];
   }
 
   /**

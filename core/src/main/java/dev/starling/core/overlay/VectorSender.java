@@ -7,6 +7,8 @@ import dev.starling.crdt.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends this node's version vector to members that may not know it: to a few of them in each sync
@@ -32,6 +34,9 @@ final class VectorSender {
   private boolean started;
   private long nextAntiEntropyNanos;
 
+  /** Members that receive changes along the forwarding tree. */
+  private Set<String> inTree = Set.of();
+
   /**
    * Creates a sender.
    *
@@ -56,6 +61,10 @@ final class VectorSender {
       started = true;
       nextAntiEntropyNanos = now.nanos() + antiEntropyNanos;
     }
+  }
+
+  void setTree(@Nullable ForwardingTree tree) {
+    inTree = tree == null ? Set.of() : tree.included();
   }
 
   /** The version vector has changed. */
@@ -85,8 +94,12 @@ final class VectorSender {
 
   private void sendToSome(Now now) {
     List<SyncPeer> due = new ArrayList<>();
+    // The tree has probably delivered the changes, so one of its members per interval is enough.
+    boolean treeChecked = false;
     for (SyncPeer peer : peers.values()) {
-      if (isDue(peer)) {
+      boolean checksTree = !peer.stateDue && !peer.newsDue && inTree.contains(peer.node);
+      if (!(checksTree && treeChecked) && isDue(peer)) {
+        treeChecked |= checksTree;
         due.add(peer);
         if (due.size() == STATES_PER_INTERVAL) {
           break;

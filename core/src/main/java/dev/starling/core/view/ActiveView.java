@@ -21,12 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class ActiveView implements Timed, DistantMembers {
   private static final long TICK_NANOS = 1_000_000_000;
 
-  /** Minimum time between two updates, since each takes time for every member. */
-  private static final long GAP_NANOS = 5_000_000;
-
-  private static final long GAP_NANOS_PER_MEMBER = 50_000;
-  private static final long GAP_WHILE_GROWING_NANOS = 100_000_000;
-
   /** While the swarm grows, neighbors stay the same for this time multiplied by its size. */
   private static final long KEEP_NEIGHBORS_NANOS = 30_000_000;
 
@@ -41,6 +35,7 @@ final class ActiveView implements Timed, DistantMembers {
   private final PartialView.Effects effects;
   private final DialSelection dials;
   private final OwnRecord own;
+  private final UpdateThrottle throttle;
   private final RecordExchange exchange;
   private final MemberReports reports;
   private final StrangerDials strangers;
@@ -57,7 +52,7 @@ final class ActiveView implements Timed, DistantMembers {
   private boolean incomplete;
   private long changesOfUntried;
   private MemberRecord.@Nullable Seniority seniority;
-  private long nextUpdateNanos;
+
   private long nextTickNanos;
   private long seenNanos;
   private long nextSelectionNanos;
@@ -82,7 +77,7 @@ final class ActiveView implements Timed, DistantMembers {
     this.own = new OwnRecord(now, table.self());
     this.exchange = new RecordExchange(now, table, effects);
     this.reports = new MemberReports(demand, protocols, random);
-    this.nextUpdateNanos = now.nanos();
+    this.throttle = new UpdateThrottle(now);
     this.nextTickNanos = now.nanos();
     this.seenNanos = now.nanos();
     this.nextSelectionNanos = now.nanos();
@@ -158,7 +153,7 @@ final class ActiveView implements Timed, DistantMembers {
       outdated = true;
       if (record.term() > 0) {
         // Nodes without a commander wait for this record.
-        nextUpdateNanos = now.nanos();
+        throttle.allowNow(now);
       }
     }
   }
@@ -194,22 +189,23 @@ final class ActiveView implements Timed, DistantMembers {
     Member member = demand.handleMessage(now, node) ? table.get(node) : null;
     if (member != null && member.unneeded) {
       member.unneeded = false;
-      dials.handleNeeded(now, node, 0);
+      dials.handleNeeded(now, node);
     }
   }
 
   @Override
   public long untilNextNanos(Now now) {
     long untilTick = nextTickNanos - now.nanos();
-    return isOutdated(now) ? Math.min(untilTick, untilUpdateNanos(now)) : untilTick;
+    return Math.min(untilTick, isOutdated(now) ? untilUpdateNanos(now) : own.untilDueNanos(now));
   }
 
   private long untilUpdateNanos(Now now) {
-    return own.hasOtherTerm(protocols.topology().seniority()) ? 0 : nextUpdateNanos - now.nanos();
+    return own.hasOtherTerm(protocols.topology().seniority()) ? 0 : throttle.untilAllowedNanos(now);
   }
 
   private boolean isOutdated(Now now) {
     return outdated
+        || own.untilDueNanos(now) <= 0
         || changesOfUntried != dials.changesOfUntried()
         || !Objects.equals(seniority, protocols.topology().seniority())
         || demand.includesAll() != needsAll()
@@ -261,8 +257,7 @@ final class ActiveView implements Timed, DistantMembers {
     incomplete = growing && (rings.size() > size || lost > 0 || table.lacksRecords());
     waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;
     protocols.overlay().setTree(config.isLarge(size) ? tree(size) : null);
-    nextUpdateNanos =
-        now.nanos() + size * GAP_NANOS_PER_MEMBER + (growing ? GAP_WHILE_GROWING_NANOS : GAP_NANOS);
+    throttle.handleUpdate(now, size, growing);
   }
 
   /** Publishes the links of this node, and follows them to the other members. */
@@ -271,14 +266,14 @@ final class ActiveView implements Timed, DistantMembers {
     LongList neighbors = connections.neighbors();
     LongList bridges = connections.bridges();
     seniority = protocols.topology().seniority();
-    boolean published =
-        own.update(now, effects.incarnation(), seniority, neighbors, bridges, linkFailed);
+
+    own.update(now, effects.incarnation(), seniority, neighbors, bridges, linkFailed);
     // The rings change if members are lost or found.
-    outdated = table.findPaths(now, neighbors, bridges) || !published;
+    outdated = table.findPaths(now, neighbors, bridges);
   }
 
   private ForwardingTree tree(int size) {
-    return new ForwardingTree(table.treeNeighbors(), Set.copyOf(connections.nodes()), size);
+    return new ForwardingTree(table::treeNeighbors, Set.copyOf(connections.nodes()), size);
   }
 
   /**

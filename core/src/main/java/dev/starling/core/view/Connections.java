@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connections {
   /**
-   * How long a link is still published when it is no longer needed. Other nodes must learn of the
-   * links that replace it first.
+   * Minimum time for which a link is still published when it is no longer needed. Other nodes must
+   * learn of the links that replace it first.
    */
   private static final long UNLINK_AFTER_NANOS = 10_000_000_000L;
 
+  private static final long UNLINK_EVERY_NANOS = 15_000_000_000L;
   private static final long CLOSE_AFTER_NANOS = 15_000_000_000L;
   private static final long ASK_AGAIN_NANOS = 60_000_000_000L;
 
@@ -38,7 +39,8 @@ final class Connections {
 
   private static final class Connection {
     final String node;
-    final long id; final long processId;
+    final long id;
+    final long processId;
     Link link = Link.NONE;
 
     /** Whether this node has asked to close it, and waits for the answer. */
@@ -57,7 +59,8 @@ final class Connections {
 
     Connection(Now now, String node, long creation) {
       this.node = node;
-      this.id = NameHash.of(node); this.processId = NameHash.ofProcess(id, creation);
+      this.id = NameHash.of(node);
+      this.processId = NameHash.ofProcess(id, creation);
       this.neededNanos = now.nanos();
       this.nextAskNanos = now.nanos();
     }
@@ -73,6 +76,9 @@ final class Connections {
   private final List<Connection> watched = new ArrayList<>();
 
   private boolean linkFailed;
+
+  /** Unneeded links are withdrawn together, since every member receives each new record. */
+  private @Nullable Long unlinkNanos;
 
   Connections(Demand demand, NodeMonitor monitor, CommsManager comms, PartialView.Effects effects) {
     this.demand = demand;
@@ -119,11 +125,15 @@ final class Connections {
   /** Returns whether a link has stopped working, or has not been needed for long. */
   boolean hasObsoleteLink(Now now) {
     for (Connection connection : watched) {
-      if ((connection.works && !works(now, connection)) || hasExpired(now, connection)) {
+      if (connection.works && !works(now, connection)) {
         return true;
       }
     }
-    return false;
+    return isUnlinkDue(now);
+  }
+
+  private boolean isUnlinkDue(Now now) {
+    return unlinkNanos != null && now.nanos() - unlinkNanos >= 0;
   }
 
   private boolean works(Now now, Connection connection) {
@@ -147,14 +157,29 @@ final class Connections {
         connection.link = Link.BRIDGE;
       }
     }
-    table.findRings(neighbors());
+    // Only connections to other nodes than neighbors can be bridges.
+    if (!demand.neighbors().containsAll(nodes())) {
+      table.findRings(neighbors());
+    }
     watched.clear();
     for (Connection connection : connections.values()) {
       selectBridge(now, connection, table.get(connection.id));
     }
+    scheduleUnlink(now);
     boolean failed = linkFailed;
     linkFailed = false;
     return failed;
+  }
+
+  private void scheduleUnlink(Now now) {
+    if (isUnlinkDue(now)) {
+      unlinkNanos = null;
+    }
+    for (Connection connection : watched) {
+      if (unlinkNanos == null && !connection.linkNeeded) {
+        unlinkNanos = now.nanos() + UNLINK_EVERY_NANOS;
+      }
+    }
   }
 
   private void selectBridge(Now now, Connection connection, @Nullable Member member) {
@@ -164,7 +189,9 @@ final class Connections {
     connection.linkNeeded = demand.isNeighbor(connection.node) || member == null || !member.onRings;
     if (connection.linkNeeded && connection.works && connection.link == Link.NONE) {
       connection.link = Link.BRIDGE;
-    } else if (hasExpired(now, connection)) {
+    } else if (connection.link != Link.NONE && isUnlinkDue(now) && hasExpired(now, connection)) {
+      // The connection stays open until others know that it is no longer a link.
+      connection.neededNanos = now.nanos() - UNLINK_AFTER_NANOS;
       connection.link = Link.NONE;
     }
     boolean isWatched = connection.linkNeeded || connection.link != Link.NONE;

@@ -1,7 +1,7 @@
 package dev.starling.core.view;
 
-import dev.starling.core.message.NameHash;
 import dev.starling.core.message.MemberRecord;
+import dev.starling.core.message.NameHash;
 import org.jspecify.annotations.Nullable;
 
 /** The latest record of one member, and what this node has concluded from all records. */
@@ -45,9 +45,11 @@ final class Member {
   }
 
   /** Returns the id by which links refer to the process that has published the record. */
-long processId() { return NameHash.ofProcess(id, record.creation()); }
+  long processId() {
+    return NameHash.ofProcess(id, record.creation());
+  }
 
-String node() {
+  String node() {
     return record.node();
   }
 

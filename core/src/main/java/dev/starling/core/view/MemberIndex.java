@@ -1,7 +1,6 @@
 package dev.starling.core.view;
 
 import org.jspecify.annotations.Nullable;
-import dev.starling.core.message.NameHash;
 
 /**
  * A map from 64-bit keys to members, with linear probing. A search for paths looks up every link of

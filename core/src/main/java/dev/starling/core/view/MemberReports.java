@@ -12,8 +12,6 @@ import java.util.random.RandomGenerator;
 
 /** Tells the other protocols which members have a path, and which of them to dial. */
 final class MemberReports {
-  /** If many members are lost at once, their dials are spread over this time for each of them. */
-  private static final long DIAL_SPREAD_NANOS = 20_000_000;
 
   /** After this time with a path, a member that is still down is dialed. */
   private static final long MAX_DOWN_NANOS = 10_000_000_000L;
@@ -37,19 +35,18 @@ final class MemberReports {
   /** Reports what has changed. Returns false if a report has to be repeated later. */
   boolean update(Now now, List<Member> members) {
     boolean complete = true;
-    List<Member> lost = new ArrayList<>();
+    List<String> lost = new ArrayList<>();
     for (Member member : members) {
       Member firstHop = member.firstHop;
       if (firstHop != null) {
         reportPath(now, member, firstHop);
         complete &= member.reported;
-      } else if (!member.reported) {
-        lost.add(member);
+      } else if (!member.reported && reportLoss(now, member)) {
+        lost.add(member.node());
       }
     }
-    for (Member member : lost) {
-      reportLoss(now, member, random.nextLong(1 + (lost.size() - 1) * DIAL_SPREAD_NANOS));
-    }
+    // A dial shows whether the member has ended, or only the nodes in between.
+    connector.selection().handleLost(now, lost, random);
     comms.handleRoutesChanged(now);
     return complete;
   }
@@ -74,7 +71,7 @@ final class MemberReports {
         monitor.indirect().handleUnneeded(member.node());
         comms.handleForgotten(member.node());
       } else {
-        connector.selection().handleNeeded(now, member.node(), 0);
+        connector.selection().handleNeeded(now, member.node());
       }
     }
   }
@@ -84,21 +81,21 @@ final class MemberReports {
     return !monitor.isLive(member.node()) && now.nanos() - member.sinceNanos < MAX_DOWN_NANOS;
   }
 
-  /** This node dials a member without a path, and so finds out by itself whether it has ended. */
-  private void reportLoss(Now now, Member member, long dialDelayNanos) {
+  /** Returns whether the node is still a member. */
+  private boolean reportLoss(Now now, Member member) {
     member.reported = true;
     NodeHealth health = monitor.health(now, member.node());
     if (health == null) {
-      return;
+      return false;
     }
     if (member.record.left()
         && !connector.selection().isConnected(member.node())
         && health.creation() == member.record.creation()) {
       monitor.handleLeft(now, member.node());
       connector.handleLeft(now, member.node());
-    } else {
-      monitor.indirect().handlePathLost(now, member.node());
-      connector.selection().handleNeeded(now, member.node(), dialDelayNanos);
+      return false;
     }
+    monitor.indirect().handlePathLost(now, member.node());
+    return true;
   }
 }

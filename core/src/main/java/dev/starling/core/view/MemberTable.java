@@ -1,14 +1,12 @@
 package dev.starling.core.view;
 
-import java.util.Iterator;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.NameHash;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,21 +24,20 @@ final class MemberTable {
   private final Member self;
   private final MemberIndex byId = new MemberIndex();
 
-/** A link to a restarted node must not lead to the record of its earlier process. */
-private final MemberIndex byProcess = new MemberIndex();
-
+  /** A link to a restarted node must not lead to the record of its earlier process. */
+  private final MemberIndex byProcess = new MemberIndex();
 
   private final List<Member> others = new ArrayList<>();
   private List<Member> reachable;
   private long searches;
-  
 
   /** Creates a table with the record of this node, and room for {@code capacity} others. */
   MemberTable(MemberRecord own, int capacity) {
     this.capacity = capacity;
     this.self = new Member(NameHash.of(own.node()), own, 0);
     this.reachable = List.of(self);
-    byId.put(self.id, self); byProcess.put(self.processId(), self);
+    byId.put(self.id, self);
+    byProcess.put(self.processId(), self);
   }
 
   Member self() {
@@ -70,7 +67,8 @@ private final MemberIndex byProcess = new MemberIndex();
     Member member = byId.get(id);
     if (member == null && others.size() < capacity) {
       member = new Member(id, record, now.nanos());
-      byId.put(id, member); byProcess.put(member.processId(), member);
+      byId.put(id, member);
+      byProcess.put(member.processId(), member);
       others.add(member);
       return true;
     }
@@ -82,7 +80,9 @@ private final MemberIndex byProcess = new MemberIndex();
     }
     member.reported &= differOnlyInLinks(record, member.record);
     member.offered = false;
-    byProcess.remove(member.processId()); member.record = record; byProcess.put(member.processId(), member);
+    byProcess.remove(member.processId());
+    member.record = record;
+    byProcess.put(member.processId(), member);
     return true;
   }
 
@@ -159,7 +159,7 @@ private final MemberIndex byProcess = new MemberIndex();
       Member root, LongList neighbors, LongList bridges, boolean followsBridges) {
     List<Member> found = new ArrayList<>(others.size() + 1);
     root.search = ++searches;
-    
+
     found.add(root);
     follow(root, neighbors, found);
     follow(root, bridges, found);
@@ -176,7 +176,7 @@ private final MemberIndex byProcess = new MemberIndex();
   private void follow(Member from, LongList links, List<Member> found) {
     for (int i = 0; i < links.size(); i++) {
       Member next = byProcess.get(links.get(i));
-      if (next != null &&next.search != searches && !next.record.left()) {
+      if (next != null && next.search != searches && !next.record.left()) {
         next.search = searches;
         next.parent = from;
         found.add(next);
@@ -185,17 +185,36 @@ private final MemberIndex byProcess = new MemberIndex();
   }
 
   /** Returns whether a reachable member has a link to a process without a record. */
-boolean lacksRecords() {
-// The most distant members are the most likely ones.
-for (int i = reachable.size() - 1; i >= 0; i--) { MemberRecord record = reachable.get(i).record;
-if (lacksRecords(record.neighbors()) || lacksRecords(record.bridges())) { return true; } } return false; }
+  boolean lacksRecords() {
+    // The most distant members are the most likely ones.
+    for (int i = reachable.size() - 1; i >= 0; i--) {
+      MemberRecord record = reachable.get(i).record;
+      if (lacksRecords(record.neighbors()) || lacksRecords(record.bridges())) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-private boolean lacksRecords(LongList links) { for (int i = 0; i < links.size(); i++) { if (byProcess.get(links.get(i)) == null) { return true; } } return false; }
+  private boolean lacksRecords(LongList links) {
+    for (int i = 0; i < links.size(); i++) {
+      if (byProcess.get(links.get(i)) == null) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /** Removes the records that have had no path for long. */
   void removeLost(Now now) {
-    for (Iterator<Member> members = others.iterator(); members.hasNext(); ) { Member member = members.next();
-if (member.lost && now.nanos() - member.sinceNanos >= KEEP_LOST_NANOS) { members.remove(); byId.remove(member.id); byProcess.remove(member.processId()); } }
+    for (Iterator<Member> members = others.iterator(); members.hasNext(); ) {
+      Member member = members.next();
+      if (member.lost && now.nanos() - member.sinceNanos >= KEEP_LOST_NANOS) {
+        members.remove();
+        byId.remove(member.id);
+        byProcess.remove(member.processId());
+      }
+    }
   }
 
   /** Returns a hash of the versions of all reachable members. */

@@ -14,6 +14,7 @@ final class OwnRecord {
   private final Member self;
   private long highestVersion;
   private long publishedNanos;
+  private boolean postponed;
 
   OwnRecord(Now now, Member self) {
     this.self = self;
@@ -30,26 +31,27 @@ final class OwnRecord {
    * Publishes a new record if anything has changed.
    *
    * @param linkFailed whether a link has stopped working, which others must learn at once
-   * @return false if a change has to wait
    */
-  boolean update(
+  void update(
       Now now,
       long incarnation,
       MemberRecord.@Nullable Seniority seniority,
       LongList neighbors,
       LongList bridges,
       boolean linkFailed) {
+    postponed = false;
     MemberRecord last = self.record;
     if (highestVersion == last.version()
         && incarnation == last.incarnation()
         && Objects.equals(seniority, last.seniority())
         && neighbors.equals(last.neighbors())
         && bridges.equals(last.bridges())) {
-      return true;
+      return;
     }
     boolean urgent = linkFailed || hasOtherTerm(seniority);
     if (!urgent && now.nanos() - publishedNanos < GAP_NANOS) {
-      return false;
+      postponed = true;
+      return;
     }
     publishedNanos = now.nanos();
     self.offered = false;
@@ -63,7 +65,11 @@ final class OwnRecord {
             neighbors,
             bridges,
             false);
-    return true;
+  }
+
+  /** Returns the nanoseconds until a postponed change is due; {@link Long#MAX_VALUE} if none is. */
+  long untilDueNanos(Now now) {
+    return postponed ? publishedNanos + GAP_NANOS - now.nanos() : Long.MAX_VALUE;
   }
 
   /** Returns whether this node has taken or given up the command since its last record. */

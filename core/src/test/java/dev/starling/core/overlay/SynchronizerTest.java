@@ -56,6 +56,24 @@ class SynchronizerTest {
     assertEquals("1", bench.text("c", "x"));
   }
 
+  @Test
+  void aMemberIsRepairedOnlyIfItMakesNoProgress() {
+    startThreeNodes();
+    bench.setStopped("c", true);
+    bench.put("a", "x", "1");
+    VersionVector first = bench.overlays.get("a").snapshot().vector();
+    bench.put("a", "y", "2");
+    bench.advance(SOON);
+    bench.sent.clear();
+    OverlayMessage.State state =
+        new OverlayMessage.State(true, first, 0, bench.now("c").epochMillis());
+
+    bench.overlays.get("b").handleMessage(bench.now("b"), "c", state);
+    assertEquals(0, count(OverlayMessage.Changes.class), "c is receiving from a");
+    bench.overlays.get("b").handleMessage(bench.now("b"), "c", state);
+    assertEquals(1, count(OverlayMessage.Changes.class), "c has received nothing since");
+  }
+
   /**
    * The version vector of b contains changes of a that a never made, so b would ignore the next
    * changes of a.

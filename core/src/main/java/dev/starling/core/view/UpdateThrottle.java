@@ -1,0 +1,47 @@
+package dev.starling.core.view;
+
+import dev.starling.core.port.Now;
+
+/**
+ * Limits how often a node searches for paths, since each search takes time for every member. News
+ * of a single failure passes quickly. If changes keep arriving, more of them are combined.
+ *
+ * <p>Source: the back-off of link-state protocols, RFC 8405.
+ */
+final class UpdateThrottle {
+  private static final long SHORT_GAP_NANOS = 5_000_000;
+  private static final long LONG_GAP_NANOS = 100_000_000;
+  private static final long GAP_NANOS_PER_MEMBER = 50_000;
+
+  /** The number of short gaps that are allowed after a quiet time. */
+  private static final int BURST = 10;
+
+  private long nextNanos;
+
+  /** When the next update would be allowed if all recent gaps had been long. */
+  private long steadyNanos;
+
+  UpdateThrottle(Now now) {
+    nextNanos = now.nanos();
+    steadyNanos = now.nanos();
+  }
+
+  long untilAllowedNanos(Now now) {
+    return nextNanos - now.nanos();
+  }
+
+  void allowNow(Now now) {
+    nextNanos = now.nanos();
+  }
+
+  void handleUpdate(Now now, int members, boolean growing) {
+    long searchNanos = members * GAP_NANOS_PER_MEMBER;
+    long longGapNanos = LONG_GAP_NANOS + searchNanos;
+    long untilSteadyNanos =
+        Math.min(Math.max(steadyNanos - now.nanos(), -BURST * longGapNanos), 0) + longGapNanos;
+    steadyNanos = now.nanos() + untilSteadyNanos;
+    nextNanos =
+        now.nanos()
+            + (growing ? longGapNanos : Math.max(SHORT_GAP_NANOS + searchNanos, untilSteadyNanos));
+  }
+}
