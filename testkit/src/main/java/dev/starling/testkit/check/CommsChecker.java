@@ -279,8 +279,8 @@ public final class CommsChecker implements Observer {
       grade++;
     }
     // The loss in the snapshot may be older than this sample.
-double loss = self.core().monitor().loss(self.now(), node);
-grade = Math.min(4, grade + (loss >= 0.2 ? 2 : loss >= 0.05 ? 1 : 0));
+    double loss = self.core().monitor().loss(self.now(), node);
+    grade = Math.min(4, grade + (loss >= 0.2 ? 2 : loss >= 0.05 ? 1 : 0));
     if (gauge.grade < 0) {
       gauge.grade = grade;
     } else if (grade > gauge.grade && gauge.last > gauge.grade) {
@@ -333,7 +333,7 @@ grade = Math.min(4, grade + (loss >= 0.2 ? 2 : loss >= 0.05 ? 1 : 0));
       check(link.queued() == expected, "%s; %d messages have no last outcome", link, expected);
       Gauge gauge = gauges.get(link.node());
       boolean connected = self.connectedTo().contains(link.node());
-      
+
       if (connected && gauge != null && gauge.grade >= 0) {
         check(
             grade(link.quality()) == gauge.grade,

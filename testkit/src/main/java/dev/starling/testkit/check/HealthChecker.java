@@ -462,10 +462,12 @@ public final class HealthChecker implements Observer {
     List<Peer> expected = replay();
     check(listed.size() == expected.size(), DIFFERENT_LISTS, listed, expected);
     int connected = 0;
-    for (int i = 0; i < listed.size(); i++) {
-      NodeHealth health = listed.get(i);
+    // A cast would read each entry from memory, but most of them have not changed.
+    Object[] entries = listed.toArray();
+    for (int i = 0; i < entries.length; i++) {
       Peer peer = expected.get(i);
-      if (peer.compared != health) {
+      if (peer.compared != entries[i]) {
+        NodeHealth health = listed.get(i);
         check(
             peer.node.equals(health.node()) && peer.status == health.status(),
             DIFFERENT_LISTS,

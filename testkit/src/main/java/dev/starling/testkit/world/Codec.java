@@ -20,10 +20,20 @@ final class Codec {
   /** The last message of each type. */
   private final Map<Class<?>, Encoded> last = new HashMap<>();
 
+  private boolean sharesMessages;
+
   private record Encoded(Message message, Frame frame) {}
 
   /** A decoded message, with the number and the hash of its bytes. Receivers share it. */
   record Frame(Message message, int bytes, int hash) {}
+
+  /**
+   * From now on a receiver gets the object that was sent, if the decoded message equals it. A
+   * thousand nodes then hold one copy of each record instead of a thousand.
+   */
+  void shareMessages() {
+    sharesMessages = true;
+  }
 
   /**
    * Encodes and decodes a message; reuses the frame if the message equals the last one of its type.
@@ -37,7 +47,9 @@ final class Codec {
     TermEncoder.encode(MessageCodec.encode(message), buffer);
     byte[] bytes = new byte[buffer.readableBytes()];
     buffer.readBytes(bytes);
-    Frame frame = new Frame(decode(bytes), bytes.length, Arrays.hashCode(bytes));
+    Message decoded = decode(bytes);
+    Message received = sharesMessages && decoded.equals(message) ? message : decoded;
+    Frame frame = new Frame(received, bytes.length, Arrays.hashCode(bytes));
     last.put(message.getClass(), new Encoded(message, frame));
     return frame;
   }

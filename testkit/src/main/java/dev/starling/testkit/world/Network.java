@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,8 @@ final class Network {
   private final SplittableRandom random;
   private final Map<String, Map<String, Wire>> wires = new HashMap<>();
   private final Set<Wire.Lane> stalled = new LinkedHashSet<>();
-  private final Codec codec = new Codec();
+  final Codec codec = new Codec();
+  final Regions regions = new Regions(this);
   private long messages;
   private long bytes;
 
@@ -39,7 +41,16 @@ final class Network {
   Wire wire(String from, String to) {
     return wires
         .computeIfAbsent(from, name -> new HashMap<>())
-        .computeIfAbsent(to, name -> new Wire(world.eventQueue(), world.turnsOf(to), random));
+        .computeIfAbsent(
+            to,
+            name ->
+                regions.configure(
+                    from, to, new Wire(world.eventQueue(), world.turnsOf(to), random)));
+  }
+
+  /** Passes the sender and the receiver of each link that has been used. */
+  void forEachWire(BiConsumer<String, String> action) {
+    wires.forEach((from, outgoing) -> outgoing.keySet().forEach(to -> action.accept(from, to)));
   }
 
   /** Returns the number of messages that all nodes have sent. */

@@ -11,6 +11,7 @@ import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
+import dev.starling.swarm.discovery.DiscoveryContext;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -284,6 +285,13 @@ public final class SimulatedProcess implements Transport {
       handle(inbox.remove());
     }
     setTimer();
+  }
+
+  void discoverStatic(String other) {
+    input(
+        CoreInput.of(CoreInput.Kind.SIGHTED, other),
+        (core, now) ->
+            core.connector().handleDiscovered(now, "epmd", 1_024, other, DiscoveryContext.FOREVER));
   }
 
   void leave() {

@@ -24,6 +24,7 @@ final class Wire {
   /** Carries frames that belong to no connection yet. */
   private final Lane first = new Lane();
 
+  private long leastNanos = LEAST_NANOS;
   private long spreadNanos = SPREAD_NANOS;
   private boolean cut;
   private long cuts;
@@ -46,6 +47,10 @@ final class Wire {
   /** Sets the maximum random delay of a frame in addition to the minimum latency. */
   void setMaxDelay(long nanos) {
     spreadNanos = nanos;
+  }
+
+  void addLatency(long nanos) {
+    leastNanos += nanos;
   }
 
   void cut() {
@@ -133,7 +138,7 @@ final class Wire {
     }
 
     private void travel(Runnable arrival) {
-      long latencyNanos = LEAST_NANOS + random.nextLong(spreadNanos);
+      long latencyNanos = leastNanos + random.nextLong(spreadNanos);
       lastArrivalNanos = Math.max(lastArrivalNanos, eventQueue.nowNanos() + latencyNanos);
       eventQueue.at(receiver.firstFrom(lastArrivalNanos), arrival);
     }

@@ -10,9 +10,9 @@ import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.journal.JournalException;
-import dev.starling.swarm.discovery.DiscoveryContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +56,7 @@ public final class World {
   private Rights rights = Rights.ALL;
   private Function<String, ViewConfig> views = node -> ViewConfig.DEFAULT;
   private ElectionBug electionBug = ElectionBug.NONE;
+  private Collection<String> staticHosts = processes.keySet();
   private long creations;
   private long skippedMillis;
 
@@ -71,11 +72,13 @@ public final class World {
   }
 
   /**
-   * Lets each node collect its frames and timers, and handle them once in each period. This speeds
-   * up the simulation of a large swarm. Call it before any node starts.
+   * Lets each node collect its frames and timers, and handle them once in each period. Nodes also
+   * share the objects of equal messages. This speeds up the simulation of a large swarm. Call it
+   * before any node starts.
    */
   public void collectInputs(Duration period) {
     turnNanos = period.toNanos();
+    network.codec.shareMessages();
   }
 
   Turns turnsOf(String node) {
@@ -88,6 +91,10 @@ public final class World {
 
   Network network() {
     return network;
+  }
+
+  public Regions regions() {
+    return network.regions;
   }
 
   public Trace trace() {
@@ -118,6 +125,11 @@ public final class World {
   /** Sets the configuration of partial views by node name, for processes that start from now on. */
   public void setViews(Function<String, ViewConfig> byNode) {
     views = byNode;
+  }
+
+  /** Sets the static hosts of processes that start from now on. The default is all nodes. */
+  public void setStaticHosts(Collection<String> nodes) {
+    staticHosts = nodes;
   }
 
   Rights rights() {
@@ -250,7 +262,11 @@ public final class World {
     processes.put(name, process);
     alive.add(creation);
     electionBug.begin(process);
-    discover(process);
+    if (settings.staticHosts()) {
+      staticHosts.forEach(process::discoverStatic);
+    } else {
+      heartbeats.sendFrom(process);
+    }
   }
 
   public void stop(String node) {
@@ -467,20 +483,6 @@ public final class World {
         && health.creation() == process.creation
         && health.incarnation().isPresent()
         && health.incarnation().getAsLong() == process.core.incarnation();
-  }
-
-  private void discover(SimulatedProcess process) {
-    if (settings.staticHosts()) {
-      for (String other : processes.keySet()) {
-        process.input(
-            CoreInput.of(CoreInput.Kind.SIGHTED, other),
-            (core, now) ->
-                core.connector()
-                    .handleDiscovered(now, "epmd", 1_024, other, DiscoveryContext.FOREVER));
-      }
-    } else {
-      heartbeats.sendFrom(process);
-    }
   }
 
   private void inspectEachSecond() {

@@ -109,6 +109,8 @@ record Commands(Path benchmarks, Path java) {
     List<String> command =
         new ArrayList<>(List.of(java.toString(), "-Xms8g", "-Xmx8g", "-XX:+UseParallelGC"));
     command.add("-XX:+UseTransparentHugePages");
+    // What survives one collection is the state of the nodes, which need not be copied again.
+    command.addAll(List.of("-Xmn5g", "-XX:+AlwaysTenure"));
     command.addAll(List.of("-cp", classPath(Contender.STARLING)));
     command.addAll(List.of(Contender.STARLING.className("Simulation"), Integer.toString(nodes)));
     return command;
