@@ -338,6 +338,11 @@ public final class SessionManager implements Timed {
       sessions.joined(session);
       connector.handleJoined(session.node());
     } else {
+      String text =
+          "the list of members is full, so "
+              + session.node()
+              + " was refused and may follow another commander; divide the nodes into several swarms";
+      problems.occurred(now, Problem.Kind.PEER, "members", 1, text);
       close(now, session.node());
     }
   }

@@ -317,6 +317,21 @@ class PartialViewTest {
     names.subList(0, 16).forEach(node -> assertEquals(15, connections(node).size(), node));
   }
 
+  @Test
+  void nodeBeyondTheLimitOfMembersIsRefusedAndReported() {
+    world.setMaxMembers(NODES - 1);
+    form();
+    world.start("extra");
+    world.advance(Duration.ofSeconds(20));
+
+    assertTrue(CommanderChecker.agree(world, names));
+    assertTrue(names.stream().allMatch(node -> world.health(node, "extra").isEmpty()));
+    assertTrue(
+        names.stream()
+            .flatMap(node -> core(node).problems().all().stream())
+            .anyMatch(problem -> problem.toString().contains("is full, so extra was refused")));
+  }
+
   private World world(Quorum quorum) {
     return new World(
         new WorldSettings(

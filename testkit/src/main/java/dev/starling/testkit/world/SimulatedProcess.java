@@ -108,7 +108,7 @@ public final class SimulatedProcess implements Transport {
                 creation,
                 VERSION,
                 List.of(),
-                HealthConfig.DEFAULT,
+                world.healthConfig(),
                 world.overlayConfig(),
                 world.commsConfig(),
                 world.topologyConfig(node),

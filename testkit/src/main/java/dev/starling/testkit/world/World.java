@@ -1,8 +1,8 @@
 package dev.starling.testkit.world;
 
 import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
@@ -57,6 +57,7 @@ public final class World {
   private Function<String, ViewConfig> views = node -> ViewConfig.DEFAULT;
   private ElectionBug electionBug = ElectionBug.NONE;
   private Collection<String> staticHosts = processes.keySet();
+  private HealthConfig health = HealthConfig.DEFAULT;
   private long creations;
   private long skippedMillis;
 
@@ -130,6 +131,21 @@ public final class World {
   /** Sets the static hosts of processes that start from now on. The default is all nodes. */
   public void setStaticHosts(Collection<String> nodes) {
     staticHosts = nodes;
+  }
+
+  HealthConfig healthConfig() {
+    return health;
+  }
+
+  /** Limits the list of members of processes that start from now on. */
+  public void setMaxMembers(int most) {
+    health =
+        new HealthConfig(
+            health.pingInterval(),
+            health.suspectAfter(),
+            health.downAfter(),
+            health.forgetAfter(),
+            most);
   }
 
   Rights rights() {
@@ -467,22 +483,7 @@ public final class World {
   }
 
   private boolean sees(String observer, String node) {
-    SimulatedProcess process = processes.get(node);
-    return process != null
-        && health(observer, node)
-            .filter(h -> isTrue(h, process) && (h.connected() || needsNoConnection(observer, node)))
-            .isPresent();
-  }
-
-  private boolean needsNoConnection(String observer, String node) {
-    return requireProcess(observer).core.connector().selection().isUnneeded(node);
-  }
-
-  private static boolean isTrue(NodeHealth health, SimulatedProcess process) {
-    return health.status() == NodeStatus.HEALTHY
-        && health.creation() == process.creation
-        && health.incarnation().isPresent()
-        && health.incarnation().getAsLong() == process.core.incarnation();
+    return MemberEntries.isCurrent(processes.get(observer), processes.get(node));
   }
 
   private void inspectEachSecond() {

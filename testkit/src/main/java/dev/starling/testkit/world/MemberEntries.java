@@ -1,0 +1,24 @@
+package dev.starling.testkit.world;
+
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the list of members of a node with the processes that really run. */
+final class MemberEntries {
+  private MemberEntries() {}
+
+  /** Returns whether a process lists another as healthy, and is connected to it if necessary. */
+  static boolean isCurrent(@Nullable SimulatedProcess observer, @Nullable SimulatedProcess member) {
+    if (observer == null || member == null) {
+      return false;
+    }
+    NodeHealth health = observer.core.monitor().health(observer.now(), member.node);
+    return health != null
+        && health.status() == NodeStatus.HEALTHY
+        && health.creation() == member.creation
+        && health.incarnation().equals(OptionalLong.of(member.core.incarnation()))
+        && (health.connected() || observer.core.connector().selection().isUnneeded(member.node));
+  }
+}
