@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A running {@link Gossip} strategy. One daemon thread sends heartbeats, at random intervals of 1
  * to 5,000 ms, and receives those of other nodes in between. Before each heartbeat it checks
- * whether network interfaces were added, removed or changed.
+ * whether network interfaces were added, removed or changed. Among many nodes it skips some
+ * heartbeats, see {@link HeartbeatPace}.
  */
 public final class RunningGossip implements DiscoveryStrategy.Running {
   private static final Logger LOG = System.getLogger(RunningGossip.class.getName());
@@ -52,6 +53,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private final Thread thread = new Thread(this::run, "starling-gossip");
   private final SightingFilter sightings = new SightingFilter(System.nanoTime());
   private final RepeatedHeartbeats repeated = new RepeatedHeartbeats();
+  private final HeartbeatPace pace = new HeartbeatPace();
   private final ConcurrentMap<GossipCount, Long> counts = new ConcurrentHashMap<>();
 
   private @Nullable GossipSocket socket;
@@ -111,8 +113,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       while (!closed) {
         long now = System.nanoTime();
         if (now - nextHeartbeatNanos >= 0) {
-          sendHeartbeat();
-          lastHeartbeatNanos = now;
+          sendHeartbeat(now);
           long intervalMs = random.nextInt(1, MAX_INTERVAL_MS + 1);
           nextHeartbeatNanos = now + TimeUnit.MILLISECONDS.toNanos(intervalMs);
         }
@@ -145,13 +146,16 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     selector.selectedKeys().clear();
   }
 
-  private void sendHeartbeat() {
+  private void sendHeartbeat(long nowNanos) {
     try {
       GossipSocket current = currentSocket();
-      byte[] proof = HeartbeatProof.create(context, current.sourceAddresses());
-      byte[] plain = new Heartbeat(context.localNode(), proof).encode();
-      current.send(encryption == null ? plain : encryption.encrypt(plain));
-      increment(GossipCount.SENT);
+      if (pace.trySend(lastHeartbeatNanos, nowNanos)) {
+        lastHeartbeatNanos = nowNanos;
+        byte[] proof = HeartbeatProof.create(context, current.sourceAddresses());
+        byte[] plain = new Heartbeat(context.localNode(), proof).encode();
+        current.send(encryption == null ? plain : encryption.encrypt(plain));
+        increment(GossipCount.SENT);
+      }
       report(
           current.isLoopbackOnly() && context.listenAddress().isAnyLocalAddress()
               ? "only nodes on this machine are found: no network interface except loopback"
@@ -179,6 +183,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       current = GossipSocket.open(gossip, interfaces);
       socket = current;
       current.register(selector);
+      pace.requireNext();
     }
     return current;
   }
@@ -215,7 +220,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     }
     long nowNanos = System.nanoTime();
     if (repeated.canSkip(plain, nowNanos)) {
-      increment(GossipCount.HEARD);
+      countHeard(plain, nowNanos);
       nextReadNanos = nowNanos + BATCH_NANOS;
     } else {
       handlePlain(datagram, plain, nowNanos);
@@ -257,6 +262,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     Long answeredNanos = answered.get(node);
     if (answeredNanos == null || nowNanos - answeredNanos >= SightingFilter.VALIDITY.toNanos()) {
       answered.put(node, nowNanos);
+      pace.requireNext();
       long soonestNanos = lastHeartbeatNanos + MIN_ANSWER_INTERVAL_NANOS;
       if (nextHeartbeatNanos - soonestNanos > 0) {
         nextHeartbeatNanos = soonestNanos;
@@ -269,7 +275,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
    */
   private void handleHeartbeat(
       byte[] plain, String node, @Nullable InetAddress source, long nowNanos) {
-    increment(GossipCount.HEARD);
+    countHeard(plain, nowNanos);
     switch (sightings.receive(node, nowNanos)) {
       case REPORT -> {
         if (source == null) {
@@ -345,6 +351,11 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     } catch (RuntimeException | Error e) {
       LOG.log(Level.WARNING, "reporting a result of gossip failed", e);
     }
+  }
+
+  private void countHeard(byte[] plain, long nowNanos) {
+    increment(GossipCount.HEARD);
+    pace.handleReceived(plain, nowNanos);
   }
 
   private void increment(GossipCount what) {
