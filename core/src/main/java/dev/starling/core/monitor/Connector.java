@@ -47,8 +47,8 @@ public final class Connector implements Timed {
   static final int MAX_STRANGER_DIALS = 28;
   static final int MAX_REMEMBERED = 256;
 
-  /** From this number of untried candidates on, {@link FirstDial} applies. */
-  static final int MANY_UNTRIED = 16;
+  /** With this number of untried candidates, a node is still joining a large full mesh. */
+  private static final int MANY_UNTRIED = 16;
 
   /** Number of consecutive failures after which a stranger is reported as a problem. */
   private static final int LASTING_FAILURES = 3;
@@ -237,6 +237,7 @@ public final class Connector implements Timed {
   /** A connection was established, by either side. */
   public void handleConnected(Now now, String node) {
     Candidate candidate = candidates.computeIfAbsent(node, Candidate::new);
+    queue.handleTried(now.nanos(), candidate);
     enter(candidate, Candidate.State.CONNECTED);
     queue.handleConnected(now.nanos(), candidate);
     candidate.connectedNanos = now.nanos();
@@ -299,6 +300,7 @@ public final class Connector implements Timed {
     if (candidate == null || candidate.state != Candidate.State.DIALING) {
       return;
     }
+    queue.handleTried(now.nanos(), candidate);
     enter(candidate, Candidate.State.IDLE);
     if (failure != DialFailure.SUPERSEDED) {
       failedDials++;
@@ -437,7 +439,8 @@ public final class Connector implements Timed {
     candidate.deferred = selection.defersStrangers();
     candidate.addedNanos = now.nanos();
     candidate.nextDialNanos =
-        now.nanos() + (hasUntried(MANY_UNTRIED) ? FirstDial.delayNanos(self, node, random) : 0);
+        now.nanos()
+            + (hasUntried(FirstDial.AT_ONCE) ? FirstDial.delayNanos(self, node, random) : 0);
     candidates.put(node, candidate);
     enter(candidate, Candidate.State.IDLE);
     return candidate;

@@ -99,6 +99,23 @@ final class DialQueue {
     }
   }
 
+  /**
+   * A candidate is about to be connected, or its dial has failed. If that ends its {@link
+   * FirstDial}, the next one is due.
+   */
+  void handleTried(long nowNanos, Candidate candidate) {
+    if (!candidate.isUntriedStranger() || candidate.nextDialNanos - nowNanos > 0) {
+      return;
+    }
+    for (Place place : strangers.waiting) {
+      if (place.dueNanos() - nowNanos > 0 && place.candidate().isUntriedStranger()) {
+        place.candidate().nextDialNanos = nowNanos;
+        update(place.candidate());
+        return;
+      }
+    }
+  }
+
   void remove(Candidate candidate) {
     if (candidate.place != null) {
       candidate.place.lane().waiting.remove(candidate.place);

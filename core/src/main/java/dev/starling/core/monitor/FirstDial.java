@@ -3,22 +3,27 @@ package dev.starling.core.monitor;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides when a new candidate is dialed. If many nodes find each other at once, they would
- * otherwise all dial the same node first, and each pair would dial in both directions.
+ * Decides when a new candidate is dialed. A node dials a few at a time, and the next one whenever a
+ * dial ends. If many nodes start at once, it therefore learns that the swarm is large before it has
+ * opened connections that a partial view does not need.
  */
 final class FirstDial {
+  /** Number of untried candidates that are dialed without a delay. */
+  static final int AT_ONCE = 4;
 
-  /** Maximum time to wait for the other node to dial. It may not have discovered this node. */
-  static final long WAIT_NANOS = 1_000_000_000;
+  /** Maximum delay of the others. Dials to hosts that are down take much longer to fail. */
+  static final long MAX_DELAY_NANOS = 1_000_000_000;
 
   private FirstDial() {}
 
   /**
-   * Returns the delay of the dial in nanoseconds. A negative delay is due at once; the lowest is
-   * dialed first.
+   * Returns the delay in nanoseconds after which a candidate is dialed even if no other dial has
+   * ended. It is random, so that nodes do not all dial the same one first. Of two nodes, one has a
+   * longer delay, so that they do not dial each other at the same time.
    */
   static long delayNanos(String self, String other, RandomGenerator random) {
-    return (dialsFirst(self, other) ? 0 : WAIT_NANOS) - random.nextLong(WAIT_NANOS / 2);
+    long latestNanos = dialsFirst(self, other) ? MAX_DELAY_NANOS / 2 : MAX_DELAY_NANOS;
+    return latestNanos - random.nextLong(MAX_DELAY_NANOS / 4);
   }
 
   /** Selects one of two nodes, in the same way on both. Each dials about half of the others. */

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class ActiveView implements Timed, DistantMembers {
   private static final long TICK_NANOS = 1_000_000_000;
 
-  /** While the swarm grows, neighbors stay the same for this time multiplied by its size. */
-  private static final long KEEP_NEIGHBORS_NANOS = 30_000_000;
+  /**
+   * The rings on which a node selects neighbors until the swarm first stops growing. Nodes that it
+   * has not discovered yet replace most of them. Two rings are the fewest with short paths.
+   */
+  private static final int FIRST_RINGS = 2;
 
   /** How often the monitor notes that members with a path were seen. */
   private static final long SEEN_NANOS = 30_000_000_000L;
@@ -55,8 +58,11 @@ final class ActiveView implements Timed, DistantMembers {
 
   private long nextTickNanos;
   private long seenNanos;
-  private long nextSelectionNanos;
   private boolean growing = true;
+  private boolean hasStoppedGrowing;
+
+  /** The number of nodes on the rings when neighbors were first selected; 0 before that. */
+  private int firstSize;
 
   ActiveView(
       Now now,
@@ -80,7 +86,6 @@ final class ActiveView implements Timed, DistantMembers {
     this.throttle = new UpdateThrottle(now);
     this.nextTickNanos = now.nanos();
     this.seenNanos = now.nanos();
-    this.nextSelectionNanos = now.nanos();
     this.strangers = new StrangerDials(dials);
   }
 
@@ -245,7 +250,7 @@ final class ActiveView implements Timed, DistantMembers {
 
   private void update(Now now) {
     table.removeLost(now);
-    Rings rings = selectNeighbors(now);
+    Rings rings = selectNeighbors();
     updatePaths(now);
     exchange.update(connections.linked());
     boolean reported = reports.update(now, table.others());
@@ -254,6 +259,7 @@ final class ActiveView implements Timed, DistantMembers {
     int lost = table.others().size() + 1 - size;
     boolean findsMany = discovered.update(now, rings.size());
     growing = joined.update(now, size) || findsMany;
+    hasStoppedGrowing |= !growing;
     incomplete = growing && (rings.size() > size || lost > 0 || table.lacksRecords());
     waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;
     protocols.overlay().setTree(config.isLarge(size) ? tree(size) : null);
@@ -297,17 +303,36 @@ final class ActiveView implements Timed, DistantMembers {
     return rings;
   }
 
-  /** Selects the neighbors, and dials those that are not members yet. */
-  private Rings selectNeighbors(Now now) {
+  /** Returns whether there are neighbors, and none of them has failed. */
+  private boolean areOnRings(Set<String> neighbors, List<String> untried) {
+    for (String node : neighbors) {
+      Member member = table.get(node);
+      boolean expected = connections.nodes().contains(node) || untried.contains(node);
+      if (member == null ? !expected : member.lost) {
+        return false;
+      }
+    }
+    return !neighbors.isEmpty();
+  }
+
+  /**
+   * Selects the neighbors, and dials those that are not members yet. While the swarm grows, they
+   * are replaced only if one fails.
+   */
+  private Rings selectNeighbors() {
     changesOfUntried = dials.changesOfUntried();
     List<String> untried = dials.untriedStrangers();
     Rings rings = rings(untried);
     large = config.isLarge(rings.size());
     Set<String> neighbors = demand.neighbors();
-    if (!growing || now.nanos() - nextSelectionNanos >= 0) {
+    // Lists of hosts and DNS report all nodes at once, unlike gossip.
+    boolean foundAllAtOnce = rings.size() == firstSize;
+    if (!growing || foundAllAtOnce) {
       neighbors = rings.neighbors();
-      nextSelectionNanos = now.nanos() + rings.size() * KEEP_NEIGHBORS_NANOS;
+    } else if (!areOnRings(neighbors, untried)) {
+      neighbors = rings.neighbors(hasStoppedGrowing ? config.rings() : FIRST_RINGS);
     }
+    firstSize = firstSize == 0 ? rings.size() : firstSize;
     demand.update(neighbors, needsAll());
     for (String node : untried) {
       if (demand.includes(node)) {

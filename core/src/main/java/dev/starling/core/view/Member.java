@@ -27,6 +27,9 @@ final class Member {
   /** Whether this node has offered the record to others since it found a path. */
   boolean offered;
 
+  /** The highest term with which this node has sent the record to others unasked. */
+  long sentTerm;
+
   /** Whether the other protocols know the record and the path. */
   boolean reported;
 

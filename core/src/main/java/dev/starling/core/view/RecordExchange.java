@@ -51,6 +51,7 @@ final class RecordExchange {
         addIfNew(member, news);
       }
     }
+    sendCommanders(news, linked);
     List<ViewMessage.Offer> offers = offers(news);
     Set<String> known = new HashSet<>(partners);
     for (String node : linked) {
@@ -58,6 +59,19 @@ final class RecordExchange {
     }
     partners = linked;
     digest = table.digest();
+  }
+
+  /**
+   * Nodes without a commander wait for its record, so it is sent without an offer and a request.
+   */
+  private void sendCommanders(List<Member> news, List<String> linked) {
+    for (Member member : news) {
+      if (member.record.term() > member.sentTerm) {
+        member.sentTerm = member.record.term();
+        ViewMessage.Records record = new ViewMessage.Records(List.of(member.record));
+        linked.forEach(node -> effects.send(node, record));
+      }
+    }
   }
 
   private static void addIfNew(Member member, List<Member> news) {

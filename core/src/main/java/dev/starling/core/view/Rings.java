@@ -54,10 +54,15 @@ final class Rings {
   }
 
   Set<String> neighbors() {
+    return neighbors(nearest.length / 2);
+  }
+
+  /** Returns the neighbors on at most this many rings. */
+  Set<String> neighbors(int rings) {
     Set<String> neighbors = new HashSet<>();
-    for (String node : nearest) {
-      if (node != null) {
-        neighbors.add(node);
+    for (int i = 0; i < Math.min(2 * rings, nearest.length); i++) {
+      if (nearest[i] != null) {
+        neighbors.add(nearest[i]);
       }
     }
     return neighbors;

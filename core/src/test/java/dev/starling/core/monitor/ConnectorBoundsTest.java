@@ -91,7 +91,7 @@ class ConnectorBoundsTest {
     for (int i = 0; i < 256; i++) {
       bench.sighted("gossip", 256, "invented" + i + "@host", HOUR);
     }
-    bench.advance();
+    bench.advance(SECOND);
     bench.connector.handleDisconnected(bench.now(), B);
     bench.connector.handleRequested(bench.now(), "c@host");
     bench.advance();

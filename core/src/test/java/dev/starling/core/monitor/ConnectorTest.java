@@ -32,6 +32,34 @@ class ConnectorTest {
   }
 
   @Test
+  void fewNewNodesAreDialedAtATimeAndEachResultStartsTheNextDial() {
+    for (int i = 0; i < 20; i++) {
+      bench.sighted("n" + i, HOUR);
+    }
+    bench.advance();
+
+    for (int ended = 0; ended < 20; ended++) {
+      assertEquals(Math.min(ended + FirstDial.AT_ONCE, 20), bench.dials.size());
+      if (ended % 2 == 0) {
+        bench.connected(bench.dials.get(ended));
+      } else {
+        bench.fail(bench.dials.get(ended), DialFailure.REFUSED);
+      }
+      bench.advance();
+    }
+  }
+
+  @Test
+  void dialsThatHangDelayTheOthersByASecondAtMost() {
+    for (int i = 0; i < 20; i++) {
+      bench.sighted("n" + i, HOUR);
+    }
+    bench.advance(SECOND);
+
+    assertEquals(20, bench.dials.size());
+  }
+
+  @Test
   void aConnectedNodeIsNotDialed() {
     bench.connected(B);
     bench.sighted(B, HOUR);

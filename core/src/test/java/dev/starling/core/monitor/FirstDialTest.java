@@ -23,6 +23,7 @@ class FirstDialTest {
   }
 
   private boolean waits(int self, int other) {
-    return FirstDial.delayNanos("n" + self + "@host", "n" + other + "@host", random) > 0;
+    return FirstDial.delayNanos("n" + self + "@host", "n" + other + "@host", random)
+        > FirstDial.MAX_DELAY_NANOS / 2;
   }
 }
