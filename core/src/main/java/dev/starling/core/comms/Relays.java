@@ -51,6 +51,17 @@ final class Relays {
    */
   private static final long RTT_INTERVAL_NANOS = 10_000_000_000L;
 
+  /**
+   * If a connection of a full mesh ends, its node has usually died, and the others need their
+   * processors to notice that and to elect a commander. Links are announced only after this time.
+   */
+  private static final long ANNOUNCE_AFTER_LOSS_NANOS = 150_000_000;
+
+  /**
+   * Links are requested after this time. If the node has died, all lists are equal again by then.
+   */
+  private static final long ASK_AFTER_LOSS_NANOS = 2 * ANNOUNCE_AFTER_LOSS_NANOS;
+
   private static final int MAX_LAST_HOPS = 5_120;
 
   /** After many new links, more are expected for this time, in which gossip finds each node. */
@@ -100,6 +111,9 @@ final class Relays {
 
   /** False after the loss of a link, for which a relay has to be found at once. */
   private boolean growing;
+
+  /** When a connection of a full mesh last ended; null if none has. */
+  private @Nullable Long lossNanos;
 
   private long nextNanos;
   private long number;
@@ -153,16 +167,21 @@ final class Relays {
     overdue = true;
   }
 
-  /**
-   * A node was disconnected, and may be reachable through a relay. Schedules an update immediately.
-   */
+  /** A node was disconnected, and may be reachable through a relay. Schedules an update. */
   void handleDisconnected(Now now, String node) {
+    if (untilAfterLossNanos(now, ASK_AFTER_LOSS_NANOS) <= 0 && routes.isFullMesh()) {
+      lossNanos = now.nanos();
+    }
     routes.handleDisconnected(node);
     uninformed.remove(node);
     askers.remove(node);
     unanswered.remove(node);
     outdated = true;
     due(now, 0);
+  }
+
+  private long untilAfterLossNanos(Now now, long pauseNanos) {
+    return lossNanos == null ? 0 : lossNanos + pauseNanos - now.nanos();
   }
 
   void handleConnected(Now now, String node) {
@@ -184,7 +203,8 @@ final class Relays {
 
   long untilNextNanos(Now now) {
     long until = active ? nextNanos - now.nanos() : QueuedMessage.NEVER;
-    return overdue ? Math.min(until, Math.max(0, untilAllowedNanos(now))) : until;
+    until = overdue ? Math.min(until, Math.max(0, untilAllowedNanos(now))) : until;
+    return Math.max(until, untilAfterLossNanos(now, ANNOUNCE_AFTER_LOSS_NANOS));
   }
 
   private long untilAllowedNanos(Now now) {
@@ -193,8 +213,7 @@ final class Relays {
 
   /** Updates links and routes if that is due. Returns whether routes may have changed. */
   boolean advance(Now now) {
-    boolean isDue = active && now.nanos() - nextNanos >= 0;
-    if (!isDue && !(overdue && untilAllowedNanos(now) <= 0)) {
+    if (untilNextNanos(now) > 0) {
       return false;
     }
     boolean isUnused = !overdue && askers.isEmpty() && routes.all().isEmpty();
@@ -221,6 +240,10 @@ final class Relays {
     boolean more = !uninformed.isEmpty() || asking || !routes.all().isEmpty() || outdated;
     active = more || !askers.isEmpty();
     nextNanos = now.nanos() + (more ? INTERVAL_NANOS : RTT_INTERVAL_NANOS);
+    long untilAskNanos = untilAfterLossNanos(now, ASK_AFTER_LOSS_NANOS);
+    if (asking && untilAskNanos > 0) {
+      due(now, untilAskNanos);
+    }
     return refreshed;
   }
 
@@ -275,8 +298,9 @@ final class Relays {
     List<String> wanted = routes.wanted();
     boolean crowd = isCrowd();
     int most = crowd ? ASKED_AT_ONCE : wanted.size();
-    if (crowd && growing && now.nanos() - grownNanos < GROWTH_NANOS) {
-      // While a large swarm forms, all lists differ and soon become equal.
+    if ((crowd && growing && now.nanos() - grownNanos < GROWTH_NANOS)
+        || untilAfterLossNanos(now, ASK_AFTER_LOSS_NANOS) > 0) {
+      // While a large swarm forms, and after a death, all lists differ and soon become equal.
       most = 0;
     }
     for (String node : wanted.subList(0, Math.min(most, wanted.size()))) {
@@ -322,8 +346,11 @@ final class Relays {
 
   void handleDigest(Now now, String from, CommsMessage.LinksDigest digest) {
     if (routes.handleDigest(from, digest)) {
+      long untilAskNanos = untilAfterLossNanos(now, ASK_AFTER_LOSS_NANOS);
       if (isCrowd()) {
         due(now, INTERVAL_NANOS);
+      } else if (untilAskNanos > 0) {
+        due(now, untilAskNanos);
       } else {
         effects.send(from, routes.request(from, false));
       }

@@ -111,13 +111,27 @@ final class Routes {
   }
 
   private boolean isWanted(String neighbor, NeighborLinks known) {
-    if (known.digest == hashes.all() || ownDigests.contains(known.digest)) {
+    if (hasSameLinks(known)) {
       // It has no other links than this node. Those that it reported before may be outdated.
       known.freshness = Freshness.OUTDATED;
       known.links = Map.of();
       return false;
     }
     return known.freshness == Freshness.OUTDATED && heard.contains(neighbor);
+  }
+
+  private boolean hasSameLinks(NeighborLinks known) {
+    return known.digest == hashes.all() || ownDigests.contains(known.digest);
+  }
+
+  /** Returns whether all neighbors have the same links as this node, so that none needs a relay. */
+  boolean isFullMesh() {
+    for (NeighborLinks known : reports.values()) {
+      if (!hasSameLinks(known)) {
+        return false;
+      }
+    }
+    return routes.isEmpty();
   }
 
   /** Returns the request for the links of a neighbor that differ from those of this node. */

@@ -1,5 +1,6 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.message.TopologyMessage.State;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
@@ -14,14 +15,30 @@ final class StateSender {
   /** Minimum time in a large swarm, if the change is one that members also learn from others. */
   private static final long LONG_GAP_NANOS = 1_000_000_000;
 
+  /** How long the states of followers wait after the connection to the commander has ended. */
+  private static final long FAILOVER_NANOS = 100_000_000;
+
+  private final String self;
   private final ConnectedMembers members;
   private final ProtocolEffects effects;
   private @Nullable State sent;
   private long sentNanos;
 
-  StateSender(ConnectedMembers members, ProtocolEffects effects) {
+  /** When the connection to a commander last ended; null if none has. */
+  private @Nullable Long lostNanos;
+
+  StateSender(String self, ConnectedMembers members, ProtocolEffects effects) {
+    this.self = self;
     this.members = members;
     this.effects = effects;
+  }
+
+  /**
+   * The connection to the commander has ended, and the next one needs no votes. Only that node
+   * sends its state at once. The states of all others would delay it, and would soon be outdated.
+   */
+  void handleCommanderLost(Now now) {
+    lostNanos = now.nanos();
   }
 
   /**
@@ -39,6 +56,10 @@ final class StateSender {
       }
       boolean canWait = members.areMany() && (known || isOnlyAnotherCandidate(current, last));
       long untilNanos = sentNanos + (canWait ? LONG_GAP_NANOS : GAP_NANOS) - now.nanos();
+      Commander next = current.commander();
+      if (lostNanos != null && next != null && !next.node().equals(self)) {
+        untilNanos = Math.max(untilNanos, lostNanos + FAILOVER_NANOS - now.nanos());
+      }
       if (untilNanos > 0) {
         return untilNanos;
       }

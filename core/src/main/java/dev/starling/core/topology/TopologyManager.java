@@ -124,7 +124,7 @@ public final class TopologyManager implements Timed {
     this.peers = new PeerStates(self, members);
     this.roles = new RoleTable(self);
     this.connected = new ConnectedMembers(peers, random);
-    this.sender = new StateSender(connected, effects);
+    this.sender = new StateSender(self, connected, effects);
   }
 
   /**
@@ -185,7 +185,12 @@ public final class TopologyManager implements Timed {
   public void handleDisconnected(Now now, String node) {
     if (connected.remove(node)) {
       peers.disconnected(node);
-      running(now).dirty = true;
+      Running run = running(now);
+      run.dirty = true;
+      Commander followed = run.view.commander();
+      if (followed != null && followed.node().equals(node) && config.quorum().size() == 1) {
+        sender.handleCommanderLost(now);
+      }
     }
   }
 

@@ -20,4 +20,7 @@ public interface NodeResolver {
   default @Nullable InetSocketAddress guess(String node) {
     return null;
   }
+
+  /** A connection to a node was established, by either side. Called on the event loop. */
+  default void handleConnected(String node) {}
 }

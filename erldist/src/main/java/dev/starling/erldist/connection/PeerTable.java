@@ -274,6 +274,7 @@ final class PeerTable implements TcpConnection.Table {
       }
       return;
     }
+    settings.resolver().handleConnected(peer.node());
     boolean visible = (peer.flags() & settings.self().flags() & DistFlags.PUBLISHED) != 0;
     PeerInfo info =
         new PeerInfo(

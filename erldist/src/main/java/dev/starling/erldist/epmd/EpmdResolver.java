@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -45,6 +46,10 @@ final class EpmdResolver implements NodeResolver {
   private final HostResolver hosts;
   private final int epmdPort;
   private final Map<String, InetSocketAddress> lastKnown = new BoundedMap<>(MAX_REMEMBERED, true);
+
+  /** Nodes that were connected, and that EPMD has not reported as missing since. */
+  private final Set<String> connected =
+      Collections.newSetFromMap(new BoundedMap<>(MAX_REMEMBERED, true));
 
   /** The latest list of all nodes of a host. */
   private @Nullable Listing listing;
@@ -103,6 +108,11 @@ final class EpmdResolver implements NodeResolver {
     InetSocketAddress listed = new InetSocketAddress(recent.address(), port);
     // A later lookup may have found another port.
     return listed.equals(lastKnown.computeIfAbsent(node, first -> listed)) ? listed : null;
+  }
+
+  @Override
+  public void handleConnected(String node) {
+    connected.add(node);
   }
 
   private void ask(
@@ -173,6 +183,12 @@ final class EpmdResolver implements NodeResolver {
       return;
     }
     lastKnown.remove(node);
+    if (connected.remove(node)) {
+      // The name was correct. A request for all names would only delay the news of the death.
+      String text = "EPMD at " + Addresses.text(epmd) + " does not know " + node + " any more";
+      result.completeExceptionally(new ConnectException(node, ConnectFailure.NOT_IN_EPMD, text));
+      return;
+    }
     if (registered != null) {
       result.completeExceptionally(notRegistered(name, epmd, List.copyOf(registered.keySet())));
       return;
@@ -185,8 +201,6 @@ final class EpmdResolver implements NodeResolver {
                     notRegistered(name, epmd, failure == null ? sorted(names) : List.of())));
   }
 
-  // This method and the next one use loops, because all nodes of a swarm run them when its leader
-  // has died, most of them for the first time. Streams would take several milliseconds then.
   private static List<String> sorted(List<RegisteredName> names) {
     List<String> sorted = new ArrayList<>();
     for (RegisteredName each : names) {

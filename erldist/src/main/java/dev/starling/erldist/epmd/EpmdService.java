@@ -117,6 +117,11 @@ public final class EpmdService implements NodeResolver {
     return resolver.guess(node);
   }
 
+  @Override
+  public void handleConnected(String node) {
+    resolver.handleConnected(node);
+  }
+
   /**
    * Suggests an address for the host of a node. It is tried after the addresses to which the host
    * name resolves.
