@@ -2,7 +2,6 @@ package dev.starling.core.api;
 
 import dev.starling.core.api.OverlayException.Reason;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Limits on the ids and values of the shared state. All nodes must have the same limits, since they
@@ -94,9 +93,10 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
       return 5 + sizeOfAll(tuple.elements(), depth + 1, maxDepth);
     } else if (value instanceof Value.Dictionary map) {
       long bytes = 5;
-      for (Map.Entry<Value, Value> entry : map.entries().entrySet()) {
-        bytes +=
-            size(entry.getKey(), depth + 1, maxDepth) + size(entry.getValue(), depth + 1, maxDepth);
+      SortedEntries entries = map.sorted();
+      for (int i = 0; i < entries.size(); i++) {
+        bytes += size(entries.keyAt(i), depth + 1, maxDepth);
+        bytes += size(entries.valueAt(i), depth + 1, maxDepth);
       }
       return bytes;
     }

@@ -2,13 +2,13 @@ package dev.starling.core.api;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  * code, which makes each look-up linear.
  */
 final class SortedEntries extends AbstractMap<Value, Value> implements Comparable<SortedEntries> {
+  private static final int FEW_KEYS = 16;
+
   private final Value[] keys;
   private final Value[] values;
 
   /** Indices into {@link #keys}, sorted by key. */
-  private final Integer[] byKey;
+  private final int[] byKey;
 
   /**
    * Sizes in bytes, 0 until they are known. Each write is measured several times on its way through
@@ -40,14 +42,41 @@ final class SortedEntries extends AbstractMap<Value, Value> implements Comparabl
   SortedEntries(Value[] keys, Value[] values) {
     this.keys = keys;
     this.values = values;
-    this.byKey = new Integer[keys.length];
-    Arrays.setAll(byKey, index -> index);
-    Arrays.sort(byKey, Comparator.comparing(index -> keys[index], ValueOrder::compare));
+    this.byKey = keys.length <= FEW_KEYS ? sortFew(keys) : sortMany(keys);
     for (int i = 1; i < byKey.length; i++) {
       if (ValueOrder.compare(keys[byKey[i - 1]], keys[byKey[i]]) == 0) {
         throw new IllegalArgumentException("a map has a key twice: " + abridged(keys[byKey[i]]));
       }
     }
+  }
+
+  /** Sorts by insertion, which takes one pass if the keys arrive in order. */
+  private static int[] sortFew(Value[] keys) {
+    int[] order = new int[keys.length];
+    for (int next = 0; next < keys.length; next++) {
+      int at = next;
+      for (; at > 0 && ValueOrder.compare(keys[order[at - 1]], keys[next]) > 0; at--) {
+        order[at] = order[at - 1];
+      }
+      order[at] = next;
+    }
+    return order;
+  }
+
+  private static int[] sortMany(Value[] keys) {
+    return IntStream.range(0, keys.length)
+        .boxed()
+        .sorted(Comparator.comparing(index -> keys[index], ValueOrder::compare))
+        .mapToInt(Integer::intValue)
+        .toArray();
+  }
+
+  Value keyAt(int index) {
+    return keys[index];
+  }
+
+  Value valueAt(int index) {
+    return values[index];
   }
 
   static SortedEntries copyOf(Map<Value, Value> entries) {

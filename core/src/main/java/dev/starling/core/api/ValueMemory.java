@@ -63,11 +63,13 @@ public final class ValueMemory {
     } else if (value instanceof Value.Tuple tuple) {
       return VALUE_BYTES + LIST_BYTES + bytes(tuple.elements(), depth + 1);
     } else if (value instanceof Value.Dictionary map) {
-      return VALUE_BYTES
-          + MAP_BYTES
-          + REFERENCE_BYTES * map.entries().size()
-          + bytes(map.entries().keySet(), depth + 1)
-          + bytes(map.entries().values(), depth + 1);
+      SortedEntries entries = map.sorted();
+      // Each entry has a key, a value and an index.
+      long bytes = VALUE_BYTES + MAP_BYTES + 3 * REFERENCE_BYTES * entries.size();
+      for (int i = 0; i < entries.size(); i++) {
+        bytes += bytes(entries.keyAt(i), depth + 1) + bytes(entries.valueAt(i), depth + 1);
+      }
+      return bytes;
     }
     return VALUE_BYTES;
   }

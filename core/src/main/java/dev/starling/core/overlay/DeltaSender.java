@@ -96,8 +96,11 @@ final class DeltaSender {
   void sendToTargets(Now now, String origin) {
     for (String node : fanout.targets(origin)) {
       SyncPeer peer = peers.get(node);
-      if (peer != null && pending.add(peer)) {
-        pump(now, peer);
+      if (peer != null) {
+        peer.unsentChanges++;
+        if (pending.add(peer)) {
+          pump(now, peer);
+        }
       }
     }
   }
@@ -143,6 +146,7 @@ final class DeltaSender {
    * send.
    */
   private boolean send(Now now, SyncPeer peer) {
+    peer.unsentChanges = 0;
     if (peer.expectedVector.equals(replica.vector())) {
       peer.hasMore = false;
       peer.wantsAll = false;

@@ -15,6 +15,9 @@ final class FlowControl {
   private static final int BUSY = 20;
   private static final long BUSY_WINDOW_NANOS = 500_000_000;
 
+  /** This many changes are sent without a gap, since waiting for more would save little. */
+  private static final int MANY_CHANGES = 128;
+
   /** Maximum number of unacknowledged messages while a member catches up. Otherwise it is one. */
   private static final int CATCH_UP_WINDOW = 4;
 
@@ -40,7 +43,7 @@ final class FlowControl {
         || (peer.slow && !peer.hasMore)) {
       return syncNanos - sinceNanos;
     }
-    if (peer.hasMore) {
+    if (peer.hasMore || peer.unsentChanges >= MANY_CHANGES) {
       return 0;
     }
     return (rate.last(now) > BUSY ? BUSY_GAP_NANOS : MIN_GAP_NANOS) - sinceNanos;

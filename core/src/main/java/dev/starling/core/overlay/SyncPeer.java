@@ -76,6 +76,9 @@ final class SyncPeer {
   /** Whether it lacks more changes than fit into the last message. */
   boolean hasMore;
 
+  /** How often the store has changed since changes were last sent to it. */
+  int unsentChanges;
+
   long sentNanos;
 
   /** Whether its link is slow. It gets only one message with changes per sync interval. */

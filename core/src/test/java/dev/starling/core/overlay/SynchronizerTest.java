@@ -173,6 +173,17 @@ class SynchronizerTest {
     assertTrue(bench.isConverged());
   }
 
+  @Test
+  void aFullBatchDoesNotWaitForMoreChanges() {
+    startThreeNodes();
+    for (int i = 0; i < 1_000; i++) {
+      bench.put("a", "x" + i, "v" + i);
+    }
+    bench.advance(Duration.ofMillis(40));
+
+    assertTrue(bench.isConverged());
+  }
+
   private long deltasOf(int changes, Duration apart) {
     bench.sent.clear();
     for (int i = 0; i < changes; i++) {

@@ -267,6 +267,8 @@ final class CoreLoop implements CoreAccess {
 
   private void endTurn() {
     endScheduled = false;
+    // Changes of the shared state need not wait for the snapshots.
+    emitEvents();
     Now now = now();
     guard(() -> publish(now));
     guard(() -> awaited.removeIf(condition -> condition.test(core)));

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.api.Value;
+import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
@@ -46,9 +47,9 @@ final class FieldNames {
       if (index == lists.size()) {
         addKeys((MapTerm) ValueCodec.toExactTerm(map));
       }
-      List<Value> row = row(index, map.entries());
+      Term row = row(index, map.entries());
       if (row != null) {
-        return ValueCodec.toExactTerm(new Value.Tuple(row));
+        return row;
       }
     }
     return ValueCodec.toExactTerm(map);
@@ -63,22 +64,22 @@ final class FieldNames {
     lists.add(new ListTerm(keys));
   }
 
-  /** Returns the index and then the values; null if the map has other keys than that list. */
-  private @Nullable List<Value> row(int index, Map<Value, Value> map) {
+  /** Returns a tuple of the index and the values; null if the map has other keys than that list. */
+  private @Nullable Term row(int index, Map<Value, Value> map) {
     List<Value> keys = Objects.requireNonNull(converted.get(index));
     if (keys.size() != map.size()) {
       return null;
     }
-    List<Value> row = new ArrayList<>(1 + keys.size());
-    row.add(Value.of(index));
-    for (Value key : keys) {
-      Value value = map.get(key);
+    Term[] row = new Term[1 + keys.size()];
+    row[0] = IntegerTerm.of(index);
+    for (int i = 0; i < keys.size(); i++) {
+      Value value = map.get(keys.get(i));
       if (value == null) {
         return null;
       }
-      row.add(value);
+      row[1 + i] = ValueCodec.toExactTerm(value);
     }
-    return row;
+    return TupleTerm.wrap(row);
   }
 
   /**

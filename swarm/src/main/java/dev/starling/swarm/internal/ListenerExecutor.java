@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.erldist.callback.BackgroundLogger;
+import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Queue;
@@ -38,6 +39,9 @@ final class ListenerExecutor implements Executor, AutoCloseable {
 
   /** Whether a thread was woken that has not looked for tasks yet. */
   private final AtomicBoolean woken = new AtomicBoolean();
+
+  /** Only for the event loop of {@link #batchedOn}. */
+  private boolean wakeScheduled;
 
   private volatile boolean refused;
 
@@ -86,6 +90,27 @@ final class ListenerExecutor implements Executor, AutoCloseable {
   void executeInternal(Runnable task) {
     waiting.add(task);
     wakeIfNeeded();
+  }
+
+  /**
+   * Returns an executor for many short tasks that an event loop submits in a row. It wakes a thread
+   * once, after the work that waits on the loop. Otherwise that thread would run after each task,
+   * and take the processor from the loop.
+   */
+  Executor batchedOn(EventExecutor loop) {
+    return task -> {
+      waiting.add(forUser(task));
+      if (!loop.inEventLoop() || loop.isShuttingDown()) {
+        wakeIfNeeded();
+      } else if (!wakeScheduled) {
+        wakeScheduled = true;
+        loop.execute(
+            () -> {
+              wakeScheduled = false;
+              wakeIfNeeded();
+            });
+      }
+    };
   }
 
   private void wakeIfNeeded() {

@@ -90,7 +90,7 @@ final class NodeParts {
     this.commanderWatch =
         new CommanderWatch(
             node.name(), loop::topology, System::nanoTime, executor::executeInternal);
-    this.views = views(executor, executor);
+    this.views = views(executor, executor.batchedOn(node.eventLoop()));
     this.beamViews = views(executor::executeInternal, Runnable::run);
     this.permissions =
         new Permissions(

@@ -1,10 +1,16 @@
 package dev.starling.swarm.internal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -32,6 +38,30 @@ class ListenerExecutorTest {
     executor.execute(ran::countDown);
 
     assertTrue(ran.await(10, TimeUnit.SECONDS));
+    executor.close();
+  }
+
+  @Test
+  void tasksOfAnEventLoopStartAfterItsCurrentWorkAlsoIfItEnds() throws Exception {
+    ListenerExecutor executor = new ListenerExecutor(null, "a@127.0.0.1");
+    EventExecutor loop = new DefaultEventExecutor();
+    Executor batched = executor.batchedOn(loop);
+    AtomicInteger submitted = new AtomicInteger();
+    BlockingQueue<Integer> seen = new LinkedBlockingQueue<>();
+    int tasks = 1_000;
+
+    loop.execute(
+        () -> {
+          while (submitted.incrementAndGet() < tasks) {
+            batched.execute(() -> seen.add(submitted.get()));
+          }
+          var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+          batched.execute(() -> seen.add(submitted.get()));
+        });
+
+    for (int i = 0; i < tasks; i++) {
+      assertEquals(tasks, seen.poll(10, TimeUnit.SECONDS));
+    }
     executor.close();
   }
 
