@@ -20,6 +20,8 @@ final class AtomTable {
   /** Multiplication by this constant spreads all bits to the most significant ones. */
   private static final long GOLDEN_RATIO = 0x9e37_79b9_7f4a_7c15L;
 
+  private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
+
   private final @Nullable Atom[] slots = new @Nullable Atom[SLOTS];
 
   /**
@@ -43,6 +45,10 @@ final class AtomTable {
 
   /** Same as {@link #utf8} for a name in ISO 8859-1. */
   Atom latin1(byte[] bytes, int from, int length) {
+    // Most names are short, and ASCII, which is the same in both encodings.
+    if (length <= Long.BYTES && (BigEndian.prefix(bytes, from, length) & HIGH_BITS) == 0) {
+      return utf8(bytes, from, length);
+    }
     for (int i = from; i < from + length; i++) {
       if (bytes[i] < 0) {
         return Atom.of(new String(bytes, from, length, StandardCharsets.ISO_8859_1));
