@@ -1,6 +1,7 @@
 package dev.starling.app;
 
 import dev.starling.app.cli.Cli;
+import dev.starling.app.cli.OptionSections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Help.IParamLabelRenderer;
-import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -56,13 +56,14 @@ public final class ManPages {
       spec.positionalParameters().forEach(each -> page.item(label(labels, each), textOf(each)));
     }
     page.section("OPTIONS");
-    List<OptionSpec> ungrouped = new ArrayList<>(spec.options());
-    spec.argGroups().forEach(group -> ungrouped.removeAll(group.allOptionsNested()));
-    options(page, labels, ungrouped);
-    for (ArgGroupSpec group : spec.argGroups()) {
-      page.subsection(String.format(group.heading()).strip().replaceFirst(":$", ""));
-      options(page, labels, group.allOptionsNested());
-    }
+    OptionSections.of(spec)
+        .forEach(
+            (heading, options) -> {
+              if (!heading.isEmpty()) {
+                page.subsection(heading);
+              }
+              options(page, labels, options);
+            });
 
     if (!children(command).isEmpty()) {
       page.section("COMMANDS");

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.ExecutionException;
+import picocli.CommandLine.IHelpSectionRenderer;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -21,6 +23,8 @@ public final class Cli {
    */
   @SuppressWarnings("deprecation") // Quotes are ordinary characters in values.
   public static CommandLine commandLine(Map<String, String> environment, String... arguments) {
+    // No option has these types, and picocli would load all of them.
+    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     OptionReader options = new OptionReader(environment);
     CommandLine commandLine =
         new CommandLine(new StarlingCommand()) {
@@ -47,6 +51,9 @@ public final class Cli {
     commandLine.setParameterExceptionHandler(errors);
     commandLine.setExecutionExceptionHandler(errors);
     commandLine.setUsageHelpAutoWidth(true);
+    Map<String, IHelpSectionRenderer> sections = commandLine.getHelpSectionMap();
+    sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, new OptionSections());
+    commandLine.setHelpSectionMap(sections);
     return commandLine;
   }
 

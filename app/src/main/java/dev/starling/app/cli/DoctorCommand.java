@@ -10,9 +10,9 @@ import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.SwarmException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
@@ -35,13 +35,13 @@ final class DoctorCommand extends AppCommand {
       description = "Full name of the other node, such as app@host.")
   private @Nullable NodeName node;
 
-  @ArgGroup(validate = false, heading = "%nIdentity:%n")
+  @Mixin(name = "Identity")
   private final IdentityOptions identity = new IdentityOptions();
 
-  @ArgGroup(validate = false, heading = "%nTLS between nodes:%n")
+  @Mixin(name = "TLS between nodes")
   private final TlsOptions tls = new TlsOptions();
 
-  @ArgGroup(validate = false, heading = "%nDiscovery:%n")
+  @Mixin(name = "Discovery")
   private final DiscoveryOptions discovery = new DiscoveryOptions();
 
   private boolean good = true;

@@ -8,8 +8,8 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.SwarmException;
 import java.io.IOException;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 @Command(
     name = "node",
@@ -25,31 +25,31 @@ import picocli.CommandLine.Command;
           + " environment variables are ignored."
     })
 final class NodeCommand extends AppCommand {
-  @ArgGroup(validate = false, heading = "%nIdentity:%n")
+  @Mixin(name = "Identity")
   private final IdentityOptions identity = new IdentityOptions();
 
-  @ArgGroup(validate = false, heading = "%nTLS between nodes:%n")
+  @Mixin(name = "TLS between nodes")
   private final TlsOptions tls = new TlsOptions();
 
-  @ArgGroup(validate = false, heading = "%nDiscovery:%n")
+  @Mixin(name = "Discovery")
   private final DiscoveryOptions discovery = new DiscoveryOptions();
 
-  @ArgGroup(validate = false, heading = "%nHealth:%n")
+  @Mixin(name = "Health")
   private final HealthOptions health = new HealthOptions();
 
-  @ArgGroup(validate = false, heading = "%nTopology:%n")
+  @Mixin(name = "Topology")
   private final TopologyOptions topology = new TopologyOptions();
 
-  @ArgGroup(validate = false, heading = "%nOverlay:%n")
+  @Mixin(name = "Overlay")
   private final OverlayOptions overlay = new OverlayOptions();
 
-  @ArgGroup(validate = false, heading = "%nMessages:%n")
+  @Mixin(name = "Messages")
   private final MessageOptions messages = new MessageOptions();
 
-  @ArgGroup(validate = false, heading = "%nHTTP:%n")
+  @Mixin(name = "HTTP")
   private final HttpOptions http = new HttpOptions();
 
-  @ArgGroup(validate = false, heading = "%nLog:%n")
+  @Mixin(name = "Log")
   private final LogOptions log = new LogOptions();
 
   @Override

@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
@@ -21,7 +20,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.Date;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -169,9 +168,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     var unused = channel.write(withCommonHeaders(head));
   }
 
-  @SuppressWarnings("JavaUtilDate") // Netty's formatter takes no other class.
   private HttpResponse withCommonHeaders(HttpResponse head) {
-    head.headers().set("Date", DateFormatter.format(new Date()));
+    head.headers().set("Date", HttpDate.of(Instant.now()));
     if (!keepAlive) {
       head.headers().set("Connection", "close");
     }
