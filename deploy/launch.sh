@@ -19,8 +19,8 @@ launch() {
     *) flags=(-XX:MaxDirectMemorySize=256m -XX:+ExitOnOutOfMemoryError -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
   if [ -s "$archive" ]; then
-    # Hides the JVM's warnings about the archive.
-    flags+=("-XX:SharedArchiveFile=$archive" -Xlog:disable -Xlog:all=error:stderr)
+    # Hides the messages of a JVM that cannot use the archive, for example with another garbage collector.
+    flags+=("-XX:SharedArchiveFile=$archive" -Xlog:disable "-Xlog:all=error,cds*=off:stderr")
   fi
   # A JVM does not start with two garbage collectors selected.
   [[ ${JAVA_OPTS:-} != *-XX:+Use*GC* ]] || flags+=(-XX:-UseParallelGC -XX:-UseSerialGC)

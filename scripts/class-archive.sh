@@ -13,10 +13,19 @@ trap 'rm -rf "$archive.classes" "$home"' EXIT
 export ERL_EPMD_PORT=$((20000 + RANDOM % 10000)) HOME=$home
 unset XDG_CONFIG_HOME
 
+if "$java" -XX:AOTMode=off -version >/dev/null 2>&1; then
+  # From JDK 24 on, the archive is an ahead-of-time cache, whose classes are already linked (JEP 483). The JVM accepts it
+  # in place of an archive.
+  record=(-XX:AOTMode=record "-XX:AOTConfiguration=$archive.classes")
+  write=(-XX:AOTMode=create "-XX:AOTConfiguration=$archive.classes" "-XX:AOTCache=$archive")
+else
+  record=("-XX:DumpLoadedClassList=$archive.classes")
+  write=(-Xshare:dump "-XX:SharedClassListFile=$archive.classes" "-XX:SharedArchiveFile=$archive")
+fi
+
 # Listing the classes and writing them are separate steps because JDK 17 sometimes crashes when the process that loaded
-# the classes also writes the archive (JDK-8274944).
-"$java" "${quiet[@]}" -XX:TieredStopAtLevel=1 "-XX:DumpLoadedClassList=$archive.classes" \
-  -cp "$jar" dev.starling.app.WarmUp
-"$java" "${quiet[@]}" -Xshare:dump "-XX:SharedClassListFile=$archive.classes" "-XX:SharedArchiveFile=$archive" \
-  -cp "$jar"
+# the classes also writes the archive (JDK-8274944). Without the optimizing compiler, the cache gets no profiles of
+# methods, which would make a JVM compile them during its start.
+"$java" "${quiet[@]}" -XX:TieredStopAtLevel=1 "${record[@]}" -cp "$jar" dev.starling.app.WarmUp
+"$java" "${quiet[@]}" "${write[@]}" -cp "$jar"
 "$java" "${quiet[@]}" -Xshare:on "-XX:SharedArchiveFile=$archive" -jar "$jar" --version
