@@ -111,11 +111,15 @@ public final class SessionManager implements Timed {
 
   /** A dial started by {@link Transport#dial} failed. */
   public void handleDialFailed(Now now, String node, DialFailure failure, String detail) {
+    long dialedNanos = connector.selection().dialedNanos(now, node);
     connector.handleDialFailed(now, node, failure, detail);
     if (sessions.contains(node) || failure == DialFailure.SUPERSEDED) {
       return;
     }
     view.handleDialFailed(node);
+    if (monitor.hasJoinedAfter(node, dialedNanos)) {
+      return; // The failure may concern an earlier process of that node.
+    }
     if (failure.confirmsDeath()) {
       DownReason reason =
           failure == DialFailure.NAME_GONE ? DownReason.NAME_GONE : DownReason.REFUSED;

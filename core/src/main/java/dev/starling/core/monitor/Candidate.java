@@ -58,6 +58,9 @@ final class Candidate {
    */
   boolean retriedAtOnce;
 
+  /** When its last dial began; null if there was none. */
+  @Nullable Long dialedNanos;
+
   long connectedNanos;
   long nextDialNanos;
   @Nullable DialFailure lastFailure;

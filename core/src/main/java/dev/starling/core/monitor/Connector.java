@@ -391,6 +391,7 @@ public final class Connector implements Timed {
       if (!dropIfUnwanted(now, candidate)) {
         enter(candidate, Candidate.State.DIALING);
         candidate.urgent = false;
+        candidate.dialedNanos = now.nanos();
         startedDials++;
         effects.dial(candidate.node);
       }

@@ -154,6 +154,12 @@ public final class DialSelection {
     return candidate != null && candidate.state == Candidate.State.CONNECTED;
   }
 
+  /** Returns when the last dial to a node began; the current time if there was none. */
+  public long dialedNanos(Now now, String node) {
+    Candidate candidate = candidates.get(node);
+    return candidate == null || candidate.dialedNanos == null ? now.nanos() : candidate.dialedNanos;
+  }
+
   private Candidate member(Now now, String node) {
     Candidate candidate = candidates.computeIfAbsent(node, Candidate::new);
     if (!candidate.listed) {

@@ -15,6 +15,7 @@ final class MonitoredNode {
   final String node;
   final long creation;
   final long joinedAtMillis;
+  final long joinedNanos;
 
   /**
    * Members that asked this node for a probe, and wait for the next answer. At most {@link
@@ -81,6 +82,7 @@ final class MonitoredNode {
     this.node = peer.node();
     this.creation = peer.creation();
     this.joinedAtMillis = now.epochMillis();
+    this.joinedNanos = now.nanos();
     this.lastSeenMillis = now.epochMillis();
     this.lastSignNanos = now.nanos();
     this.trafficNanos = now.nanos();

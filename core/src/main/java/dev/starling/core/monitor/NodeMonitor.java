@@ -197,6 +197,12 @@ public final class NodeMonitor implements MembershipView, Timed {
     }
   }
 
+  /** Returns whether the current process of a node became a member after that time. */
+  public boolean hasJoinedAfter(String node, long nanos) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.joinedNanos - nanos > 0;
+  }
+
   /** The process of a node has certainly ended. Ignored if the node is connected. */
   public void handleConfirmedDown(Now now, String node, DownReason reason) {
     MonitoredNode member = members.get(node);
