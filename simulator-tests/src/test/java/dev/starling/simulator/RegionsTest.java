@@ -19,7 +19,11 @@ class RegionsTest {
   void swarmInThreeRegionsSurvivesAPartitionWithFewConnections() {
     RegionsScenario swarm = new RegionsScenario(7, NODES);
 
-    check("form", swarm.form(), cost -> cost.seconds() < 15 && cost.commanders() == 1);
+    check(
+        "form",
+        swarm.form(),
+        cost ->
+            cost.seconds() < 15 && cost.commanders() == 1 && cost.connections() < MAX_NEIGHBORS);
     check("settle", swarm.idle(SETTLED), cost -> cost.commanders() == 1);
     check(
         "idle",
