@@ -24,8 +24,7 @@ else
 fi
 
 # Listing the classes and writing them are separate steps because JDK 17 sometimes crashes when the process that loaded
-# the classes also writes the archive (JDK-8274944). Without the optimizing compiler, the cache gets no profiles of
-# methods, which would make a JVM compile them during its start.
+# the classes also writes the archive (JDK-8274944).
 "$java" "${quiet[@]}" -XX:TieredStopAtLevel=1 "${record[@]}" -cp "$jar" dev.starling.app.WarmUp
 "$java" "${quiet[@]}" "${write[@]}" -cp "$jar"
 "$java" "${quiet[@]}" -Xshare:on "-XX:SharedArchiveFile=$archive" -jar "$jar" --version

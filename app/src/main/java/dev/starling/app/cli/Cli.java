@@ -23,7 +23,7 @@ public final class Cli {
    */
   @SuppressWarnings("deprecation") // Quotes are ordinary characters in values.
   public static CommandLine commandLine(Map<String, String> environment, String... arguments) {
-    // No option has these types, and picocli would load all of them.
+    // Skips the converters for java.sql and java.time. No option needs them, and they load slowly.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     OptionReader options = new OptionReader(environment);
     CommandLine commandLine =

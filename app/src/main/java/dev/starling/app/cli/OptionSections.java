@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * Lists the options of a command under headings. A mixin whose name starts with a capital letter is
  * a section, and its name is the heading. The argument groups of picocli would do the same, but
- * take a tenth of the time in which a node starts.
+ * they slow down the start of a node.
  */
 public final class OptionSections implements IHelpSectionRenderer {
   OptionSections() {}

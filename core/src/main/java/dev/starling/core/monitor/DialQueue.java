@@ -100,8 +100,8 @@ final class DialQueue {
   }
 
   /**
-   * A candidate is about to be connected, or its dial has failed. If that ends its {@link
-   * FirstDial}, the next one is due.
+   * Called when a candidate connects or its dial fails, before its state changes. If that was its
+   * first dial, the next delayed {@link FirstDial} becomes due.
    */
   void handleTried(long nowNanos, Candidate candidate) {
     if (!candidate.isUntriedStranger() || candidate.nextDialNanos - nowNanos > 0) {

@@ -11,7 +11,7 @@ final class FirstDial {
   /** Number of untried candidates that are dialed without a delay. */
   static final int AT_ONCE = 4;
 
-  /** Maximum delay of the others. Dials to hosts that are down take much longer to fail. */
+  /** Maximum delay of a first dial, so that dials to dead hosts cannot block it for long. */
   static final long MAX_DELAY_NANOS = 1_000_000_000;
 
   private FirstDial() {}

@@ -76,7 +76,7 @@ final class SyncPeer {
   /** Whether it lacks more changes than fit into the last message. */
   boolean hasMore;
 
-  /** How often the store has changed since changes were last sent to it. */
+  /** Number of changes since the last delta that was sent to this member. */
   int unsentChanges;
 
   long sentNanos;

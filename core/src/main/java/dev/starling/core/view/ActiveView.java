@@ -22,8 +22,9 @@ final class ActiveView implements Timed, DistantMembers {
   private static final long TICK_NANOS = 1_000_000_000;
 
   /**
-   * The rings on which a node selects neighbors until the swarm first stops growing. Nodes that it
-   * has not discovered yet replace most of them. Two rings are the fewest with short paths.
+   * Number of rings that a new node uses until the swarm stops growing. More would waste
+   * connections, because nodes that are discovered later replace most neighbors. One ring would
+   * make paths long.
    */
   private static final int FIRST_RINGS = 2;
 
@@ -304,7 +305,7 @@ final class ActiveView implements Timed, DistantMembers {
   }
 
   /** Returns whether there are neighbors, and none of them has failed. */
-  private boolean areOnRings(Set<String> neighbors, List<String> untried) {
+  private boolean areAllAlive(Set<String> neighbors, List<String> untried) {
     for (String node : neighbors) {
       Member member = table.get(node);
       boolean expected = connections.nodes().contains(node) || untried.contains(node);
@@ -329,7 +330,7 @@ final class ActiveView implements Timed, DistantMembers {
     boolean foundAllAtOnce = rings.size() == firstSize;
     if (!growing || foundAllAtOnce) {
       neighbors = rings.neighbors();
-    } else if (!areOnRings(neighbors, untried)) {
+    } else if (!areAllAlive(neighbors, untried)) {
       neighbors = rings.neighbors(hasStoppedGrowing ? config.rings() : FIRST_RINGS);
     }
     firstSize = firstSize == 0 ? rings.size() : firstSize;

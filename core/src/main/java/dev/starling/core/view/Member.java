@@ -27,7 +27,7 @@ final class Member {
   /** Whether this node has offered the record to others since it found a path. */
   boolean offered;
 
-  /** The highest term with which this node has sent the record to others unasked. */
+  /** The highest term of this member that this node has pushed to its neighbors. */
   long sentTerm;
 
   /** Whether the other protocols know the record and the path. */

@@ -57,7 +57,7 @@ final class Rings {
     return neighbors(nearest.length / 2);
   }
 
-  /** Returns the neighbors on at most this many rings. */
+  /** Returns the neighbors on the first {@code rings} rings. */
   Set<String> neighbors(int rings) {
     Set<String> neighbors = new HashSet<>();
     for (int i = 0; i < Math.min(2 * rings, nearest.length); i++) {

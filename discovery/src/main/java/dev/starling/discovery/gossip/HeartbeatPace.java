@@ -11,7 +11,7 @@ import java.util.Map;
  * <p>Source: the report interval of RTCP, RFC 3550, section 6.2.
  */
 final class HeartbeatPace {
-  /** Among this many other nodes, no heartbeat is skipped. */
+  /** Up to this number of other nodes, no heartbeat is skipped. */
   static final int FEW_SENDERS = 32;
 
   /**
@@ -25,7 +25,7 @@ final class HeartbeatPace {
   /** A sender counts from its second heartbeat on, so that a flood of names silences nobody. */
   private record Sender(long heardNanos, boolean counts) {}
 
-  /** By the hash of their heartbeat, which is always the same. */
+  /** The key is the hash of the heartbeat, since a node always sends the same bytes. */
   private final Map<Integer, Sender> senders = new BoundedMap<>(SightingFilter.MAX_NAMES, true);
 
   private boolean nextRequired;
@@ -36,7 +36,7 @@ final class HeartbeatPace {
     senders.put(hash, new Sender(nowNanos, senders.containsKey(hash)));
   }
 
-  /** The next heartbeat is not skipped, because it may reach nodes that do not know this one. */
+  /** Forces the next heartbeat, for a new BEAM node or a new network interface. */
   void requireNext() {
     nextRequired = true;
   }

@@ -40,7 +40,7 @@ final class ListenerExecutor implements Executor, AutoCloseable {
   /** Whether a thread was woken that has not looked for tasks yet. */
   private final AtomicBoolean woken = new AtomicBoolean();
 
-  /** Only for the event loop of {@link #batchedOn}. */
+  /** Whether {@link #batchedOn} has scheduled a wake-up. Only its event loop uses this field. */
   private boolean wakeScheduled;
 
   private volatile boolean refused;
