@@ -18,24 +18,18 @@ import io.netty.buffer.Unpooled;
 public final class TermDecoder {
   private final TermLimits limits;
 
-  private final byte[] window = new byte[TermInput.WINDOW_BYTES];
-  private final AtomTable atoms = new AtomTable();
+  private final TermInput in;
+  private final TermReader reader;
 
   public TermDecoder(TermLimits limits) {
     this.limits = limits;
+    this.in = new TermInput(limits.maxElements());
+    this.reader = new TermReader(in, limits.maxDepth());
   }
 
-  /**
-   * Each term has an input of its own. A new object costs less than the write barriers of the
-   * garbage collector for an old one.
-   */
-  private TermInput open(ByteBuf bytes) {
-    return new TermInput(bytes, window, limits.maxElements());
-  }
-
-  private Term read(TermInput in) throws TermFormatException {
-    Term term = new TermReader(in, atoms, limits.maxDepth()).read();
-    in.finish();
+  private Term read(ByteBuf bytes) throws TermFormatException {
+    Term term = reader.read();
+    bytes.readerIndex(bytes.readerIndex() + in.offset());
     return term;
   }
 
@@ -44,7 +38,12 @@ public final class TermDecoder {
    * the reader index is unspecified.
    */
   public Term decode(ByteBuf bytes) throws TermFormatException {
-    return read(open(bytes));
+    in.open(bytes);
+    try {
+      return read(bytes);
+    } finally {
+      in.close();
+    }
   }
 
   /**
@@ -52,23 +51,24 @@ public final class TermDecoder {
    * index past them. After an error, the reader index is unspecified.
    */
   public Term decodeExternal(ByteBuf bytes) throws TermFormatException {
-    TermInput in = open(bytes);
-    int version = in.u8();
-    if (version != Tag.VERSION) {
-      throw in.fail("a term begins with the version byte 131, not with " + version);
+    in.open(bytes);
+    try {
+      int version = in.u8();
+      if (version != Tag.VERSION) {
+        throw in.fail("a term begins with the version byte 131, not with " + version);
+      }
+      return in.nextIs(Tag.COMPRESSED) ? readCompressed(bytes) : read(bytes);
+    } finally {
+      in.close();
     }
-    if (!in.nextIs(Tag.COMPRESSED)) {
-      return read(in);
-    }
-    in.tag();
-    byte[] inflated = Inflation.inflate(in, limits.maxInflatedBytes());
-    in.finish();
-    return readInflated(inflated);
   }
 
-  private Term readInflated(byte[] inflated) throws TermFormatException {
-    TermInput in = open(Unpooled.wrappedBuffer(inflated));
-    Term term = read(in);
+  private Term readCompressed(ByteBuf bytes) throws TermFormatException {
+    in.tag();
+    byte[] inflated = Inflation.inflate(in, limits.maxInflatedBytes());
+    bytes.skipBytes(in.offset());
+    in.close(); // The same reader continues with the inflated bytes.
+    Term term = decode(Unpooled.wrappedBuffer(inflated));
     if (in.remaining() > 0) {
       throw in.fail(in.remaining() + " bytes follow the compressed term");
     }

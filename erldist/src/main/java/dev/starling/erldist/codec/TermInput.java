@@ -3,6 +3,7 @@ package dev.starling.erldist.codec;
 import dev.starling.erldist.bytes.BigEndian;
 import dev.starling.erldist.term.Atom;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -14,24 +15,25 @@ import java.util.Arrays;
  * expect. Allocation therefore stays proportional to the input, whatever sizes a peer declares and
  * however it nests them.
  *
- * <p>Reads use an array: the array of a heap buffer, or a window of a few KiB that moves along a
- * direct buffer. Reading direct memory value by value would be several times slower. Long binaries
- * are copied without the window.
+ * <p>Reads use a window of a few KiB that moves along the source. Reading direct memory value by
+ * value would be several times slower. Long binaries are copied without the window.
  */
 final class TermInput {
   static final int WINDOW_BYTES = 8 * 1024;
 
   private final int maxElements;
+  private final byte[] window = new byte[WINDOW_BYTES];
 
-  private final ByteBuf source;
+  private final ByteBuf wrappedWindow = Unpooled.wrappedBuffer(window);
 
-  /** The index in the source of the first byte. Offsets are relative to it. */
-  private final int sourceStart;
+  /**
+   * The whole input. Changes only for input that is longer than the window, because the garbage
+   * collector makes it expensive to store a reference in an old object.
+   */
+  private ByteBuf source = wrappedWindow;
 
   /** The offset after the last readable byte. */
-  private final int end;
-
-  private final byte[] window;
+  private int end;
 
   /** The offset of the byte at index 0 of the window. */
   private int windowOffset;
@@ -39,39 +41,39 @@ final class TermInput {
   private int position;
   private int windowEnd;
 
-  private int tag = TermFormatException.NO_TAG;
+  private int tag;
   private int tagOffset;
 
   /** The number of elements that open containers still expect. Initially 1, for the term itself. */
-  private long expectedElements = 1;
+  private long expectedElements;
 
   private long elements;
 
-  /**
-   * Begins to read the readable bytes of {@code source}, which contain one term.
-   *
-   * @param spare the window if the source has no array
-   */
-  TermInput(ByteBuf source, byte[] spare, int maxElements) {
-    this.source = source;
+  TermInput(int maxElements) {
     this.maxElements = maxElements;
-    sourceStart = source.readerIndex();
-    end = source.readableBytes();
-    if (source.hasArray()) {
-      window = source.array();
-      position = source.arrayOffset() + sourceStart;
-      windowEnd = position + end;
-      windowOffset = -position;
-    } else {
-      window = spare;
-      windowEnd = Math.min(spare.length, end);
-      source.getBytes(sourceStart, spare, 0, windowEnd);
+  }
+
+  /** Begins to read a term from the readable bytes of a buffer, whose indexes do not change. */
+  void open(ByteBuf bytes) {
+    end = bytes.readableBytes();
+    windowOffset = 0;
+    position = 0;
+    windowEnd = Math.min(WINDOW_BYTES, end);
+    tag = TermFormatException.NO_TAG;
+    tagOffset = 0;
+    expectedElements = 1;
+    elements = 0;
+    bytes.getBytes(bytes.readerIndex(), window, 0, windowEnd);
+    if (end > WINDOW_BYTES) {
+      source = bytes.slice();
     }
   }
 
-  /** Advances the source past the bytes that were read. */
-  void finish() {
-    source.readerIndex(sourceStart + offset());
+  /** Drops the reference to the input. */
+  void close() {
+    if (end > WINDOW_BYTES) {
+      source = wrappedWindow;
+    }
   }
 
   /** Returns the number of bytes read. */
@@ -175,7 +177,7 @@ final class TermInput {
     byte[] bytes = new byte[(int) length];
     int inWindow = windowEnd - position;
     System.arraycopy(window, position, bytes, 0, inWindow);
-    source.getBytes(sourceStart + offset() + inWindow, bytes, inWindow, bytes.length - inWindow);
+    source.getBytes(offset() + inWindow, bytes, inWindow, bytes.length - inWindow);
     skipChecked(bytes.length);
     return bytes;
   }
@@ -183,7 +185,7 @@ final class TermInput {
   /** Returns a copy of the bytes read since {@code from}, an earlier {@link #offset}. */
   byte[] bytesSince(int from) {
     byte[] bytes = new byte[offset() - from];
-    source.getBytes(sourceStart + from, bytes);
+    source.getBytes(from, bytes);
     return bytes;
   }
 
@@ -221,7 +223,7 @@ final class TermInput {
    * used.
    */
   ByteBuffer rest() {
-    return source.nioBuffer(sourceStart + offset(), remaining());
+    return source.nioBuffer(offset(), remaining());
   }
 
   void skip(int length) throws TermFormatException {
@@ -254,8 +256,8 @@ final class TermInput {
     }
     windowOffset += position;
     position = 0;
-    windowEnd = Math.min(window.length, end - windowOffset);
-    source.getBytes(sourceStart + windowOffset, window, 0, windowEnd);
+    windowEnd = Math.min(WINDOW_BYTES, end - windowOffset);
+    source.getBytes(windowOffset, window, 0, windowEnd);
   }
 
   private TermFormatException cutShort(long length) {

@@ -15,52 +15,69 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads one term. Containers are read recursively, up to a maximum depth. A list whose tail is
- * another list, as C nodes may send, is read in a loop.
+ * Reads terms, one at a time. Containers are read recursively, up to a maximum depth. A list whose
+ * tail is another list, as C nodes may send, is read in a loop.
  */
 final class TermReader {
   /** Maximum nesting of funs. Each fun copies its bytes, those of the funs inside it included. */
   private static final int MAX_FUN_DEPTH = 32;
 
   private final TermInput in;
-  private final AtomTable atoms;
+  private final AtomTable atoms = new AtomTable();
   private final int maxDepth;
   private int funDepth;
 
-  TermReader(TermInput in, AtomTable atoms, int maxDepth) {
+  TermReader(TermInput in, int maxDepth) {
     this.in = in;
-    this.atoms = atoms;
     this.maxDepth = maxDepth;
   }
 
   Term read() throws TermFormatException {
-
+    funDepth = 0;
+    if (in.nextIs(Tag.SMALL_TUPLE)) { // as nearly all messages
+      in.elementTag();
+      return tuple(in.u8(), 0);
+    }
     return read(0);
   }
 
   private Term read(int depth) throws TermFormatException {
-    int tag = in.elementTag();
+    return read(1, depth)[0];
+  }
+
+  /**
+   * Reads several terms. The loop reads the most frequent ones itself: a method for them would be
+   * too large for the JIT compiler to inline.
+   */
+  private Term[] read(long count, int depth) throws TermFormatException {
+    Term[] terms = new Term[(int) count];
+    for (int i = 0; i < terms.length; i++) {
+      int tag = in.elementTag();
+      terms[i] =
+          switch (tag) {
+            case Tag.SMALL_ATOM_UTF8 -> in.utf8Atom(atoms, in.u8());
+            case Tag.ATOM -> in.latin1Atom(atoms, in.u16());
+            case Tag.BINARY -> BinaryTerm.wrap(in.bytes(in.u32()));
+            case Tag.SMALL_INTEGER -> IntegerTerm.of(in.u8());
+            case Tag.INTEGER -> IntegerTerm.of(in.i32());
+            case Tag.NEW_FLOAT -> Scalars.newFloat(in);
+            default -> readOther(tag, depth);
+          };
+    }
+    return terms;
+  }
+
+  private Term readOther(int tag, int depth) throws TermFormatException {
     return switch (tag) {
-      case Tag.SMALL_INTEGER -> IntegerTerm.of(in.u8());
-      case Tag.INTEGER -> IntegerTerm.of(in.i32());
-      case Tag.SMALL_ATOM_UTF8, Tag.ATOM_UTF8, Tag.SMALL_ATOM, Tag.ATOM ->
-          IdentifierReader.atom(in, atoms, tag);
-      case Tag.BINARY -> BinaryTerm.wrap(in.bytes(in.u32()));
       case Tag.SMALL_TUPLE -> tuple(in.u8(), depth);
       case Tag.LARGE_TUPLE -> tuple(in.u32(), depth);
       case Tag.NIL -> ListTerm.EMPTY;
       case Tag.LIST -> list(depth);
       case Tag.STRING -> ListTerm.wrapBytes(in.bytes(in.u16()));
       case Tag.MAP -> map(depth);
-      case Tag.NEW_FLOAT -> Scalars.newFloat(in);
       case Tag.SMALL_BIG -> Scalars.big(in, in.u8());
       case Tag.LARGE_BIG -> Scalars.big(in, in.u32());
-      default -> readRare(tag, depth);
-    };
-  }
-
-  private Term readRare(int tag, int depth) throws TermFormatException {
-    return switch (tag) {
+      case Tag.ATOM_UTF8, Tag.SMALL_ATOM -> IdentifierReader.atom(in, atoms, tag);
       case Tag.FLOAT -> Scalars.oldFloat(in);
       case Tag.BIT_BINARY -> Scalars.bitBinary(in);
       case Tag.NEW_PID, Tag.PID -> IdentifierReader.pid(in, atoms, tag);
@@ -82,21 +99,14 @@ final class TermReader {
   private Term tuple(long arity, int depth) throws TermFormatException {
     checkDepth(depth, arity);
     in.expectElements(arity);
-    Term[] elements = new Term[(int) arity];
-    for (int i = 0; i < elements.length; i++) {
-      elements[i] = read(depth + 1);
-    }
-    return TupleTerm.wrap(elements);
+    return TupleTerm.wrap(read(arity, depth + 1));
   }
 
   private Term list(int depth) throws TermFormatException {
     long count = in.u32();
     checkDepth(depth, count);
     in.expectElements(count + 1);
-    Term[] elements = new Term[(int) count];
-    for (int i = 0; i < elements.length; i++) {
-      elements[i] = read(depth + 1);
-    }
+    Term[] elements = read(count, depth + 1);
     if (in.nextIs(Tag.NIL)) {
       in.elementTag();
       return ListTerm.wrap(elements);
@@ -131,10 +141,7 @@ final class TermReader {
     long count = in.u32();
     checkDepth(depth, count);
     in.expectElements(2 * count);
-    Term[] pairs = new Term[(int) (2 * count)];
-    for (int i = 0; i < pairs.length; i++) {
-      pairs[i] = read(depth + 1);
-    }
+    Term[] pairs = read(2 * count, depth + 1);
     try {
       return MapTerm.wrap(pairs);
     } catch (IllegalArgumentException e) {

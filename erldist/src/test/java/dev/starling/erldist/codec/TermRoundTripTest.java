@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
@@ -79,6 +80,24 @@ class TermRoundTripTest {
     assertEquals(0, heap.readableBytes() + direct.readableBytes());
     heap.release();
     direct.release();
+  }
+
+  @Test
+  void aDecoderKeepsNothingOfATermThatWasCutShort() throws Exception {
+    RandomTerms terms = new RandomTerms(5);
+    Random random = new Random(6);
+    TermDecoder decoder = new TermDecoder(TermLimits.DEFAULT);
+    for (int i = 0; i < COUNT / 5; i++) {
+      Term padding = BinaryTerm.wrap(new byte[i % 2 * TermInput.WINDOW_BYTES]);
+      Term term = TupleTerm.of(padding, terms.next(4));
+      ByteBuf whole = Unpooled.buffer();
+      TermEncoder.encode(term, whole);
+      ByteBuf part = whole.copy(0, random.nextInt(whole.readableBytes()));
+
+      assertEquals(term, decoder.decode(whole));
+      assertThrows(TermFormatException.class, () -> decoder.decode(part));
+      part.release();
+    }
   }
 
   @Test
