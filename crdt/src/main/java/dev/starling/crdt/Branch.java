@@ -20,8 +20,18 @@ final class Branch extends TrieNode {
   private final long sumHigh;
   private final long sumLow;
 
+  /** The sum of {@link #weighted} over all children; see {@link #differingChildren}. */
+  private final int weightedSum;
+
   private Branch(
-      int bitmap, TrieNode[] children, int keys, int dots, long bytes, long sumHigh, long sumLow) {
+      int bitmap,
+      TrieNode[] children,
+      int keys,
+      int dots,
+      long bytes,
+      long sumHigh,
+      long sumLow,
+      int weightedSum) {
     this.bitmap = bitmap;
     this.children = children;
     this.keys = keys;
@@ -29,6 +39,12 @@ final class Branch extends TrieNode {
     this.bytes = bytes;
     this.sumHigh = sumHigh;
     this.sumLow = sumLow;
+    this.weightedSum = weightedSum;
+  }
+
+  /** Returns a part of a digest times the position of the lowest of some bits, with overflow. */
+  private static int weighted(int bits, long sumHigh) {
+    return Integer.numberOfTrailingZeros(bits) * (int) sumHigh;
   }
 
   /**
@@ -52,14 +68,18 @@ final class Branch extends TrieNode {
     long bytes = 0;
     long sumHigh = 0;
     long sumLow = 0;
+    int weightedSum = 0;
+    int rest = bitmap;
     for (TrieNode child : children) {
+      weightedSum += weighted(rest, child.sumHigh());
+      rest &= rest - 1;
       keys += child.keys();
       dots += child.dots();
       bytes += child.bytes();
       sumHigh += child.sumHigh();
       sumLow += child.sumLow();
     }
-    return new Branch(bitmap, children, keys, dots, bytes, sumHigh, sumLow);
+    return new Branch(bitmap, children, keys, dots, bytes, sumHigh, sumLow, weightedSum);
   }
 
   /**
@@ -77,6 +97,7 @@ final class Branch extends TrieNode {
     private long bytes;
     private long sumHigh;
     private long sumLow;
+    private int weightedSum;
 
     /**
      * @param bits the positions that may have a child in the result
@@ -89,6 +110,7 @@ final class Branch extends TrieNode {
       this.bytes = base.bytes;
       this.sumHigh = base.sumHigh;
       this.sumLow = base.sumLow;
+      this.weightedSum = base.weightedSum;
     }
 
     /**
@@ -112,6 +134,7 @@ final class Branch extends TrieNode {
         bytes -= before.bytes();
         sumHigh -= before.sumHigh();
         sumLow -= before.sumLow();
+        weightedSum -= weighted(bit, before.sumHigh());
       }
       if (after != null) {
         keys += after.keys();
@@ -119,6 +142,7 @@ final class Branch extends TrieNode {
         bytes += after.bytes();
         sumHigh += after.sumHigh();
         sumLow += after.sumLow();
+        weightedSum += weighted(bit, after.sumHigh());
       }
     }
 
@@ -137,7 +161,7 @@ final class Branch extends TrieNode {
         return children[0];
       }
       TrieNode[] all = size == children.length ? children : Arrays.copyOf(children, size);
-      return new Branch(bitmap, all, keys, dots, bytes, sumHigh, sumLow);
+      return new Branch(bitmap, all, keys, dots, bytes, sumHigh, sumLow, weightedSum);
     }
   }
 
@@ -168,6 +192,53 @@ final class Branch extends TrieNode {
     return children[index(bit)];
   }
 
+  @Nullable TrieNode childOrNull(int bit) {
+    return (bitmap & bit) == 0 ? null : child(bit);
+  }
+
+  /**
+   * Returns the bits at which the children of two branches have different dots.
+   *
+   * <p>Reading a child usually misses the processor's cache, so this method reads few. It subtracts
+   * the difference of each child that it finds from that of the digests, and stops when none is
+   * left. If one child causes the rest, the weighted sums show which one. The result does not
+   * depend on that guess being right.
+   */
+  int differingChildren(Branch that) {
+    long high = sumHigh - that.sumHigh;
+    long low = sumLow - that.sumLow;
+    int weighted = weightedSum - that.weightedSum;
+    int unread = bitmap | that.bitmap;
+    int differing = 0;
+    int guessed = guess(unread, high, weighted);
+    while ((high | low) != 0 && unread != 0) {
+      int bit = guessed != 0 ? guessed : Integer.lowestOneBit(unread);
+      unread &= ~bit;
+      guessed = 0;
+      TrieNode one = childOrNull(bit);
+      TrieNode other = that.childOrNull(bit);
+      if (one == null || other == null || !one.sameDots(other)) {
+        differing |= bit;
+        long childHigh = (one == null ? 0 : one.sumHigh()) - (other == null ? 0 : other.sumHigh());
+        high -= childHigh;
+        low -= (one == null ? 0 : one.sumLow()) - (other == null ? 0 : other.sumLow());
+        weighted -= weighted(bit, childHigh);
+        guessed = guess(unread, high, weighted);
+      }
+    }
+    return differing;
+  }
+
+  /** Returns the first of these bits whose child alone would explain both differences, or 0. */
+  private static int guess(int bits, long high, int weighted) {
+    for (int rest = bits; rest != 0; rest &= rest - 1) {
+      if (weighted(rest, high) == weighted) {
+        return Integer.lowestOneBit(rest);
+      }
+    }
+    return 0;
+  }
+
   private int index(int bit) {
     return Integer.bitCount(bitmap & (bit - 1));
   }
@@ -188,16 +259,20 @@ final class Branch extends TrieNode {
     if (children.length == 1 && !(child instanceof Branch)) {
       return child;
     }
-    TrieNode[] next = children.clone();
+    // Until the optimizing compiler has run, clone() is a slow call into the JVM.
+    TrieNode[] next = new TrieNode[children.length];
+    System.arraycopy(children, 0, next, 0, next.length);
     next[index] = child;
+    long moreHigh = child.sumHigh() - old.sumHigh();
     return new Branch(
         bitmap,
         next,
         keys - old.keys() + child.keys(),
         dots - old.dots() + child.dots(),
         bytes - old.bytes() + child.bytes(),
-        sumHigh - old.sumHigh() + child.sumHigh(),
-        sumLow - old.sumLow() + child.sumLow());
+        sumHigh + moreHigh,
+        sumLow - old.sumLow() + child.sumLow(),
+        weightedSum + weighted(bit, moreHigh));
   }
 
   private Branch inserted(int bit, int index, TrieNode child) {
@@ -212,7 +287,8 @@ final class Branch extends TrieNode {
         dots + child.dots(),
         bytes + child.bytes(),
         sumHigh + child.sumHigh(),
-        sumLow + child.sumLow());
+        sumLow + child.sumLow(),
+        weightedSum + weighted(bit, child.sumHigh()));
   }
 
   private @Nullable TrieNode removed(int bit, int index) {

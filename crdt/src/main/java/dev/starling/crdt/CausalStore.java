@@ -1,7 +1,6 @@
 package dev.starling.crdt;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -252,7 +251,7 @@ public final class CausalStore<K, V> {
       result[size++] = new StampedLeaf(change.key(), hash, change.dot(), change.stamp(), value);
     }
     return new CausalStore<>(
-        live.with(hash, Arrays.copyOf(result, size)),
+        live.withFirst(hash, result, size),
         seen.with(change.dot().replica(), change.dot().counter()));
   }
 
@@ -336,9 +335,7 @@ public final class CausalStore<K, V> {
             new StampedLeaf(write.key(), hash, write.dot(), write.stamp(), write.value());
       }
     }
-    return size == existing.length && kept == size
-        ? trie
-        : trie.with(hash, Arrays.copyOf(group, size));
+    return size == existing.length && kept == size ? trie : trie.withFirst(hash, group, size);
   }
 
   private boolean survives(

@@ -71,8 +71,7 @@ final class DotTrie {
     TrieNode node = root;
     int shift = 0;
     while (node instanceof Branch branch) {
-      int bit = Branch.bit(hash, shift);
-      node = (branch.bitmap & bit) == 0 ? null : branch.child(bit);
+      node = branch.childOrNull(Branch.bit(hash, shift));
       shift += Branch.BITS;
     }
     return node == null || node.hash() != hash ? NONE : leaves(node);
@@ -94,6 +93,11 @@ final class DotTrie {
     return of(with(root, 0, hash, Bucket.of(leaves)));
   }
 
+  /** Same as {@link #with(int, Leaf...)} for the first {@code size} leaves of an array. */
+  DotTrie withFirst(int hash, Leaf[] leaves, int size) {
+    return size == 1 ? of(with(root, 0, hash, leaves[0])) : with(hash, Arrays.copyOf(leaves, size));
+  }
+
   private DotTrie of(@Nullable TrieNode newRoot) {
     return newRoot == root ? this : newRoot == null ? EMPTY : new DotTrie(newRoot);
   }
@@ -105,8 +109,7 @@ final class DotTrie {
     }
     if (node instanceof Branch branch) {
       int bit = Branch.bit(hash, shift);
-      TrieNode child = (branch.bitmap & bit) == 0 ? null : branch.child(bit);
-      return branch.with(bit, with(child, shift + Branch.BITS, hash, group));
+      return branch.with(bit, with(branch.childOrNull(bit), shift + Branch.BITS, hash, group));
     }
     if (node.hash() == hash) {
       return group;
@@ -153,16 +156,10 @@ final class DotTrie {
     } else if (left instanceof Branch || right instanceof Branch) {
       Branch leftBranch = Merge.asBranch(left, shift);
       Branch rightBranch = Merge.asBranch(right, shift);
-      if (leftBranch.sameDots(rightBranch)) {
-        return;
-      }
-      for (int rest = leftBranch.bitmap | rightBranch.bitmap; rest != 0; rest &= rest - 1) {
+      for (int rest = leftBranch.differingChildren(rightBranch); rest != 0; rest &= rest - 1) {
         int bit = Integer.lowestOneBit(rest);
         differences(
-            (leftBranch.bitmap & bit) == 0 ? null : leftBranch.child(bit),
-            (rightBranch.bitmap & bit) == 0 ? null : rightBranch.child(bit),
-            shift + Branch.BITS,
-            action);
+            leftBranch.childOrNull(bit), rightBranch.childOrNull(bit), shift + Branch.BITS, action);
       }
     } else {
       onlyIn(leaves(left), leaves(right), action);
@@ -244,16 +241,14 @@ final class DotTrie {
 
     private @Nullable TrieNode branches(Branch left, Branch right, TrieNode result, int shift) {
       int bits = left.bitmap | right.bitmap;
+      int differing = left.differingChildren(right);
       Branch.Edit merged = new Branch.Edit(left, bits);
       for (int rest = bits; rest != 0; rest &= rest - 1) {
         int bit = Integer.lowestOneBit(rest);
-        TrieNode leftChild = (left.bitmap & bit) == 0 ? null : left.child(bit);
-        TrieNode rightChild = (right.bitmap & bit) == 0 ? null : right.child(bit);
-        // Most children are equal. Comparing them in this loop lets the processor load several at
-        // once.
-        boolean same = leftChild != null && rightChild != null && leftChild.sameDots(rightChild);
+        TrieNode child = left.childOrNull(bit);
+        boolean same = (differing & bit) == 0;
         merged.append(
-            bit, leftChild, same ? leftChild : merge(leftChild, rightChild, shift + Branch.BITS));
+            bit, child, same ? child : merge(child, right.childOrNull(bit), shift + Branch.BITS));
       }
       TrieNode all = merged.result();
       return all == left ? result : all;

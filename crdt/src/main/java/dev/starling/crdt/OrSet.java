@@ -179,7 +179,7 @@ public final class OrSet<E> {
     if (sameLive && joined.equals(seen)) {
       return this;
     }
-    DotTrie next = sameLive ? live : live.with(change.hash, Arrays.copyOf(result, size));
+    DotTrie next = sameLive ? live : live.withFirst(change.hash, result, size);
     return new OrSet<>(replica, next, joined);
   }
 

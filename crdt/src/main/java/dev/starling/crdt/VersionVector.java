@@ -149,7 +149,7 @@ public final class VersionVector {
       if (counters[index] >= counter) {
         return this;
       }
-      long[] raised = counters.clone();
+      long[] raised = Arrays.copyOf(counters, counters.length);
       raised[index] = counter;
       return new VersionVector(replicas, raised);
     }
