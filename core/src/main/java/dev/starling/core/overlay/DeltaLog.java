@@ -58,6 +58,22 @@ final class DeltaLog {
     static final Batch BEHIND = new Batch(null, false, true);
   }
 
+  /**
+   * A batch, and everything that it depends on.
+   *
+   * @param from the position of its first delta
+   * @param end the position after the last delta of the log at that time
+   */
+  private record Combined(
+      long from, long end, Map<Replica, Long> known, int maxBytes, Batch batch) {
+    boolean isFor(Kept first, long logEnd, Map<Replica, Long> theirs, int maxBatchBytes) {
+      return from == first.position
+          && (end == logEnd || batch.more())
+          && maxBytes == maxBatchBytes
+          && known.equals(theirs);
+    }
+  }
+
   private final int maxRecords;
   private final long maxBytes;
 
@@ -70,6 +86,7 @@ final class DeltaLog {
    */
   private final Map<Replica, TreeMap<Long, Kept>> byReplica = new HashMap<>();
 
+  private @Nullable Combined combined;
   private long added;
   private long heapBytes;
 
@@ -159,7 +176,18 @@ final class DeltaLog {
       }
       first = first == null || found.position < first.position ? found : first;
     }
-    return first == null ? Batch.NOTHING : batchFrom(first, known, maxBatchBytes);
+    if (first == null) {
+      return Batch.NOTHING;
+    }
+    // The members of a swarm usually lack the same changes, and then share one batch.
+    Combined last = combined;
+    if (last == null || !last.isFor(first, added, known, maxBatchBytes)) {
+      last =
+          new Combined(
+              first.position, added, known, maxBatchBytes, batchFrom(first, known, maxBatchBytes));
+      combined = last;
+    }
+    return last.batch();
   }
 
   /** Combines the deltas from {@code first} on that have changes above the known counters. */

@@ -2,6 +2,7 @@ package dev.starling.core.overlay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayKey;
@@ -11,11 +12,37 @@ import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DeltaLogTest {
   private static final int VALUE_BYTES = 50_000;
+
+  @Test
+  void membersThatLackTheSameShareABatchUntilThereIsMore() {
+    DeltaLog records = new DeltaLog(1_000, 1_000_000);
+    Replica self = Replica.of("a", 1);
+    CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
+    for (int i = 1; i <= 5; i++) {
+      OverlayKey key = new OverlayKey(OverlayKind.ENTITY, "e" + i);
+      Delta<OverlayKey, Value.Dictionary> delta =
+          Delta.of(store.put(self, i, key, Value.map(Map.of())));
+      records.add(store.vector(), delta);
+      store = store.apply(delta);
+
+      DeltaLog.Batch first = lacking(records, store, VersionVector.EMPTY);
+      assertSame(first, lacking(records, store, VersionVector.EMPTY));
+      assertEquals(List.of(new Delta.Span(self, 0, i)), first.delta().spans());
+    }
+    DeltaLog.Batch other = lacking(records, store, VersionVector.EMPTY.with(self, 2));
+    assertEquals(List.of(new Delta.Span(self, 2, 5)), other.delta().spans());
+  }
+
+  private static DeltaLog.Batch lacking(
+      DeltaLog records, CausalStore<?, ?> ours, VersionVector theirs) {
+    return records.lacking(ours.vector(), theirs, replica -> true, DeltaSender.MAX_BATCH_BYTES);
+  }
 
   @Test
   void smallDeltasCountWithTheirMemory() {

@@ -40,6 +40,7 @@ final class ErlTransport implements Transport {
 
   private final ErlNode node;
   private final Outcomes outcomes;
+  private final MessageEncoder encoder = new MessageEncoder();
 
   /** The senders of messages in {@link MessageType.Lane}. */
   private final LocalProcess ordinary;
@@ -135,7 +136,7 @@ final class ErlTransport implements Transport {
 
   @Override
   public void send(String to, Message message) {
-    Term term = MessageCodec.encode(message);
+    Term term = encoder.encode(message);
     switch (MessageTypes.of(message).lane()) {
       case CONTROL -> node.send(MessageCodec.NAME, to, term);
       case CRITICAL -> critical.send(MessageCodec.NAME, to, term);

@@ -10,6 +10,7 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.FieldReader.FieldException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,18 @@ public final class MessageCodec {
   public static TupleTerm encode(Message message) {
     MessageType<Message> type = MessageTypes.of(message);
     return TupleTerm.of(TAG, VERSION_TERM, type.kind(), type.fields(message));
+  }
+
+  /** Returns an encoded message in which some fields have other values. */
+  static TupleTerm withFields(TupleTerm message, MapTerm changed) {
+    MapTerm fields = (MapTerm) message.get(3);
+    Term[] pairs = new Term[2 * fields.size()];
+    for (int i = 0; i < fields.size(); i++) {
+      pairs[2 * i] = fields.keyAt(i);
+      pairs[2 * i + 1] =
+          Objects.requireNonNullElse(changed.get(fields.keyAt(i)), fields.valueAt(i));
+    }
+    return TupleTerm.of(TAG, VERSION_TERM, message.get(2), MapTerm.wrap(pairs));
   }
 
   /**

@@ -88,8 +88,7 @@ final class OverlayCodec {
               "overlay_changes",
               Lane.STATE,
               (changes, out) -> {
-                out.put("seq", changes.number());
-                out.put("more", changes.more());
+                putProgress(changes, out);
                 new Writer(out, changes.compact()).putDelta(changes.delta());
               },
               in ->
@@ -151,6 +150,12 @@ final class OverlayCodec {
               in -> new OverlayMessage.RemainingLives(readLives(in))));
 
   private OverlayCodec() {}
+
+  /** Writes the fields that differ between the receivers of one delta. */
+  static void putProgress(OverlayMessage.Changes changes, FieldWriter out) {
+    out.put("seq", changes.number());
+    out.put("more", changes.more());
+  }
 
   private static void putVector(FieldWriter out, VersionVector vector) {
     List<Term> counters = new ArrayList<>(vector.size());
@@ -267,9 +272,13 @@ final class OverlayCodec {
       List<Term> entries = new ArrayList<>(delta.entries().size());
       for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {
         List<Term> replaced = new ArrayList<>(entry.replaced().size());
-        entry.replaced().forEach(dot -> replaced.add(dot(dot)));
+        for (Dot dot : entry.replaced()) {
+          replaced.add(dot(dot));
+        }
         List<Term> writes = new ArrayList<>(entry.writes().size());
-        entry.writes().forEach(write -> writes.add(write(write)));
+        for (Write<OverlayKey, Value.Dictionary> write : entry.writes()) {
+          writes.add(write(write));
+        }
         entries.add(
             TupleTerm.of(
                 kind(entry.key()), id(entry.key()), new ListTerm(replaced), new ListTerm(writes)));

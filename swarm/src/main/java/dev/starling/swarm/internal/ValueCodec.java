@@ -71,14 +71,26 @@ public final class ValueCodec {
         elements.add(0, TUPLE);
       }
       return new TupleTerm(elements);
-    } else {
-      // Text and bytes can become the same key; the later one wins.
-      Map<Term, Term> entries = new TreeMap<>(Terms.KEY_ORDER);
-      ((Value.Dictionary) value)
-          .entries()
-          .forEach((key, element) -> entries.put(toTerm(key, exact), toTerm(element, exact)));
-      return new MapTerm(entries);
     }
+    Map<Value, Value> entries = ((Value.Dictionary) value).entries();
+    return exact ? toExactMap(entries) : toMap(entries);
+  }
+
+  private static MapTerm toExactMap(Map<Value, Value> entries) {
+    Term[] pairs = new Term[2 * entries.size()];
+    int next = 0;
+    for (Map.Entry<Value, Value> entry : entries.entrySet()) {
+      pairs[next++] = toExactTerm(entry.getKey());
+      pairs[next++] = toExactTerm(entry.getValue());
+    }
+    return MapTerm.wrap(pairs);
+  }
+
+  /** Text and bytes can become the same key; the later one wins. */
+  private static MapTerm toMap(Map<Value, Value> entries) {
+    Map<Term, Term> terms = new TreeMap<>(Terms.KEY_ORDER);
+    entries.forEach((key, element) -> terms.put(toTerm(key, false), toTerm(element, false)));
+    return new MapTerm(terms);
   }
 
   /** Rejects an unpaired surrogate, which would be encoded as a question mark. */

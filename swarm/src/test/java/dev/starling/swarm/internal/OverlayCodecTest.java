@@ -3,6 +3,7 @@ package dev.starling.swarm.internal;
 import static dev.starling.swarm.internal.MessageCodecTest.assertMalformed;
 import static dev.starling.swarm.internal.MessageCodecTest.envelope;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayKey;
@@ -108,6 +109,30 @@ class OverlayCodecTest {
                           new SharedKey(SharedKind.MAP, "prices", "ACME").toOverlayKey(),
                           STAMP,
                           298_000)))));
+
+  @Test
+  void aDeltaForSeveralMembersIsConvertedOnceAndEachGetsItsOwnNumber() {
+    Delta<OverlayKey, Value.Dictionary> delta =
+        new Delta<>(List.of(new Delta.Span(A, 8, 10)), List.of(moved("a", 9), moved("b", 10)));
+    Delta<OverlayKey, Value.Dictionary> other =
+        new Delta<>(List.of(new Delta.Span(A, 10, 11)), List.of(moved("c", 11)));
+    Message ack = new OverlayMessage.Ack(3, true);
+    MessageEncoder encoder = new MessageEncoder();
+    List<Term> entries = new ArrayList<>();
+    for (Message message :
+        List.of(
+            new OverlayMessage.Changes(1, false, delta, true),
+            new OverlayMessage.Changes(70_000, true, delta, true),
+            new OverlayMessage.Changes(2, true, delta, false),
+            new OverlayMessage.Changes(3, true, other, false),
+            ack,
+            ack)) {
+      TupleTerm term = encoder.encode(message);
+      assertEquals(new MessageCodec.Known(message), MessageCodec.decode(term));
+      entries.add(((MapTerm) term.get(3)).get("entries"));
+    }
+    assertSame(entries.get(0), entries.get(1));
+  }
 
   @Test
   void examplesInTheDocumentationAreCorrect() throws Exception {
