@@ -36,6 +36,7 @@ final class ListenerExecutor implements Executor, AutoCloseable {
   private final ThreadPoolExecutor own;
   private final ThreadPoolExecutor spare;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+  private final Executor forWaiting = PollingExecutor.on(this::start);
 
   /** Whether a thread was woken that has not looked for tasks yet. */
   private final AtomicBoolean woken = new AtomicBoolean();
@@ -71,11 +72,12 @@ final class ListenerExecutor implements Executor, AutoCloseable {
   }
 
   /**
-   * Wakes a thread for this task alone, which therefore starts sooner. For tasks that do much work
-   * at once, such as handling all messages that wait.
+   * Returns an executor that gives each task a thread of its own, so that it starts sooner. For
+   * tasks that do much work at once, such as handling all messages that wait.
    */
-  void executeAlone(Runnable task) {
-    start(forUser(task));
+  Executor withOwnThread() {
+    Executor threads = PollingExecutor.on(this::start);
+    return task -> threads.execute(forUser(task));
   }
 
   private Runnable forUser(Runnable task) {
@@ -115,7 +117,7 @@ final class ListenerExecutor implements Executor, AutoCloseable {
 
   private void wakeIfNeeded() {
     if (!waiting.isEmpty() && woken.compareAndSet(false, true)) {
-      start(this::runWaiting);
+      forWaiting.execute(this::runWaiting);
     }
   }
 

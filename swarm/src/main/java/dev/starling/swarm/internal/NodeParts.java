@@ -82,7 +82,7 @@ final class NodeParts {
     this.reports = new DiscoveryReports(node, loop);
     this.inbox =
         new MessageInbox(
-            executor::executeAlone,
+            executor.withOwnThread(),
             memory.share(),
             new MessageOutcomes(),
             settings.comms().criticalDeadline(),
