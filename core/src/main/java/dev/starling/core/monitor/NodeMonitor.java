@@ -437,7 +437,7 @@ public final class NodeMonitor implements MembershipView, Timed {
 
   private void ping(Now now, MonitoredNode member) {
     long sequence = ++lastSequence;
-    member.nextPingNanos = schedule.nextPingNanos(now.nanos(), member);
+    member.nextPingNanos = schedule.nextPingNanos(now.nanos(), member, members);
     member.pinged(sequence, now.nanos());
     changed(member);
     effects.ping(member.node, member.kind, sequence);

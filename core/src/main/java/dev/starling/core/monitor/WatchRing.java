@@ -87,11 +87,6 @@ final class WatchRing {
     return watched;
   }
 
-  /** Returns the number of nodes, including this one. */
-  int size() {
-    return ring.size();
-  }
-
   /** Returns whether there are nodes that this one does not watch. */
   boolean isSparse() {
     return unwatched > 0;

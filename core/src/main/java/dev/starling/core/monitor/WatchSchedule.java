@@ -13,7 +13,7 @@ final class WatchSchedule {
   /** If a timer fires later than this, this process itself was delayed. */
   static final long LATE_NANOS = 50_000_000L;
 
-  /** With more nodes than this, pings are sent together, {@link #SLOTS} times per interval. */
+  /** From this number of members on, pings are sent together, {@link #SLOTS} times per interval. */
   private static final int MANY = 16;
 
   private static final int SLOTS = 2;
@@ -109,7 +109,7 @@ final class WatchSchedule {
     }
     boolean isSoon = member.nextPingNanos - now.nanos() <= deadlines.intervalNanos;
     if (isSoon && member.via == null && !isPingedOften(now.nanos(), member)) {
-      member.nextPingNanos = nextPingNanos(now.nanos(), member);
+      member.nextPingNanos = nextPingNanos(now.nanos(), member, members);
     }
   }
 
@@ -117,10 +117,10 @@ final class WatchSchedule {
    * Returns when to ping a member again that is pinged now. The pings to many members are sent
    * together, a few times per interval, because waking for one takes longer than sending it.
    */
-  long nextPingNanos(long nowNanos, MonitoredNode member) {
+  long nextPingNanos(long nowNanos, MonitoredNode member, MemberList members) {
     long pace = isPingedOften(nowNanos, member) ? 1 : ring.unwatchedPace();
     long nextNanos = nowNanos + pace * deadlines.intervalNanos;
-    long slotNanos = ring.size() > MANY ? Math.max(1, deadlines.intervalNanos / SLOTS) : 1;
+    long slotNanos = members.size() >= MANY ? Math.max(1, deadlines.intervalNanos / SLOTS) : 1;
     return nextNanos - Math.floorMod(nextNanos, slotNanos);
   }
 
