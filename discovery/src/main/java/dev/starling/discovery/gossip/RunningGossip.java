@@ -40,6 +40,9 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
    */
   private static final long BATCH_NANOS = 200_000_000;
 
+  /** More postponed names than this are a flood. A large swarm causes fewer when it starts. */
+  static final int POSTPONED_PER_SECOND = 512;
+
   private static final int MAX_INTERVAL_MS = 5_000;
   private static final long FLOOD_REPORT_INTERVAL_NANOS = SightingFilter.VALIDITY.toNanos();
   private static final long MIN_ANSWER_INTERVAL_NANOS = 1_000_000_000;
@@ -53,6 +56,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private final Thread thread = new Thread(this::run, "starling-gossip");
   private final SightingFilter sightings = new SightingFilter(System.nanoTime());
   private final RepeatedHeartbeats repeated = new RepeatedHeartbeats();
+  private final RateLimit postponed = new RateLimit(POSTPONED_PER_SECOND, System.nanoTime());
   private final HeartbeatPace pace = new HeartbeatPace();
   private final ConcurrentMap<GossipCount, Long> counts = new ConcurrentHashMap<>();
 
@@ -60,7 +64,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private final HeartbeatDiagnostics useless = new HeartbeatDiagnostics();
   private @Nullable String reportedProblem;
   private @Nullable Long lastFloodReportNanos;
-  private @Nullable Long lastPostponedNanos;
+  private @Nullable Long lastFloodNanos;
   private long nextReadNanos = System.nanoTime();
   private long nextHeartbeatNanos;
   private long lastHeartbeatNanos;
@@ -288,18 +292,24 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       case TOO_SOON -> {}
       case POSTPONED -> {
         increment(GossipCount.POSTPONED);
-        lastPostponedNanos = nowNanos;
-        if (lastFloodReportNanos == null
-            || nowNanos - lastFloodReportNanos >= FLOOD_REPORT_INTERVAL_NANOS) {
-          lastFloodReportNanos = nowNanos;
-          notifyContext(
-              () ->
-                  context.failed(
-                      "received heartbeats of too many nodes, some perhaps forged; each is tried"
-                          + " when its next heartbeat arrives, for example "
-                          + node));
+        if (!postponed.tryAcquire(nowNanos)) {
+          reportFlood(node, nowNanos);
         }
       }
+    }
+  }
+
+  private void reportFlood(String node, long nowNanos) {
+    lastFloodNanos = nowNanos;
+    if (lastFloodReportNanos == null
+        || nowNanos - lastFloodReportNanos >= FLOOD_REPORT_INTERVAL_NANOS) {
+      lastFloodReportNanos = nowNanos;
+      notifyContext(
+          () ->
+              context.failed(
+                  "received heartbeats of too many nodes, some perhaps forged; each is tried"
+                      + " when its next heartbeat arrives, for example "
+                      + node));
     }
   }
 
@@ -325,8 +335,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     reportedProblem = problem;
     long nowNanos = System.nanoTime();
     boolean isFlooded =
-        lastPostponedNanos != null
-            && nowNanos - lastPostponedNanos < SightingFilter.VALIDITY.toNanos();
+        lastFloodNanos != null && nowNanos - lastFloodNanos < SightingFilter.VALIDITY.toNanos();
     if (problem == null && !isFlooded && !useless.wereReceivedRecently(nowNanos)) {
       useless.forget();
       notifyContext(context::succeeded);

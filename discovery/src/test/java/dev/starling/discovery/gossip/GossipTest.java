@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -159,6 +161,27 @@ class GossipTest {
   }
 
   @Test
+  void aLargeSwarmThatStartsIsNotReportedAsAFlood() throws Exception {
+    GossipRecorder a = new GossipRecorder("a@127.0.0.1");
+    RunningGossip gossip = start(gossip(), a);
+    List<String> swarm = IntStream.range(0, 300).mapToObj(i -> "n" + i + "@127.0.0.1").toList();
+    try (DatagramSocket others = socket()) {
+      GossipRecorder.until(
+          "all nodes are found",
+          () -> {
+            List<String> missing =
+                swarm.stream().filter(node -> !a.found().containsKey(node)).toList();
+            for (String node : missing) {
+              send(others, GossipRecorder.heartbeat(node));
+            }
+            return missing.isEmpty();
+          });
+    }
+    assertTrue(gossip.count(GossipCount.POSTPONED) > 0);
+    assertEquals(List.of(), List.copyOf(a.failures()));
+  }
+
+  @Test
   void limitsTheDatagramsPerSecond() throws Exception {
     GossipRecorder a = new GossipRecorder("a@127.0.0.1");
     RunningGossip gossip = start(gossip(), a);
@@ -172,15 +195,17 @@ class GossipTest {
         send(flood, "heartbeat::".getBytes(StandardCharsets.US_ASCII));
         send(flood, GossipRecorder.heartbeat("x" + i + "@127.0.0.1"));
       }
+      AtomicInteger names = new AtomicInteger();
       GossipRecorder.until(
-          "new names are postponed",
+          "the flood is reported",
           () -> {
-            send(flood, GossipRecorder.heartbeat("one-more@127.0.0.1"));
-            return gossip.count(GossipCount.POSTPONED) > 0;
+            for (int i = 0; i < 50; i++) {
+              send(flood, GossipRecorder.heartbeat("y" + names.incrementAndGet() + "@127.0.0.1"));
+            }
+            return !a.failures().isEmpty();
           });
     }
     assertTrue(gossip.count(GossipCount.MALFORMED) > 0);
-    GossipRecorder.until("the flood is reported", () -> !a.failures().isEmpty());
     assertEquals(1, a.failures().size(), "once");
     int before = a.found().getOrDefault("b@127.0.0.1", 0);
     GossipRecorder.until(
