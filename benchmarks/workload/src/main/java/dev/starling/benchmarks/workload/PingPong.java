@@ -4,25 +4,30 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.ObjDoubleConsumer;
 
 /**
  * The sending side of {@link Work#PING_PONG}. The thread that receives a pong sends the next ping,
  * as an actor would.
+ *
+ * <p>That thread does the same during the warm-up and the measurement. A branch that it took for
+ * the first time would make the JVM discard compiled code, which may include that of the library.
  */
 final class PingPong implements Consumer<byte[]> {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final double NANOS_PER_MICRO = 1e3;
 
   private final Messenger messenger;
+
+  /** The latest round trips. Each overwrites the oldest one. */
   private final long[] roundTripNanos;
+
   private final CountDownLatch done = new CountDownLatch(1);
 
-  private JitWarmUp warm = new JitWarmUp(Duration.ZERO);
-  private boolean measuring;
-  private int measured;
-  private long number;
+  private final AtomicLong number = new AtomicLong();
+  private volatile long lastNumber = Long.MAX_VALUE;
   private long sentAt;
 
   PingPong(Messenger messenger, int pings) {
@@ -31,8 +36,12 @@ final class PingPong implements Consumer<byte[]> {
   }
 
   void run(Duration warmUp, ObjDoubleConsumer<String> results) throws InterruptedException {
-    warm = new JitWarmUp(warmUp);
+    JitWarmUp warm = new JitWarmUp(warmUp);
     ping();
+    do {
+      TimeUnit.NANOSECONDS.sleep(warmUp.toNanos());
+    } while (!warm.isOver(System.nanoTime()));
+    lastNumber = number.get() + roundTripNanos.length;
     if (!done.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw new IllegalStateException("not done within " + TIMEOUT + ": was a message lost?");
     }
@@ -49,23 +58,20 @@ final class PingPong implements Consumer<byte[]> {
   public void accept(byte[] message) {
     long now = System.nanoTime();
     Payload.check(message);
-    if (Payload.kind(message) != Payload.PONG || Payload.number(message) != number) {
-      throw new IllegalStateException("unexpected message instead of the answer to ping " + number);
+    long sent = number.get();
+    if (Payload.kind(message) != Payload.PONG || Payload.number(message) != sent) {
+      throw new IllegalStateException("unexpected message instead of the answer to ping " + sent);
     }
-    if (measuring) {
-      roundTripNanos[measured++] = now - sentAt;
-      if (measured == roundTripNanos.length) {
-        done.countDown();
-        return;
-      }
+    roundTripNanos[(int) (sent % roundTripNanos.length)] = now - sentAt;
+    if (sent < lastNumber) {
+      ping();
     } else {
-      measuring = warm.isOver(now);
+      done.countDown();
     }
-    ping();
   }
 
   private void ping() {
-    byte[] ping = Payload.of(Payload.PING, ++number);
+    byte[] ping = Payload.of(Payload.PING, number.incrementAndGet());
     sentAt = System.nanoTime();
     try {
       messenger.send(ping);
