@@ -65,7 +65,7 @@ final class Bench implements AutoCloseable {
       case WRITES -> writes(row, contender, measurements);
       case CLUSTER -> cluster(row, contender, measurements);
       case NODE -> add(row, contender, measurements, nodes());
-      case LARGE -> add(row, contender, measurements, large(row));
+      case LARGE -> add(row, contender, measurements, large(row, contender));
     }
   }
 
@@ -297,12 +297,13 @@ final class Bench implements AutoCloseable {
     return NodeRun.measure(commands, effort.steady(), command -> start(command, "node"));
   }
 
-  private List<Double> large(Row row)
+  private List<Double> large(Row row, Contender contender)
       throws IOException, MeasurementException, InterruptedException {
     try (PrivateNetwork network = PrivateNetwork.open(folder.resolve("network.log"))) {
       sharedLoopback |= !network.isPrivate();
       LargeSwarms swarms =
-          new LargeSwarms(commands, effort, network, command -> start(command, row.toString()));
+          new LargeSwarms(
+              commands, contender, effort, network, command -> start(command, row.toString()));
       return switch (row) {
         case SWARM_OF_100 -> swarms.hundred();
         case SWARM_OF_300 -> swarms.threeHundred();

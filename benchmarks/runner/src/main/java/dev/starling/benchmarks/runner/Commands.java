@@ -77,6 +77,7 @@ record Commands(Path benchmarks, Path java) {
    */
   List<String> shared(Contender contender, String work, StateSettings settings) {
     List<String> command = new ArrayList<>(List.of(java.toString(), HEAP));
+    command.addAll(contender.jvmOptions());
     command.addAll(List.of("-cp", classPath(contender), contender.className(work)));
     command.addAll(settings.toArguments());
     return command;
@@ -89,17 +90,18 @@ record Commands(Path benchmarks, Path java) {
    */
   List<String> cluster(Contender contender, ClusterSettings settings, String classes) {
     List<String> command = new ArrayList<>(List.of(java.toString(), HEAP, classes));
+    command.addAll(contender.jvmOptions());
     command.addAll(List.of("-cp", classPath(contender), contender.className("Cluster")));
     command.addAll(settings.toArguments());
     return command;
   }
 
   /** Returns the command of a process with many nodes of one swarm. */
-  List<String> manyNodes(ClusterSettings settings, int nodes) {
+  List<String> manyNodes(Contender contender, ClusterSettings settings, int nodes) {
     List<String> command =
         new ArrayList<>(List.of(java.toString(), HEAP, "-Dstarling.nodes=" + nodes));
-    command.addAll(
-        List.of("-cp", classPath(Contender.STARLING), Contender.STARLING.className("Many")));
+    command.addAll(contender.jvmOptions());
+    command.addAll(List.of("-cp", classPath(contender), contender.className("Many")));
     command.addAll(settings.toArguments());
     return command;
   }

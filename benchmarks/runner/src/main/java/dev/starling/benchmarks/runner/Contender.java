@@ -1,10 +1,15 @@
 package dev.starling.benchmarks.runner;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The libraries to compare, in the order of the table's columns. */
 enum Contender {
   STARLING("Starling", "Starling"),
+  /**
+   * Without the optimizing compiler, as our guide suggests for two cores. No goal applies to it.
+   */
+  STARLING_C1("Starling, first compiler only", "Starling"),
   BEAM("Erlang", ""),
   JINTERFACE("jinterface", "Jinterface"),
   PEKKO("Pekko", "Pekko"),
@@ -30,7 +35,12 @@ enum Contender {
 
   /** Returns whether this is a library that can be used instead of Starling. */
   boolean isPeer() {
-    return this != STARLING && this != BARE;
+    return this != STARLING && this != STARLING_C1 && this != BARE;
+  }
+
+  /** Returns the options of the JVM that only this contender has. */
+  List<String> jvmOptions() {
+    return this == STARLING_C1 ? List.of("-XX:TieredStopAtLevel=1") : List.of();
   }
 
   /** Returns the name on the command line. */
@@ -42,7 +52,7 @@ enum Contender {
   String folder() {
     return switch (this) {
       case PEKKO_MAP -> PEKKO.folder();
-      case BARE -> STARLING.folder();
+      case STARLING_C1, BARE -> STARLING.folder();
       default -> id();
     };
   }

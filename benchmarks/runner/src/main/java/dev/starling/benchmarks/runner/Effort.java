@@ -128,7 +128,7 @@ record Effort(
   int pairs(Row row, Contender contender) {
     return switch (row.kind()) {
       case REPLICATION, LARGE -> 1;
-      case CLUSTER -> contender == Contender.STARLING ? pairs : 1;
+      case CLUSTER -> contender.isPeer() ? 1 : pairs;
       default -> pairs;
     };
   }

@@ -8,7 +8,11 @@ import java.util.concurrent.TimeUnit;
 
 /** Measures swarms of many nodes, real and simulated ones. */
 record LargeSwarms(
-    Commands commands, Effort effort, PrivateNetwork network, NodeRun.Starter starter) {
+    Commands commands,
+    Contender contender,
+    Effort effort,
+    PrivateNetwork network,
+    NodeRun.Starter starter) {
   private static final Duration FORMATION_TIMEOUT = Duration.ofMinutes(6);
   private static final Duration SIMULATION_TIMEOUT = Duration.ofMinutes(20);
 
@@ -40,7 +44,7 @@ record LargeSwarms(
         FORMATION_TIMEOUT,
         process -> {
           ClusterSettings settings = ClusterRun.settings(process, 1);
-          return starter.start(network.inside(commands.manyNodes(settings, nodes)));
+          return starter.start(network.inside(commands.manyNodes(contender, settings, nodes)));
         });
   }
 

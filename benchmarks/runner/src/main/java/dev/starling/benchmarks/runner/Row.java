@@ -136,6 +136,10 @@ enum Row {
   }
 
   boolean suits(Contender contender) {
+    if (contender == Contender.STARLING_C1) {
+      // The rows that measure a JVM in its first minutes.
+      return this == REPLICATION || this == SWARM_OF_100 || kind == Kind.CLUSTER;
+    }
     boolean ours = contender == Contender.STARLING;
     return kind.suits(contender)
         && switch (this) {

@@ -1,10 +1,13 @@
 package dev.starling.benchmarks.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RowTest {
@@ -15,6 +18,14 @@ class RowTest {
       found.addAll(row.metrics());
     }
     assertEquals(List.of(Metric.values()), found);
+  }
+
+  @Test
+  void starlingWithOtherOptionsNeitherReachesAGoalNorCountsAsAPeer() {
+    Map<Contender, Double> seconds = Map.of(Contender.STARLING, 1.0, Contender.STARLING_C1, 0.1);
+
+    assertFalse(Goal.figure(0.4).judge(Metric.FILL, seconds).orElseThrow().reached());
+    assertEquals(Optional.empty(), Goal.bestPeer(Metric.FILL, seconds));
   }
 
   @Test
