@@ -53,8 +53,8 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--short",
       description =
-          "For daily use: one pair with less work, without the three slowest rows, in less than 15"
-              + " minutes; no table written.")
+          "For daily use: one pair with less work, without the three slowest rows and"
+              + " starling-c1, in less than 15 minutes; no table written.")
   private boolean brief;
 
   @Option(
@@ -97,6 +97,7 @@ final class Main implements Callable<Integer> {
     Effort effort = quick ? Effort.quick() : brief ? Effort.brief() : Effort.full(pairs);
     if (brief) {
       rows.removeAll(Set.of(Row.CLUSTER_OF_9, Row.SWARM_OF_300, Row.SIMULATION));
+      contenders.remove(Contender.STARLING_C1);
     }
     History history = History.read(benchmarks.resolve("history.tsv"));
     try (Bench bench = new Bench(commands, effort, benchmarks.resolve("target"))) {
