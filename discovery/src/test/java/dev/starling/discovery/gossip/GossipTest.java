@@ -205,6 +205,7 @@ class GossipTest {
             return !a.failures().isEmpty();
           });
     }
+    assertTrue(gossip.count(GossipCount.POSTPONED) > 0);
     assertTrue(gossip.count(GossipCount.MALFORMED) > 0);
     assertEquals(1, a.failures().size(), "once");
     int before = a.found().getOrDefault("b@127.0.0.1", 0);
