@@ -20,7 +20,7 @@ final class LeafIterator implements Iterator<Leaf> {
     while (node instanceof Branch branch) {
       int bit = Branch.bit(fromHash, shift);
       push(branch, -bit & ~bit);
-      node = (branch.bitmap & bit) == 0 ? null : branch.child(bit);
+      node = branch.childOrNull(bit);
       shift += Branch.BITS;
     }
     if (node != null && Integer.compareUnsigned(node.hash(), fromHash) >= 0) {

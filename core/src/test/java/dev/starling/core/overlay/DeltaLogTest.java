@@ -18,25 +18,34 @@ import org.junit.jupiter.api.Test;
 
 class DeltaLogTest {
   private static final int VALUE_BYTES = 50_000;
+  private static final Replica SELF = Replica.of("a", 1);
 
   @Test
   void membersThatLackTheSameShareABatchUntilThereIsMore() {
     DeltaLog records = new DeltaLog(1_000, 1_000_000);
-    Replica self = Replica.of("a", 1);
     CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
     for (int i = 1; i <= 5; i++) {
-      OverlayKey key = new OverlayKey(OverlayKind.ENTITY, "e" + i);
-      Delta<OverlayKey, Value.Dictionary> delta =
-          Delta.of(store.put(self, i, key, Value.map(Map.of())));
-      records.add(store.vector(), delta);
-      store = store.apply(delta);
+      store = write(records, store, i, "e" + i, Value.map(Map.of()));
 
       DeltaLog.Batch first = lacking(records, store, VersionVector.EMPTY);
       assertSame(first, lacking(records, store, VersionVector.EMPTY));
-      assertEquals(List.of(new Delta.Span(self, 0, i)), first.delta().spans());
+      assertEquals(List.of(new Delta.Span(SELF, 0, i)), first.delta().spans());
     }
-    DeltaLog.Batch other = lacking(records, store, VersionVector.EMPTY.with(self, 2));
-    assertEquals(List.of(new Delta.Span(self, 2, 5)), other.delta().spans());
+    DeltaLog.Batch other = lacking(records, store, VersionVector.EMPTY.with(SELF, 2));
+    assertEquals(List.of(new Delta.Span(SELF, 2, 5)), other.delta().spans());
+  }
+
+  /** Adds a write to the log, and returns the store with that write. */
+  private static CausalStore<OverlayKey, Value.Dictionary> write(
+      DeltaLog records,
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      long stamp,
+      String id,
+      Value.Dictionary value) {
+    Delta<OverlayKey, Value.Dictionary> delta =
+        Delta.of(store.put(SELF, stamp, new OverlayKey(OverlayKind.ENTITY, id), value));
+    records.add(store.vector(), delta);
+    return store.apply(delta);
   }
 
   private static DeltaLog.Batch lacking(
@@ -49,12 +58,7 @@ class DeltaLogTest {
     DeltaLog records = new DeltaLog(1_000_000, 1_000_000);
     CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
     for (int i = 1; i <= 3_000; i++) {
-      Value.Dictionary value = Value.map(Map.of("n", Value.of(i)));
-      Delta<OverlayKey, Value.Dictionary> delta =
-          Delta.of(
-              store.put(Replica.of("a", 1), i, new OverlayKey(OverlayKind.ENTITY, "e"), value));
-      records.add(store.vector(), delta);
-      store = store.apply(delta);
+      store = write(records, store, i, "e", Value.map(Map.of("n", Value.of(i))));
     }
     assertEquals(1_200, records.size(), 200);
   }
@@ -62,24 +66,20 @@ class DeltaLogTest {
   @Test
   void theOldestDeltasAreDroppedAtTheSizeLimit() {
     DeltaLog records = new DeltaLog(1_000, 1_000_000);
-    Replica self = Replica.of("a", 1);
     CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
     for (int i = 1; i <= 100; i++) {
       Value.Dictionary value = Value.map(Map.of("text", Value.of("x".repeat(VALUE_BYTES))));
-      Delta<OverlayKey, Value.Dictionary> delta =
-          Delta.of(store.put(self, i, new OverlayKey(OverlayKind.ENTITY, "e" + i), value));
-      records.add(store.vector(), delta);
-      store = store.apply(delta);
+      store = write(records, store, i, "e" + i, value);
     }
     assertEquals(1_000_000 / VALUE_BYTES - 1, records.size());
     VersionVector vector = store.vector();
     assertTrue(
         records
-            .lacking(vector, VersionVector.EMPTY.with(self, 80), replica -> true, 1_000)
+            .lacking(vector, VersionVector.EMPTY.with(SELF, 80), replica -> true, 1_000)
             .behind());
     assertFalse(
         records
-            .lacking(vector, VersionVector.EMPTY.with(self, 95), replica -> true, 1_000)
+            .lacking(vector, VersionVector.EMPTY.with(SELF, 95), replica -> true, 1_000)
             .behind());
   }
 }
