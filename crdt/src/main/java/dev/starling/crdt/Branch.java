@@ -42,7 +42,11 @@ final class Branch extends TrieNode {
     this.weightedSum = weightedSum;
   }
 
-  /** Returns a part of a digest times the position of the lowest of some bits, with overflow. */
+  /**
+   * Multiplies 32 bits of the digest of a child by its position, 0 to 31. The product may overflow.
+   *
+   * @param bits the lowest set bit is the position
+   */
   private static int weighted(int bits, long sumHigh) {
     return Integer.numberOfTrailingZeros(bits) * (int) sumHigh;
   }
@@ -197,12 +201,13 @@ final class Branch extends TrieNode {
   }
 
   /**
-   * Returns the bits at which the children of two branches have different dots.
+   * Returns a bitmap of the positions at which the two branches have different children.
    *
-   * <p>Reading a child usually misses the processor's cache, so this method reads few. It subtracts
-   * the difference of each child that it finds from that of the digests, and stops when none is
-   * left. If one child causes the rest, the weighted sums show which one. The result does not
-   * depend on that guess being right.
+   * <p>Reading a child usually causes a cache miss, so this method reads as few as possible. The
+   * digest of a branch is the sum of the digests of its children. The method starts with the
+   * difference between the two sums, subtracts the difference of each changed child, and stops at
+   * zero. If only one changed child is left, the weighted sums give its position. A wrong guess
+   * costs time, but does not change the result.
    */
   int differingChildren(Branch that) {
     long high = sumHigh - that.sumHigh;
@@ -229,7 +234,7 @@ final class Branch extends TrieNode {
     return differing;
   }
 
-  /** Returns the first of these bits whose child alone would explain both differences, or 0. */
+  /** Returns the bit of the changed child, assuming that there is only one; 0 if none matches. */
   private static int guess(int bits, long high, int weighted) {
     for (int rest = bits; rest != 0; rest &= rest - 1) {
       if (weighted(rest, high) == weighted) {

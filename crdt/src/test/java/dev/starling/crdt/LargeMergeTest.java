@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stores with full branches, in which none, one or many children differ. */
+/** Merges stores that are large enough to have full branches, with few or many changes. */
 class LargeMergeTest {
   private static final int KEYS = 20_000;
 

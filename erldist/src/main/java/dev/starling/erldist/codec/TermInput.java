@@ -53,7 +53,7 @@ final class TermInput {
     this.maxElements = maxElements;
   }
 
-  /** Begins to read a term from the readable bytes of a buffer, whose indexes do not change. */
+  /** Starts to read a term at the reader index of a buffer. Does not move that index. */
   void open(ByteBuf bytes) {
     end = bytes.readableBytes();
     windowOffset = 0;

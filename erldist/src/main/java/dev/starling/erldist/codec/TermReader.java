@@ -34,7 +34,7 @@ final class TermReader {
 
   Term read() throws TermFormatException {
     funDepth = 0;
-    if (in.nextIs(Tag.SMALL_TUPLE)) { // as nearly all messages
+    if (in.nextIs(Tag.SMALL_TUPLE)) { // Nearly all messages are tuples.
       in.elementTag();
       return tuple(in.u8(), 0);
     }

@@ -73,7 +73,7 @@ public final class MessageCodec {
     return TupleTerm.of(TAG, VERSION_TERM, type.kind(), type.fields(message));
   }
 
-  /** Returns an encoded message in which some fields have other values. */
+  /** Returns a copy of an encoded message with the given fields replaced. */
   static TupleTerm withFields(TupleTerm message, MapTerm changed) {
     MapTerm fields = (MapTerm) message.get(3);
     Term[] pairs = new Term[2 * fields.size()];

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class PollingExecutor implements Executor {
   static final long POLL_NANOS = 200_000;
 
-  /** A thread polls only after this many short pauses, so that a short burst costs nothing. */
+  /** Polling starts after this many pauses between tasks that were below {@link #POLL_NANOS}. */
   static final int MIN_SHORT_PAUSES = 2;
 
   @SuppressWarnings("UnnecessaryLambda") // A marker, which is compared by identity.
@@ -28,7 +28,7 @@ final class PollingExecutor implements Executor {
   /** Null if no thread polls; otherwise {@link #POLLING}, or the task for that thread. */
   private final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
 
-  /** Counts short pauses between tasks. A long one halves it, so two of them end the polling. */
+  /** Counts short pauses. A long pause halves the count, so polling stops after at most two. */
   private final AtomicInteger shortPauses = new AtomicInteger();
 
   private volatile long idleSinceNanos;
@@ -39,7 +39,7 @@ final class PollingExecutor implements Executor {
     this.idleSinceNanos = nanoClock.getAsLong() - POLL_NANOS;
   }
 
-  /** Does not poll on a single processor, which the thread that submits tasks needs. */
+  /** Returns the pool itself on a single processor, where polling would delay the event loop. */
   static Executor on(Executor pool) {
     return Runtime.getRuntime().availableProcessors() > 1
         ? new PollingExecutor(pool, System::nanoTime)
@@ -61,7 +61,7 @@ final class PollingExecutor implements Executor {
   private void runAndPoll(Runnable first) {
     for (Runnable task = first; task != null; task = poll()) {
       task.run();
-      // The next task must not see an interrupt of this one.
+      // Clears the interrupt flag for the next task.
       var unused = Thread.interrupted();
     }
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The clock moves only when a test says so, so a thread polls until then. */
+/** Uses a manual clock, so a thread polls until the test advances it. */
 @Timeout(60)
 class PollingExecutorTest {
   private final AtomicLong nowNanos = new AtomicLong(Long.MAX_VALUE);
@@ -119,7 +119,7 @@ class PollingExecutorTest {
     return polling;
   }
 
-  /** A thread reads the clock once before it polls, and then all the time. */
+  /** Waits for two clock readings: one before the polling loop, and one inside it. */
   private void awaitPolling() throws InterruptedException {
     int before = clockReadings.get();
     while (clockReadings.get() - before < 2) {

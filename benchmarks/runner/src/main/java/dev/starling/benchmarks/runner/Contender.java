@@ -38,7 +38,7 @@ enum Contender {
     return this != STARLING && this != STARLING_C1 && this != BARE;
   }
 
-  /** Returns the options of the JVM that only this contender has. */
+  /** Returns the additional JVM options of this contender. */
   List<String> jvmOptions() {
     return this == STARLING_C1 ? List.of("-XX:TieredStopAtLevel=1") : List.of();
   }

@@ -137,7 +137,7 @@ enum Row {
 
   boolean suits(Contender contender) {
     if (contender == Contender.STARLING_C1) {
-      // The rows that measure a JVM in its first minutes.
+      // These rows measure JVMs that have just started, while the JIT compilers are busy.
       return this == REPLICATION || this == SWARM_OF_100 || kind == Kind.CLUSTER;
     }
     boolean ours = contender == Contender.STARLING;
