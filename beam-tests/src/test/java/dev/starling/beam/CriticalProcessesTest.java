@@ -20,8 +20,8 @@ class CriticalProcessesTest {
   private static final Duration BOUND = Duration.ofSeconds(150);
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  /** Maximum number of messages that are in flight or being handled by the receiver. */
-  private static final int MAX_IN_FLIGHT = 256;
+  /** Messages that may be sent and not yet handled, by {@code docs/protocols/comms.md}. */
+  private static final int MAX_IN_FLIGHT = 1_024;
 
   @Test
   void cutLinkLosesAndDuplicatesNoMessage() throws Exception {
