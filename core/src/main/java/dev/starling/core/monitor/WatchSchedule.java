@@ -159,7 +159,10 @@ final class WatchSchedule {
    * delay is returned once.
    */
   long takeDelayNanos(Now now) {
-    long lateNanos = wakeSet ? now.nanos() - wakeNanos : 0;
+    if (!wakeSet || wakeNanos - now.nanos() > deadlines.intervalNanos) {
+      expectWakeWithinInterval(now);
+    }
+    long lateNanos = now.nanos() - wakeNanos;
     if (lateNanos <= LATE_NANOS) {
       return 0;
     }
@@ -167,9 +170,18 @@ final class WatchSchedule {
     return lateNanos;
   }
 
+  /**
+   * Sets a provisional wake time, which {@link #untilNextNanos} replaces. Without it, a delay that
+   * begins before that call would not be measured.
+   */
+  private void expectWakeWithinInterval(Now now) {
+    wakeSet = true;
+    wakeNanos = now.nanos() + deadlines.intervalNanos;
+  }
+
   /** Returns the members that have to be checked now, sorted by name. */
   List<MonitoredNode> due(Now now, MemberList members) {
-    wakeSet = false;
+    expectWakeWithinInterval(now);
     if (ringIsOld) {
       updateRing(now, members);
     }

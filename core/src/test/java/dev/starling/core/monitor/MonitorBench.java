@@ -145,6 +145,11 @@ final class MonitorBench implements NodeMonitor.Effects {
    */
   void stall(Duration duration, boolean inputsFirst) {
     monitor.untilNextNanos(now());
+    stallWithinTurn(duration, inputsFirst);
+  }
+
+  /** Like {@link #stall}, but before this process has asked the monitor when to wake next. */
+  void stallWithinTurn(Duration duration, boolean inputsFirst) {
     elapsedNanos += duration.toNanos();
     if (!inputsFirst) {
       monitor.advance(now());

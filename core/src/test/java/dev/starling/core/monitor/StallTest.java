@@ -88,6 +88,33 @@ class StallTest {
         "the node was silent for 2 s; the rest is the delay of this process");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStallThatBeginsWhileTimersRunIsNoticed(boolean inputsFirst) {
+    bench.join(B, Duration.ofMillis(3));
+    bench.join(C, Duration.ofSeconds(1));
+    bench.advance(Duration.ofSeconds(10));
+    bench.monitor.advance(bench.now());
+    bench.stallWithinTurn(Duration.ofSeconds(45), inputsFirst);
+    bench.advance(Duration.ofSeconds(10));
+
+    assertEquals(2, bench.changes.size(), "both joined, and nothing else: " + bench.changes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStallThatBeginsWhileTheOnlyLiveMemberJoinsIsNoticed(boolean otherIsDown) {
+    if (otherIsDown) {
+      bench.joinSilent(C);
+    }
+    bench.advance(Duration.ofSeconds(40));
+    bench.changes.clear();
+    bench.join(B, Duration.ofMillis(3));
+    bench.stallWithinTurn(Duration.ofSeconds(45), false);
+
+    assertEquals(1, bench.changes.size(), "it joined, and nothing else: " + bench.changes);
+  }
+
   @Test
   void aStallIsNoticedEvenWithoutConnections() {
     bench.join(B, Duration.ofMillis(3));
