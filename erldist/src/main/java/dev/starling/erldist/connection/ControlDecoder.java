@@ -2,8 +2,7 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,10 @@ final class ControlDecoder {
   private static final int MAX_BYTES = 256;
 
   private final byte[] bytes = new byte[MAX_BYTES];
-  private final ByteBuf cached = Unpooled.wrappedBuffer(bytes);
+
+  /** Copying the input and comparing arrays is several times faster than comparing buffers. */
+  private final byte[] next = new byte[MAX_BYTES];
+
   private int length;
   private TupleTerm last = TupleTerm.EMPTY;
 
@@ -26,10 +28,11 @@ final class ControlDecoder {
    * null.
    */
   @Nullable TupleTerm readIfRepeated(ByteBuf in) {
-    int from = in.readerIndex();
-    if (length == 0
-        || in.readableBytes() < length
-        || !ByteBufUtil.equals(in, from, cached, 0, length)) {
+    if (length == 0 || in.readableBytes() < length) {
+      return null;
+    }
+    in.getBytes(in.readerIndex(), next, 0, length);
+    if (!Arrays.equals(next, 0, length, bytes, 0, length)) {
       return null;
     }
     in.skipBytes(length);

@@ -16,8 +16,14 @@ import org.jspecify.annotations.Nullable;
  * that many small frames take little more memory than their bytes.
  */
 final class FrameWriter {
-  /** A batch of this size is sent before the turn ends. */
-  private static final int FULL_BATCH_BYTES = 64 * 1024;
+  /** The kernel processes at most this much as one packet. */
+  private static final int PACKET_BYTES = 64 * 1024;
+
+  /**
+   * A batch of this size is sent before the turn ends. The frame that fills it usually still fits
+   * into the same buffer and the same packet.
+   */
+  private static final int FULL_BATCH_BYTES = PACKET_BYTES - 4 * 1024;
 
   private static final int SMALLEST_BATCH_BYTES = 512;
 
@@ -218,9 +224,10 @@ final class FrameWriter {
     ByteBuf out = batch;
     if (out != null) {
       batch = null;
+      int bytes = out.readableBytes();
       nextBatchBytes =
-          Math.max(SMALLEST_BATCH_BYTES, Math.min(FULL_BATCH_BYTES, out.readableBytes()));
-      handedOverBytes += out.readableBytes();
+          bytes >= FULL_BATCH_BYTES ? PACKET_BYTES : Math.max(SMALLEST_BATCH_BYTES, bytes);
+      handedOverBytes += bytes;
       var unused = channel.write(out, channel.voidPromise());
     }
   }

@@ -84,12 +84,13 @@ class FrameWriterTest {
   }
 
   @Test
-  void fullBatchIsSentBeforeTheTurnEnds() {
+  void fullBatchIsSentBeforeTheTurnEndsAndFitsIntoOnePacket() {
     byte[] kilobyte = new byte[1_024];
     for (int i = 0; i < 64; i++) {
       writer.message(CONTROL, BinaryTerm.wrap(kilobyte));
     }
-    assertTrue(nextWrite().length() / 2 >= 64 * 1_024);
+    int bytes = nextWrite().length() / 2;
+    assertTrue(bytes >= 60 * 1_024 && bytes < 64 * 1_024, bytes + " bytes");
   }
 
   @Test
