@@ -49,7 +49,10 @@ public final class PekkoCluster {
     system.actorOf(Props.create(Watcher.class, () -> new Watcher(settings, view)), "watcher");
   }
 
-  /** Reports the state of the cluster after each event. */
+  /**
+   * Asks for the state of the cluster after each event, and reports it. {@code Cluster.state()} may
+   * not include the event yet, because another actor updates it.
+   */
   private static final class Watcher extends AbstractActor {
     private final ClusterSettings settings;
     private final ClusterProcess.View view;
@@ -67,11 +70,13 @@ public final class PekkoCluster {
 
     @Override
     public Receive createReceive() {
-      return receiveBuilder().matchAny(event -> report()).build();
+      return receiveBuilder()
+          .match(ClusterEvent.CurrentClusterState.class, this::report)
+          .matchAny(event -> cluster.sendCurrentClusterState(getSelf()))
+          .build();
     }
 
-    private void report() {
-      ClusterEvent.CurrentClusterState state = cluster.state();
+    private void report(ClusterEvent.CurrentClusterState state) {
       Address leader = state.getLeader();
       long members =
           StreamSupport.stream(state.getMembers().spliterator(), false)
