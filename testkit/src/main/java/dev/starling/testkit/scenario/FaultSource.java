@@ -42,10 +42,16 @@ public final class FaultSource {
     return injected;
   }
 
-  /** Ends all faults and injects no more. Wall clocks keep their errors. */
+  /**
+   * Ends all faults and injects no more. Advances the time until slow processes have handled the
+   * inputs that wait, which may be writes. Wall clocks keep their errors.
+   */
   public void end() {
     over = true;
     world.healAll();
+    while (names.stream().anyMatch(node -> world.requireProcess(node).hasDelayedInputs())) {
+      world.advance(Duration.ofMillis(10));
+    }
   }
 
   /** Starts a random fault, which ends by itself. */

@@ -189,6 +189,11 @@ public final class SimulatedProcess implements Transport {
     return maxDelayNanos;
   }
 
+  /** Returns whether inputs wait because this process is slow, or was when they arrived. */
+  public boolean hasDelayedInputs() {
+    return late > 0;
+  }
+
   public Now now() {
     return new Now(originNanos + world.nowNanos(), clock.millis());
   }
