@@ -82,7 +82,7 @@ class TrafficTest {
     others.forEach(node -> swarm.setLatency("late", node, Duration.ofMillis(400)));
     swarm.start("late");
     assertTrue(swarm.advanceUntil(swarm::isFullyConnected, Duration.ofSeconds(20)));
-    swarm.advance(Duration.ofSeconds(1));
+    assertTrue(swarm.advanceUntil(() -> hasMeasuredAllLinks("late"), Duration.ofSeconds(5)));
     others.forEach(node -> swarm.setLatency("late", node, Duration.ofMillis(1)));
     assertTrue(poorLinksOf("late") > others.size() / 2);
 
@@ -97,6 +97,11 @@ class TrafficTest {
     swarm.advance(Duration.ofSeconds(8));
 
     assertEquals(0, poorLinksOf("late"));
+  }
+
+  private boolean hasMeasuredAllLinks(String node) {
+    return swarm.requireProcess(node).core().comms().links().stream()
+        .allMatch(link -> link.rttNanos().isPresent());
   }
 
   private long poorLinksOf(String node) {

@@ -1,5 +1,6 @@
 package dev.starling.core.monitor;
 
+import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one node in the {@link NodeMonitor}. */
 final class MonitoredNode {
+  /** A process that is starting answers slowly on any link, so its first answers may not count. */
+  static final int MAX_IGNORED_RTTS = 3;
+
   final String node;
   final long creation;
   final long joinedAtMillis;
@@ -75,6 +79,7 @@ final class MonitoredNode {
   private OptionalLong highestIncarnation = OptionalLong.empty();
   private PingLog pings = new PingLog();
   private RttWindow rtts = new RttWindow();
+  private int ignoredRtts;
   private @Nullable NodeHealth snapshot;
 
   MonitoredNode(ConnectedPeer peer, PeerKind kind, Now now) {
@@ -147,16 +152,27 @@ final class MonitoredNode {
     changed();
   }
 
-  void answered(long sequence, long nowNanos) {
+  /** Returns whether the round-trip time was ignored, and has to be measured again. */
+  boolean answered(long sequence, long nowNanos) {
     long rtt = pings.answered(sequence, nowNanos);
-    if (rtt != PingLog.UNKNOWN) {
-      rtts.add(rtt);
-      if (!proven || nowNanos - rtt - provenNanos > 0) {
-        provenNanos = nowNanos - rtt;
-        proven = true;
-      }
-    }
     changed();
+    if (rtt == PingLog.UNKNOWN) {
+      return false;
+    }
+    if (!proven || nowNanos - rtt - provenNanos > 0) {
+      provenNanos = nowNanos - rtt;
+      proven = true;
+    }
+    if (!isMeasured() && ignoredRtts < MAX_IGNORED_RTTS && isSlow(rtt)) {
+      ignoredRtts++;
+      return true;
+    }
+    rtts.add(rtt);
+    return false;
+  }
+
+  private static boolean isSlow(long rttNanos) {
+    return LinkQuality.of(rttNanos, 0).compareTo(LinkQuality.GOOD) > 0;
   }
 
   /** Returns whether it answered a ping that was sent less than {@code withinNanos} ago. */

@@ -232,10 +232,13 @@ public final class NodeMonitor implements MembershipView, Timed {
       return;
     }
 
-    member.answered(sequence, now.nanos());
+    boolean measureAgain = member.answered(sequence, now.nanos());
     member.via = null;
     alive(now, member);
     probes.handleAnswered(member);
+    if (measureAgain) {
+      ping(now, member);
+    }
   }
 
   /** A helper got an answer from a node that this node had asked it to ping. */

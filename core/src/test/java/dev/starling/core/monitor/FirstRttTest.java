@@ -1,0 +1,63 @@
+package dev.starling.core.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The slow answers of a process that is starting must not make its link look bad. */
+class FirstRttTest {
+  private static final String B = "b@127.0.0.1";
+
+  private final MonitorBench bench = new MonitorBench();
+
+  @Test
+  void fastFirstAnswerCountsAndCausesNoPing() {
+    bench.joinSilent(B);
+    answerAfterMillis(49);
+
+    assertEquals(List.of(49L), rttMillis());
+    assertEquals(1, bench.pings.size());
+  }
+
+  @Test
+  void slowFirstAnswersAreMeasuredAgainAtOnce() {
+    bench.joinSilent(B);
+    answerAfterMillis(300, 50, 2);
+
+    assertEquals(List.of(2L), rttMillis());
+    assertEquals(3, bench.pings.size());
+  }
+
+  @Test
+  void fourthSlowAnswerShowsASlowLink() {
+    bench.joinSilent(B);
+    answerAfterMillis(100, 101, 102, 103);
+
+    assertEquals(List.of(103L), rttMillis());
+    assertEquals(4, bench.pings.size());
+  }
+
+  @Test
+  void laterSlowAnswersCount() {
+    bench.joinSilent(B);
+    answerAfterMillis(2, 998 + 300);
+
+    assertEquals(List.of(2L, 300L), rttMillis());
+  }
+
+  private void answerAfterMillis(long... pauses) {
+    for (long millis : pauses) {
+      bench.advance(Duration.ofMillis(millis));
+      bench.answer(B);
+    }
+  }
+
+  private List<Long> rttMillis() {
+    return Arrays.stream(bench.health(B).rtt().historyNanos())
+        .mapToObj(nanos -> nanos / 1_000_000)
+        .toList();
+  }
+}
