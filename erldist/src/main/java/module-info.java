@@ -24,6 +24,8 @@ module dev.starling.erldist {
   exports dev.starling.erldist.codec;
   exports dev.starling.erldist.connection;
   exports dev.starling.erldist.epmd;
+  exports dev.starling.erldist.internal to
+      dev.starling.swarm;
   exports dev.starling.erldist.node;
   exports dev.starling.erldist.term;
   exports dev.starling.erldist.tls;

@@ -1,7 +1,9 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.PollingPause;
 import io.netty.channel.SelectStrategy;
 import io.netty.util.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Lets an event loop poll for a short time before it blocks, as the schedulers of the BEAM do.
@@ -11,7 +13,8 @@ import io.netty.util.IntSupplier;
  * <p>The polling adapts. After a poll that found nothing, the loop blocks without polling for the
  * next few times; their number doubles with each such poll, up to {@link #MAX_SLEEPS}, and is reset
  * after as many polls in a row that found something. A loop that waits for rare messages therefore
- * spends almost no CPU time on polling, even if each of them is followed by quick answers.
+ * spends almost no CPU time on polling, even if each of them is followed by quick answers. On a
+ * busy machine, a {@link PollingPause} suspends the polling.
  *
  * <p>Each event loop needs an instance of its own.
  */
@@ -24,11 +27,22 @@ final class BusyPoll implements SelectStrategy {
 
   static final int MAX_SLEEPS = 64;
 
+  private final LongSupplier nanoClock;
+  private final PollingPause pause;
   private boolean spinning;
   private long spinningSinceNanos;
   private int sleepsAfterMiss = 1;
   private int sleeps;
   private int hitsInARow;
+
+  BusyPoll() {
+    this(System::nanoTime);
+  }
+
+  BusyPoll(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+    this.pause = new PollingPause(nanoClock.getAsLong());
+  }
 
   @Override
   public int calculateStrategy(IntSupplier selectNow, boolean hasTasks) throws Exception {
@@ -47,11 +61,15 @@ final class BusyPoll implements SelectStrategy {
       }
       return ready;
     }
-    return spin(System.nanoTime());
+    return spin(nanoClock.getAsLong());
   }
 
   @SuppressWarnings("ThreadPriorityCheck") // Yielding only affects how fast events are found.
   private int spin(long nowNanos) {
+    if (!pause.isOver(nowNanos)) {
+      spinning = false;
+      return SelectStrategy.SELECT;
+    }
     if (!spinning) {
       spinning = true;
       spinningSinceNanos = nowNanos;
@@ -64,6 +82,7 @@ final class BusyPoll implements SelectStrategy {
     }
     // The event may have to come from a thread that waits for this processor.
     Thread.yield();
+    pause.yielded(nowNanos, nanoClock.getAsLong());
     return SelectStrategy.CONTINUE;
   }
 }

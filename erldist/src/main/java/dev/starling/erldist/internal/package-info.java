@@ -1,2 +1,2 @@
-/** Helpers shared by the packages of this module. Not exported. */
+/** Helpers shared by the packages of this module. Not part of the API. */
 package dev.starling.erldist.internal;

@@ -8,7 +8,9 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class BusyPollTest {
-  private final BusyPoll busyPoll = new BusyPoll();
+  private long nowNanos;
+  private long nanosPerReading = 1_000;
+  private final BusyPoll busyPoll = new BusyPoll(() -> nowNanos += nanosPerReading);
   private int ready;
 
   private int next(boolean hasTasks) throws Exception {
@@ -58,6 +60,17 @@ class BusyPollTest {
     }
     pollWithoutEvents();
     assertBlocks(1);
+  }
+
+  @Test
+  void doesNotPollForAWhileAfterASlowYield() throws Exception {
+    nanosPerReading = 3_000_000;
+    assertEquals(SelectStrategy.CONTINUE, next(false));
+    nanosPerReading = 1_000;
+    assertBlocks(2 * BusyPoll.MAX_SLEEPS);
+
+    nowNanos += Duration.ofSeconds(1).toNanos();
+    assertEquals(SelectStrategy.CONTINUE, next(false));
   }
 
   @Test

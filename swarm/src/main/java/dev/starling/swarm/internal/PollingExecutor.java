@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.erldist.internal.PollingPause;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * polls for the next one before it returns to the pool. Waking a thread would take longer than the
  * round trip of a message. Event loops poll for the same reason.
  *
- * <p>At most one thread polls, and no task waits for another one.
+ * <p>At most one thread polls, and no task waits for another one. On a busy machine, a {@link
+ * PollingPause} suspends the polling.
  */
 final class PollingExecutor implements Executor {
   static final long POLL_NANOS = 200_000;
@@ -24,6 +26,7 @@ final class PollingExecutor implements Executor {
 
   private final Executor pool;
   private final LongSupplier nanoClock;
+  private final PollingPause pause;
 
   /** Null if no thread polls; otherwise {@link #POLLING}, or the task for that thread. */
   private final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
@@ -36,6 +39,7 @@ final class PollingExecutor implements Executor {
   PollingExecutor(Executor pool, LongSupplier nanoClock) {
     this.pool = pool;
     this.nanoClock = nanoClock;
+    this.pause = new PollingPause(nanoClock.getAsLong());
     this.idleSinceNanos = nanoClock.getAsLong() - POLL_NANOS;
   }
 
@@ -71,11 +75,17 @@ final class PollingExecutor implements Executor {
   private @Nullable Runnable poll() {
     long startNanos = nanoClock.getAsLong();
     idleSinceNanos = startNanos;
-    if (shortPauses.get() < MIN_SHORT_PAUSES || !next.compareAndSet(null, POLLING)) {
+    if (shortPauses.get() < MIN_SHORT_PAUSES
+        || !pause.isOver(startNanos)
+        || !next.compareAndSet(null, POLLING)) {
       return null;
     }
-    while (next.get() == POLLING && nanoClock.getAsLong() - startNanos < POLL_NANOS) {
+    long nowNanos = startNanos;
+    while (next.get() == POLLING && nowNanos - startNanos < POLL_NANOS) {
+      long beforeNanos = nowNanos;
       Thread.yield();
+      nowNanos = nanoClock.getAsLong();
+      pause.yielded(beforeNanos, nowNanos);
     }
     Runnable task = next.getAndSet(null);
     return task == POLLING ? null : task;

@@ -74,6 +74,19 @@ class PollingExecutorTest {
   }
 
   @Test
+  void noThreadPollsAfterASlowYield() throws InterruptedException {
+    Thread polling = startPolling();
+    nowNanos.addAndGet(3_000_000);
+    polling.join();
+
+    for (int i = 0; i < 10; i++) {
+      run().join();
+    }
+
+    assertEquals(10, threads.size() - 1 - threads.indexOf(polling));
+  }
+
+  @Test
   void aTaskThatBlocksDelaysNoOther() throws InterruptedException {
     Thread polling = startPolling();
     Semaphore blocked = new Semaphore(0);

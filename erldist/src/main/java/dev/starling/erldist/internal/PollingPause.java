@@ -1,0 +1,39 @@
+package dev.starling.erldist.internal;
+
+/**
+ * Suspends polling while other threads need the processor. A polling thread that yields to them
+ * waits for a whole time slice, whereas a sleeping thread runs as soon as it is woken.
+ *
+ * <p>Thread-safe. All times are nanoseconds of a monotonic clock.
+ */
+public final class PollingPause {
+  /** A yield that takes this long has given a time slice to another thread. */
+  private static final long SLOW_YIELD_NANOS = 1_000_000;
+
+  /**
+   * The pause is this many times as long as the slow yield, which limits the share of lost time.
+   */
+  private static final int FACTOR = 20;
+
+  private static final long MAX_NANOS = 1_000_000_000;
+
+  private volatile long endNanos;
+
+  /** Starts without a pause. */
+  public PollingPause(long nowNanos) {
+    this.endNanos = nowNanos;
+  }
+
+  /** Returns whether threads may poll. */
+  public boolean isOver(long nowNanos) {
+    return nowNanos - endNanos >= 0;
+  }
+
+  /** Starts a pause if a yield between two polls was slow. */
+  public void yielded(long fromNanos, long untilNanos) {
+    long tookNanos = untilNanos - fromNanos;
+    if (tookNanos >= SLOW_YIELD_NANOS) {
+      endNanos = untilNanos + Math.min(FACTOR * tookNanos, MAX_NANOS);
+    }
+  }
+}

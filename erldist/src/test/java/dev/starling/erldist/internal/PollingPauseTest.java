@@ -1,0 +1,34 @@
+package dev.starling.erldist.internal;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PollingPauseTest {
+  private static final long MILLI = 1_000_000;
+
+  /** The clock overflows during each test. */
+  private static final long START = Long.MAX_VALUE - 10;
+
+  private final PollingPause pause = new PollingPause(START);
+
+  @Test
+  void fastYieldCausesNoPause() {
+    pause.yielded(START, START + MILLI - 1);
+
+    assertTrue(pause.isOver(START + MILLI - 1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 20", "3, 60", "60000, 1000"})
+  void pauseGrowsWithTheYieldUpToASecond(long yieldMillis, long pauseMillis) {
+    long returned = START + yieldMillis * MILLI;
+    pause.yielded(START, returned);
+
+    assertFalse(pause.isOver(returned + pauseMillis * MILLI - 1));
+    assertTrue(pause.isOver(returned + pauseMillis * MILLI));
+  }
+}
