@@ -20,7 +20,7 @@ class CriticalProcessesTest {
   private static final Duration BOUND = Duration.ofSeconds(150);
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  /** Messages that may be sent and not yet handled, by {@code docs/protocols/comms.md}. */
+  /** Maximum number of unacknowledged messages; see {@code docs/protocols/comms.md}. */
   private static final int MAX_IN_FLIGHT = 1_024;
 
   @Test

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class FaultSourceTest {
-  /** Otherwise a scenario may find all replicas equal before the last write. */
+  /** A scenario must not compare replicas while a write is still queued. */
   @Test
   void slowProcessHasHandledItsInputsWhenFaultsEnd() {
     World world =

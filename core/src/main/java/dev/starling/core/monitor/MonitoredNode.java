@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one node in the {@link NodeMonitor}. */
 final class MonitoredNode {
-  /** A process that is starting answers slowly on any link, so its first answers may not count. */
-  static final int MAX_IGNORED_RTTS = 3;
+  /** Maximum number of slow first answers to ignore. A starting JVM answers slowly on any link. */
+  private static final int MAX_IGNORED_RTTS = 3;
 
   final String node;
   final long creation;
@@ -152,7 +152,10 @@ final class MonitoredNode {
     changed();
   }
 
-  /** Returns whether the round-trip time was ignored, and has to be measured again. */
+  /**
+   * Records an answer. Returns true if its round-trip time was ignored, so the caller must ping
+   * again.
+   */
   boolean answered(long sequence, long nowNanos) {
     long rtt = pings.answered(sequence, nowNanos);
     changed();

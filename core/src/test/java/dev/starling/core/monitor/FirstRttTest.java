@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The slow answers of a process that is starting must not make its link look bad. */
+/** Tests that the monitor ignores the slow first round-trip times of a starting process. */
 class FirstRttTest {
   private static final String B = "b@127.0.0.1";
 

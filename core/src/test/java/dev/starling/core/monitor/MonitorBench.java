@@ -148,7 +148,7 @@ final class MonitorBench implements NodeMonitor.Effects {
     stallWithinTurn(duration, inputsFirst);
   }
 
-  /** Like {@link #stall}, but before this process has asked the monitor when to wake next. */
+  /** Suspends this process like {@link #stall}, but does not call {@code untilNextNanos} first. */
   void stallWithinTurn(Duration duration, boolean inputsFirst) {
     elapsedNanos += duration.toNanos();
     if (!inputsFirst) {

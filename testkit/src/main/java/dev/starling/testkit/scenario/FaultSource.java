@@ -43,8 +43,8 @@ public final class FaultSource {
   }
 
   /**
-   * Ends all faults and injects no more. Advances the time until slow processes have handled the
-   * inputs that wait, which may be writes. Wall clocks keep their errors.
+   * Ends all faults and injects no more. Advances the time until slow processes have handled their
+   * queued inputs, including writes. Wall clocks keep their errors.
    */
   public void end() {
     over = true;

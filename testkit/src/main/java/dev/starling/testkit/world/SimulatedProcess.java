@@ -189,7 +189,7 @@ public final class SimulatedProcess implements Transport {
     return maxDelayNanos;
   }
 
-  /** Returns whether inputs wait because this process is slow, or was when they arrived. */
+  /** Returns whether inputs that a slowdown has delayed are still queued. */
   public boolean hasDelayedInputs() {
     return late > 0;
   }
