@@ -1,8 +1,12 @@
 package dev.starling.erldist.internal;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * Suspends polling while other threads need the processor. A polling thread that yields to them
  * waits for a whole time slice, whereas a sleeping thread runs as soon as it is woken.
+ *
+ * <p>A single slow yield proves nothing, because a garbage collection causes one, too.
  *
  * <p>Thread-safe. All times are nanoseconds of a monotonic clock.
  */
@@ -17,6 +21,10 @@ public final class PollingPause {
 
   private static final long MAX_NANOS = 1_000_000_000;
 
+  /** So many fast yields show that a processor is free, so that the next slow one is forgiven. */
+  static final int ENOUGH_FAST_YIELDS = 100;
+
+  private final AtomicInteger fastYields = new AtomicInteger();
   private volatile long endNanos;
 
   /** Starts without a pause. */
@@ -29,10 +37,14 @@ public final class PollingPause {
     return nowNanos - endNanos >= 0;
   }
 
-  /** Starts a pause if a yield between two polls was slow. */
+  /** Starts a pause if a yield between two polls was slow, and few fast ones preceded it. */
   public void yielded(long fromNanos, long untilNanos) {
     long tookNanos = untilNanos - fromNanos;
-    if (tookNanos >= SLOW_YIELD_NANOS) {
+    if (tookNanos < SLOW_YIELD_NANOS) {
+      if (fastYields.get() < ENOUGH_FAST_YIELDS) {
+        fastYields.incrementAndGet();
+      }
+    } else if (fastYields.getAndSet(0) < ENOUGH_FAST_YIELDS) {
       endNanos = untilNanos + Math.min(FACTOR * tookNanos, MAX_NANOS);
     }
   }

@@ -22,6 +22,17 @@ class PollingPauseTest {
     assertTrue(pause.isOver(START + MILLI - 1));
   }
 
+  @Test
+  void oneSlowYieldAfterManyFastOnesIsForgiven() {
+    yieldFast(PollingPause.ENOUGH_FAST_YIELDS);
+    pause.yielded(START, START + MILLI);
+    assertTrue(pause.isOver(START + MILLI));
+
+    yieldFast(PollingPause.ENOUGH_FAST_YIELDS - 1);
+    pause.yielded(START + MILLI, START + 2 * MILLI);
+    assertFalse(pause.isOver(START + 2 * MILLI));
+  }
+
   @ParameterizedTest
   @CsvSource({"1, 20", "3, 60", "60000, 1000"})
   void pauseGrowsWithTheYieldUpToASecond(long yieldMillis, long pauseMillis) {
@@ -30,5 +41,11 @@ class PollingPauseTest {
 
     assertFalse(pause.isOver(returned + pauseMillis * MILLI - 1));
     assertTrue(pause.isOver(returned + pauseMillis * MILLI));
+  }
+
+  private void yieldFast(int times) {
+    for (int i = 0; i < times; i++) {
+      pause.yielded(START, START);
+    }
   }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class PollingExecutorTest {
   private final AtomicLong nowNanos = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicLong nanosPerReading = new AtomicLong();
   private final AtomicInteger clockReadings = new AtomicInteger();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final PollingExecutor executor = new PollingExecutor(this::startThread, this::readClock);
@@ -34,7 +35,7 @@ class PollingExecutorTest {
 
   private long readClock() {
     clockReadings.incrementAndGet();
-    return nowNanos.get();
+    return nowNanos.addAndGet(nanosPerReading.get());
   }
 
   @AfterEach
@@ -75,9 +76,14 @@ class PollingExecutorTest {
 
   @Test
   void noThreadPollsAfterASlowYield() throws InterruptedException {
-    Thread polling = startPolling();
-    nowNanos.addAndGet(3_000_000);
+    for (int i = 0; i < PollingExecutor.MIN_SHORT_PAUSES; i++) {
+      run().join();
+    }
+    // The first yield after this task is slow.
+    executor.execute(() -> nanosPerReading.set(3_000_000));
+    Thread polling = threads.get(threads.size() - 1);
     polling.join();
+    nanosPerReading.set(0);
 
     for (int i = 0; i < 10; i++) {
       run().join();
