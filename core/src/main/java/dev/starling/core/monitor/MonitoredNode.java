@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one node in the {@link NodeMonitor}. */
 final class MonitoredNode {
-  /** Maximum number of slow first answers to ignore. A starting JVM answers slowly on any link. */
-  private static final int MAX_IGNORED_RTTS = 3;
+  /**
+   * For so long, slow answers of a new member are ignored until a fast one arrives. A JVM that is
+   * starting answers slowly on any link. A link that becomes slow later is noticed no sooner.
+   */
+  private static final long START_NANOS = 3_000_000_000L;
 
   final String node;
   final long creation;
@@ -79,7 +82,6 @@ final class MonitoredNode {
   private OptionalLong highestIncarnation = OptionalLong.empty();
   private PingLog pings = new PingLog();
   private RttWindow rtts = new RttWindow();
-  private int ignoredRtts;
   private @Nullable NodeHealth snapshot;
 
   MonitoredNode(ConnectedPeer peer, PeerKind kind, Now now) {
@@ -152,26 +154,19 @@ final class MonitoredNode {
     changed();
   }
 
-  /**
-   * Records an answer. Returns true if its round-trip time was ignored, so the caller must ping
-   * again.
-   */
-  boolean answered(long sequence, long nowNanos) {
+  void answered(long sequence, long nowNanos) {
     long rtt = pings.answered(sequence, nowNanos);
     changed();
     if (rtt == PingLog.UNKNOWN) {
-      return false;
+      return;
     }
     if (!proven || nowNanos - rtt - provenNanos > 0) {
       provenNanos = nowNanos - rtt;
       proven = true;
     }
-    if (!isMeasured() && ignoredRtts < MAX_IGNORED_RTTS && isSlow(rtt)) {
-      ignoredRtts++;
-      return true;
+    if (isMeasured() || !isSlow(rtt) || nowNanos - joinedNanos >= START_NANOS) {
+      rtts.add(rtt);
     }
-    rtts.add(rtt);
-    return false;
   }
 
   private static boolean isSlow(long rttNanos) {

@@ -232,13 +232,10 @@ public final class NodeMonitor implements MembershipView, Timed {
       return;
     }
 
-    boolean measureAgain = member.answered(sequence, now.nanos());
+    member.answered(sequence, now.nanos());
     member.via = null;
     alive(now, member);
     probes.handleAnswered(member);
-    if (measureAgain) {
-      ping(now, member);
-    }
   }
 
   /** A helper got an answer from a node that this node had asked it to ping. */

@@ -14,30 +14,30 @@ class FirstRttTest {
   private final MonitorBench bench = new MonitorBench();
 
   @Test
-  void fastFirstAnswerCountsAndCausesNoPing() {
+  void fastFirstAnswerCounts() {
     bench.joinSilent(B);
+
     answerAfterMillis(49);
 
     assertEquals(List.of(49L), rttMillis());
-    assertEquals(1, bench.pings.size());
   }
 
   @Test
-  void slowFirstAnswersAreMeasuredAgainAtOnce() {
+  void slowFirstAnswersAreIgnored() {
     bench.joinSilent(B);
-    answerAfterMillis(300, 50, 2);
+
+    answerAfterMillis(300, 700 + 50, 950 + 2);
 
     assertEquals(List.of(2L), rttMillis());
-    assertEquals(3, bench.pings.size());
   }
 
   @Test
-  void fourthSlowAnswerShowsASlowLink() {
+  void slowAnswerAfterThreeSecondsShowsASlowLink() {
     bench.joinSilent(B);
-    answerAfterMillis(100, 101, 102, 103);
+
+    answerAfterMillis(100, 1_001, 1_001, 1_001);
 
     assertEquals(List.of(103L), rttMillis());
-    assertEquals(4, bench.pings.size());
   }
 
   @Test
