@@ -22,9 +22,9 @@ final class ActiveView implements Timed, DistantMembers {
   private static final long TICK_NANOS = 1_000_000_000;
 
   /**
-   * Number of rings that a new node uses until the swarm stops growing. More would waste
-   * connections, because nodes that are discovered later replace most neighbors. One ring would
-   * make paths long.
+   * Number of rings whose next node a new node dials until the swarm stops growing. More would
+   * waste connections, because nodes that are discovered later replace most neighbors. With one,
+   * the swarm would fall into several parts.
    */
   private static final int FIRST_RINGS = 2;
 
@@ -331,7 +331,7 @@ final class ActiveView implements Timed, DistantMembers {
     if (!growing || foundAllAtOnce) {
       neighbors = rings.neighbors();
     } else if (!areAllAlive(neighbors, untried)) {
-      neighbors = rings.neighbors(hasStoppedGrowing ? config.rings() : FIRST_RINGS);
+      neighbors = hasStoppedGrowing ? rings.neighbors() : rings.successors(FIRST_RINGS);
     }
     firstSize = firstSize == 0 ? rings.size() : firstSize;
     demand.update(neighbors, needsAll());

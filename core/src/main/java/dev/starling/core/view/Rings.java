@@ -53,14 +53,19 @@ final class Rings {
     return size;
   }
 
+  /** Returns the next and the previous node on all rings. */
   Set<String> neighbors() {
-    return neighbors(nearest.length / 2);
+    return select(nearest.length, 1);
   }
 
-  /** Returns the neighbors on the first {@code rings} rings. */
-  Set<String> neighbors(int rings) {
+  /** Returns the next node on each of the first {@code rings} rings. */
+  Set<String> successors(int rings) {
+    return select(Math.min(2 * rings, nearest.length), 2);
+  }
+
+  private Set<String> select(int directions, int step) {
     Set<String> neighbors = new HashSet<>();
-    for (int i = 0; i < Math.min(2 * rings, nearest.length); i++) {
+    for (int i = 0; i < directions; i += step) {
       if (nearest[i] != null) {
         neighbors.add(nearest[i]);
       }
