@@ -2,7 +2,6 @@ package dev.starling.testkit.world;
 
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
@@ -55,6 +54,7 @@ public final class SimulatedProcess implements Transport {
   private final List<Observer> observers;
   private final WakeTimer timer;
   private final Turns turns;
+  private final LostTime lostTime = new LostTime();
   private final Queue<PendingInput> inbox = new ArrayDeque<>();
   private final Queue<PendingInput> turn = new ArrayDeque<>();
   private boolean handling;
@@ -62,14 +62,8 @@ public final class SimulatedProcess implements Transport {
 
   private long pings;
   private boolean timerMissed;
-  private boolean paused;
   private boolean dead;
-  private long pausedSinceNanos;
-  private long pausedNanos;
-  private long pausedBeyondAnIntervalNanos;
   private long maxDelayNanos;
-  private long slowSinceNanos;
-  private long slowedNanos;
   private long lastDueNanos;
   private int late;
   private long handlersBusyUntilNanos;
@@ -181,7 +175,7 @@ public final class SimulatedProcess implements Transport {
   }
 
   public boolean isPaused() {
-    return paused;
+    return lostTime.isPaused();
   }
 
   /** Returns the maximum delay between the arrival of an input and its handling, in nanoseconds. */
@@ -208,13 +202,12 @@ public final class SimulatedProcess implements Transport {
    * or slow. The health monitor does not count silence during its own delays.
    */
   public long awakeNanos() {
-    long slowNow = maxDelayNanos > 0 ? world.nowNanos() - slowSinceNanos : 0;
-    return world.nowNanos() - pausedNanos - slowedNanos - slowNow;
+    return world.nowNanos() - lostTime.totalNanos(world.nowNanos());
   }
 
   /** Returns the virtual time minus all suspensions, except for up to one ping interval of each. */
   public long awakeOrShortlyPausedNanos() {
-    return world.nowNanos() - pausedBeyondAnIntervalNanos;
+    return world.nowNanos() - lostTime.pausedBeyondAnIntervalNanos();
   }
 
   /**
@@ -246,7 +239,7 @@ public final class SimulatedProcess implements Transport {
     if (dead) {
       return;
     }
-    if (paused) {
+    if (isPaused()) {
       inbox.add(next);
     } else {
       handle(next);
@@ -259,34 +252,26 @@ public final class SimulatedProcess implements Transport {
 
   /** Sets the maximum delay of each input; 0 ends the delays. */
   void slowDown(long nanos) {
-    if (maxDelayNanos > 0) {
-      slowedNanos += world.nowNanos() - slowSinceNanos;
-    }
-    slowSinceNanos = world.nowNanos();
+    lostTime.setSlow(world.nowNanos(), nanos > 0);
     maxDelayNanos = nanos;
   }
 
   void pause() {
-    if (!dead && !paused) {
-      paused = true;
-      pausedSinceNanos = world.nowNanos();
+    if (!dead && !isPaused()) {
+      lostTime.pause(world.nowNanos());
     }
   }
 
   void resume() {
-    if (dead || !paused) {
+    if (dead || !isPaused()) {
       return;
     }
-    paused = false;
-    long nanos = world.nowNanos() - pausedSinceNanos;
-    pausedNanos += nanos;
-    long interval = HealthConfig.DEFAULT.pingInterval().toNanos();
-    pausedBeyondAnIntervalNanos += Math.max(0, nanos - interval);
+    lostTime.resume(world.nowNanos());
     if (timerMissed && random.nextBoolean()) {
       handle(new PendingInput(CoreInput.TIMER, SwarmCore::advance));
     }
     timerMissed = false;
-    while (!inbox.isEmpty() && !dead && !paused) {
+    while (!inbox.isEmpty() && !dead && !isPaused()) {
       handle(inbox.remove());
     }
     setTimer();
@@ -406,7 +391,7 @@ public final class SimulatedProcess implements Transport {
   }
 
   private void wake() {
-    if (paused) {
+    if (isPaused()) {
       timerMissed = true;
     } else {
       handle(new PendingInput(CoreInput.TIMER, SwarmCore::advance));
