@@ -91,7 +91,10 @@ public final class CommanderChecker {
     return followed.stream().distinct().count() == 1;
   }
 
-  /** Returns the node that joined first, by the join time that each node reports for itself. */
+  /**
+   * Returns the node that joined first, by the join time that each node reports for itself. Among
+   * equal times, the first name counts.
+   */
   public static String firstJoined(World world, Collection<String> nodes) {
     String first = "";
     long least = Long.MAX_VALUE;
@@ -104,7 +107,7 @@ public final class CommanderChecker {
               .orElseThrow()
               .birth()
               .orElseThrow();
-      if (birth < least) {
+      if (birth < least || (birth == least && node.compareTo(first) < 0)) {
         least = birth;
         first = node;
       }
