@@ -7,6 +7,7 @@ import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Swarm;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -100,11 +101,17 @@ final class MessageCommands {
     return Value.of("x".repeat(Integer.parseInt(text.substring(6))));
   }
 
-  /** Sends critical messages until one is rejected, and returns how many were accepted. */
+  /**
+   * Sends critical messages, and returns how many were accepted before one was rejected. Does not
+   * wait between them, because on a busy machine other messages would expire in that time.
+   */
   private String fillQueue(String to, int max) throws Exception {
+    List<Dispatch> sent = new ArrayList<>();
     for (int i = 0; i < max; i++) {
-      SendOutcome first =
-          await(swarm.comms().send(to, Value.of("fill" + i), Priority.CRITICAL).outcome());
+      sent.add(swarm.comms().send(to, Value.of("fill" + i), Priority.CRITICAL));
+    }
+    for (int i = 0; i < max; i++) {
+      SendOutcome first = await(sent.get(i).outcome());
       if (first.kind() == SendOutcome.Kind.REJECTED) {
         return i + " then " + word(first);
       }
