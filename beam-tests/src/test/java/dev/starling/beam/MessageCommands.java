@@ -102,8 +102,9 @@ final class MessageCommands {
   }
 
   /**
-   * Sends critical messages, and returns how many were accepted before one was rejected. Does not
-   * wait between them, because on a busy machine other messages would expire in that time.
+   * Sends {@code max} critical messages, and returns how many were accepted before the first
+   * rejection. All are sent before any outcome is awaited, so that queued messages do not expire in
+   * the meantime.
    */
   private String fillQueue(String to, int max) throws Exception {
     List<Dispatch> sent = new ArrayList<>();

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** The state of one node in the {@link NodeMonitor}. */
 final class MonitoredNode {
   /**
-   * For so long, slow answers of a new member are ignored until a fast one arrives. A JVM that is
-   * starting answers slowly on any link. A link that becomes slow later is noticed no sooner.
+   * A starting JVM answers slowly on any link. For this time after a member joins, slow round-trip
+   * times are therefore ignored, unless a fast one was already measured.
    */
   private static final long START_NANOS = 3_000_000_000L;
 

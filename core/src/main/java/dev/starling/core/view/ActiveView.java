@@ -22,9 +22,9 @@ final class ActiveView implements Timed, DistantMembers {
   private static final long TICK_NANOS = 1_000_000_000;
 
   /**
-   * Number of rings whose next node a new node dials until the swarm stops growing. More would
-   * waste connections, because nodes that are discovered later replace most neighbors. With one,
-   * the swarm would fall into several parts.
+   * Until the swarm stops growing, a new node dials only its successors on this many rings. More
+   * rings would waste connections, because nodes that are discovered later replace most neighbors.
+   * A single ring could leave the swarm partitioned.
    */
   private static final int FIRST_RINGS = 2;
 

@@ -53,12 +53,12 @@ final class Rings {
     return size;
   }
 
-  /** Returns the next and the previous node on all rings. */
+  /** Returns the successor and the predecessor of this node on each ring. */
   Set<String> neighbors() {
     return select(nearest.length, 1);
   }
 
-  /** Returns the next node on each of the first {@code rings} rings. */
+  /** Returns the successor of this node on each of the first {@code rings} rings. */
   Set<String> successors(int rings) {
     return select(Math.min(2 * rings, nearest.length), 2);
   }

@@ -28,7 +28,7 @@ class RingsTest {
   }
 
   @Test
-  void successorsAreLaterNeighbors() {
+  void successorsAreASubsetOfTheNeighbors() {
     for (String node : NODES) {
       Rings rings = rings(node, NODES);
       Set<String> successors = rings.successors(2);
@@ -39,7 +39,7 @@ class RingsTest {
   }
 
   @Test
-  void twoSuccessorsConnectNodesThatEachKnowAnotherThird() {
+  void twoSuccessorsConnectAllNodesIfEachKnowsARandomThird() {
     for (int seed = 0; seed < 100; seed++) {
       Random random = new Random(seed);
       Map<String, Set<String>> parts = new HashMap<>();

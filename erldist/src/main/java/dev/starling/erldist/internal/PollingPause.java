@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Suspends polling while other threads need the processor. A polling thread that yields to them
  * waits for a whole time slice, whereas a sleeping thread runs as soon as it is woken.
  *
- * <p>A single slow yield proves nothing, because a garbage collection causes one, too.
+ * <p>An isolated slow yield is ignored, because a garbage collection can cause it.
  *
  * <p>Thread-safe. All times are nanoseconds of a monotonic clock.
  */
@@ -21,7 +21,7 @@ public final class PollingPause {
 
   private static final long MAX_NANOS = 1_000_000_000;
 
-  /** So many fast yields show that a processor is free, so that the next slow one is forgiven. */
+  /** A slow yield is ignored if at least this many consecutive fast yields preceded it. */
   static final int ENOUGH_FAST_YIELDS = 100;
 
   private final AtomicInteger fastYields = new AtomicInteger();
@@ -37,7 +37,7 @@ public final class PollingPause {
     return nowNanos - endNanos >= 0;
   }
 
-  /** Starts a pause if a yield between two polls was slow, and few fast ones preceded it. */
+  /** Records a yield between two polls. Starts a pause if slow yields are frequent. */
   public void yielded(long fromNanos, long untilNanos) {
     long tookNanos = untilNanos - fromNanos;
     if (tookNanos < SLOW_YIELD_NANOS) {

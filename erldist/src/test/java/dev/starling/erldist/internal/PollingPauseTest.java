@@ -23,7 +23,7 @@ class PollingPauseTest {
   }
 
   @Test
-  void oneSlowYieldAfterManyFastOnesIsForgiven() {
+  void oneSlowYieldAfterManyFastOnesIsIgnored() {
     yieldFast(PollingPause.ENOUGH_FAST_YIELDS);
     pause.yielded(START, START + MILLI);
     assertTrue(pause.isOver(START + MILLI));

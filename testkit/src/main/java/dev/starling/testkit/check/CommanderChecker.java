@@ -92,8 +92,7 @@ public final class CommanderChecker {
   }
 
   /**
-   * Returns the node that joined first, by the join time that each node reports for itself. Among
-   * equal times, the first name counts.
+   * Returns the node that reports the earliest join time for itself. Ties are broken by node name.
    */
   public static String firstJoined(World world, Collection<String> nodes) {
     String first = "";

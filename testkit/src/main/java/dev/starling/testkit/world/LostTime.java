@@ -2,7 +2,7 @@ package dev.starling.testkit.world;
 
 import dev.starling.core.api.HealthConfig;
 
-/** Adds up the virtual time in which a {@link SimulatedProcess} was suspended or slow. */
+/** Adds up the virtual time in which a {@link SimulatedProcess} was paused or slow. */
 final class LostTime {
   private static final long INTERVAL_NANOS = HealthConfig.DEFAULT.pingInterval().toNanos();
 
@@ -36,12 +36,12 @@ final class LostTime {
     slow = isSlow;
   }
 
-  /** Returns the length of all slowdowns, and of the suspensions that have ended. */
+  /** Returns the total time that the process was slow or paused, excluding a current pause. */
   long totalNanos(long nowNanos) {
     return pausedNanos + slowedNanos + currentSlowdownNanos(nowNanos);
   }
 
-  /** Returns the length of the suspensions that have ended, without one ping interval of each. */
+  /** Returns the total time by which completed pauses exceeded the ping interval. */
   long pausedBeyondAnIntervalNanos() {
     return pausedBeyondAnIntervalNanos;
   }
