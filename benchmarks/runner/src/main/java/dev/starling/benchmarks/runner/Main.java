@@ -30,6 +30,9 @@ import picocli.CommandLine.Option;
 final class Main implements Callable<Integer> {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
 
+  /** A virtual machine is not quiet if its host takes more of the processor time. */
+  private static final int MAX_PERCENT_STOLEN = 10;
+
   @Option(
       names = "--rows",
       split = ",",
@@ -91,6 +94,7 @@ final class Main implements Callable<Integer> {
     }
     Path benchmarks = root.resolve("benchmarks");
     String loadBefore = Machine.load();
+    CpuTimes start = CpuTimes.now();
     // Read now, because this run changes the documentation.
     String commit = Machine.commit(root);
     Commands commands = new Commands(benchmarks, java);
@@ -111,14 +115,19 @@ final class Main implements Callable<Integer> {
       }
     }
     Report report = new Report(measurements);
-    String head = head(java, benchmarks, effort, loadBefore);
+    long percentStolen = CpuTimes.now().percentStolenSince(start);
+    String head = head(java, benchmarks, effort, loadBefore, percentStolen);
     System.out.println("\n" + head + "\n" + report.full());
     skipped.forEach(System.out::println);
     failed.forEach(System.out::println);
     if (!quick) {
       history.regressions(measurements).forEach(System.out::println);
     }
-    if (isComplete()) {
+    if (percentStolen > MAX_PERCENT_STOLEN) {
+      System.out.println(
+          "not reliable, and not written to any file: the host took %d %% of the processor time; at most %d %% are accepted"
+              .formatted(percentStolen, MAX_PERCENT_STOLEN));
+    } else if (isComplete()) {
       Page.write(root.resolve("docs/performance.md"), head + unmeasured() + "\n" + report.full());
       Page.write(root.resolve("README.md"), report.compact());
       History.append(
@@ -153,6 +162,7 @@ final class Main implements Callable<Integer> {
           continue;
         }
         try {
+          CpuTimes start = CpuTimes.now();
           bench.measure(row, contender, measurements);
           System.err.println(
               LocalTime.now(ZoneOffset.UTC).format(TIME)
@@ -163,7 +173,7 @@ final class Main implements Callable<Integer> {
                   + "/"
                   + repetitions
                   + " "
-                  + progress(row, contender));
+                  + progress(row, contender, CpuTimes.now().percentStolenSince(start)));
         } catch (MeasurementException | IOException e) {
           failed.add("failed: " + row + ", " + contender.title() + ": " + e.getMessage());
         }
@@ -171,12 +181,15 @@ final class Main implements Callable<Integer> {
     }
   }
 
-  private String progress(Row row, Contender contender) {
+  private String progress(Row row, Contender contender, long percentStolen) {
     StringBuilder words = new StringBuilder(contender.title());
     for (Metric metric : row.metrics()) {
       List<Double> all = measurements.all(metric, contender);
       words.append(' ').append(Numbers.format(all.get(all.size() - 1))).append(' ');
       words.append(metric.unit());
+    }
+    if (percentStolen > MAX_PERCENT_STOLEN) {
+      words.append(" (the host took ").append(percentStolen).append(" % of the processor time)");
     }
     return words.toString();
   }
@@ -205,11 +218,12 @@ final class Main implements Callable<Integer> {
     return !measurements.all(row.metrics().get(0), Contender.STARLING).isEmpty();
   }
 
-  private String head(Path java, Path benchmarks, Effort effort, String loadBefore)
+  private String head(
+      Path java, Path benchmarks, Effort effort, String loadBefore, long percentStolen)
       throws IOException, InterruptedException {
     return """
     %s, %s. %s; %s.
-    Load average before: %s; after: %s.
+    Load average before: %s; after: %s. Processor time taken by the host: %d %%.
     %s; OTP %s; %s.
     """
         .formatted(
@@ -219,6 +233,7 @@ final class Main implements Callable<Integer> {
             Machine.system(),
             loadBefore,
             Machine.load(),
+            percentStolen,
             Machine.jdk(java),
             Machine.otp(),
             String.join(", ", Machine.peers(benchmarks)));

@@ -1,0 +1,42 @@
+package dev.starling.benchmarks.runner;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The processor time of this machine since it was started, in clock ticks.
+ *
+ * @param used the time in which programs or the kernel ran
+ * @param stolen the time in which they were ready to run, but the host of this virtual machine ran
+ *     something else. The load average does not show that
+ */
+record CpuTimes(long used, long stolen) {
+  private static final Path FILE = Path.of("/proc/stat");
+
+  /** The columns user, nice, system, irq and softirq; see proc_stat(5). */
+  private static final int[] USED_COLUMNS = {1, 2, 3, 6, 7};
+
+  private static final int STOLEN_COLUMN = 8;
+
+  /** Returns the current times; zeros on systems other than Linux. */
+  static CpuTimes now() throws IOException {
+    return Files.exists(FILE) ? parse(Files.readAllLines(FILE).get(0)) : new CpuTimes(0, 0);
+  }
+
+  /** Reads the first line of {@code /proc/stat}. */
+  static CpuTimes parse(String line) {
+    String[] columns = line.split(" +", -1);
+    long used = 0;
+    for (int column : USED_COLUMNS) {
+      used += Long.parseLong(columns[column]);
+    }
+    return new CpuTimes(used, Long.parseLong(columns[STOLEN_COLUMN]));
+  }
+
+  /** Returns which share of the processor time that was needed since then the host has taken. */
+  long percentStolenSince(CpuTimes earlier) {
+    long lost = stolen - earlier.stolen;
+    return lost == 0 ? 0 : Math.round(100.0 * lost / (lost + used - earlier.used));
+  }
+}

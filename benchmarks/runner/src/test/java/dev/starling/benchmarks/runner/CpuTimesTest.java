@@ -1,0 +1,21 @@
+package dev.starling.benchmarks.runner;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+class CpuTimesTest {
+  private static final CpuTimes START = CpuTimes.parse("cpu  1000 10 500 9000 400 5 20 70 0 0");
+
+  @Test
+  void idleTimeDoesNotHideStolenTime() {
+    CpuTimes later = CpuTimes.parse("cpu  1200 20 570 99000 900 10 35 170 0 0");
+
+    assertEquals(25, later.percentStolenSince(START));
+  }
+
+  @Test
+  void nothingIsStolenIfNoTimeHasPassed() {
+    assertEquals(0, START.percentStolenSince(START));
+  }
+}
