@@ -27,9 +27,7 @@ final class ConnectorEffects implements Connector.Effects {
   @Override
   public void failing(Now now, String node, boolean isStranger, String detail) {
     Problem.Kind kind = isStranger ? Problem.Kind.CANDIDATE : Problem.Kind.PEER;
-    String start = node + ": ";
-    String text = detail.startsWith(start) ? detail.substring(start.length()) : detail;
-    problems.report(now.epochMillis(), kind, node, text);
+    problems.report(now.epochMillis(), kind, node, detail);
   }
 
   @Override

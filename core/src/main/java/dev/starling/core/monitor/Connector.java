@@ -294,8 +294,8 @@ public final class Connector implements Timed {
     }
   }
 
-  /** A dial failed. */
-  public void handleDialFailed(Now now, String node, DialFailure failure, String detail) {
+  /** A dial failed. The description may begin with the name of the node, which reports omit. */
+  public void handleDialFailed(Now now, String node, DialFailure failure, String description) {
     Candidate candidate = candidates.get(node);
     if (candidate == null || candidate.state != Candidate.State.DIALING) {
       return;
@@ -305,6 +305,8 @@ public final class Connector implements Timed {
     if (failure != DialFailure.SUPERSEDED) {
       failedDials++;
     }
+    String name = node + ": ";
+    String detail = description.substring(description.startsWith(name) ? name.length() : 0);
     String strategy = candidate.strategy;
     if (strategy != null && failure != candidate.lastFailure && failure != DialFailure.SUPERSEDED) {
       effects.emit(new SwarmEvent.DiscoveryFailed(now.epochMillis(), strategy, node, detail));
