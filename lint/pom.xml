@@ -80,6 +80,11 @@
       <artifactId>jackson-databind</artifactId>
       <version>${jackson.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-commons</artifactId>
+      <version>${asm.version}</version>
+    </dependency>
   </dependencies>
 
   <build>
@@ -92,6 +97,7 @@
             <id>default-compile</id>
             <configuration>
               <compileSourceRoots>
+                <root>${project.basedir}/../desugar/src/main/java/dev</root>
                 <root>${project.basedir}/../crdt/src/main/java/dev</root>
                 <root>${project.basedir}/../erldist/src/main/java/dev</root>
                 <root>${project.basedir}/../journal/src/main/java/dev</root>

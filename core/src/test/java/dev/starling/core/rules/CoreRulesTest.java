@@ -86,6 +86,14 @@ class CoreRulesTest {
     assertEquals(0, CRDT.stream().filter(c -> c.getName().endsWith("Test")).count());
   }
 
+  /** The build rewrites lambda expressions, which must not hide their bodies from the rules. */
+  @Test
+  void callsInLambdaExpressionsAreChecked() {
+    assertTrue(
+        CORE.get("dev.starling.core.SwarmCore").getMethodCallsFromSelf().stream()
+            .anyMatch(call -> call.getTarget().getFullName().contains("Timed.advance(")));
+  }
+
   @Test
   void allClassesOfCoreAreChecked() {
     assertFalse(CORE.isEmpty());
