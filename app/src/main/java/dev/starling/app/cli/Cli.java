@@ -8,10 +8,7 @@ import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
 
-/**
- * Configures picocli for all commands. Uses no lambda expressions, because the JVM does not archive
- * classes of picocli that one refers to, and then takes longer to start.
- */
+/** Configures picocli for all commands. */
 public final class Cli {
   private Cli() {}
 

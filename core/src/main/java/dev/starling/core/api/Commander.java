@@ -1,7 +1,5 @@
 package dev.starling.core.api;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * The node that commands the swarm, as this node sees it.
  *
@@ -14,18 +12,5 @@ public record Commander(long incarnation, Token token) {
   /** The full node name of the commander. */
   public String node() {
     return token.node();
-  }
-
-  // Written by hand, since the JVM takes milliseconds of each start to generate them.
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Commander that
-        && incarnation == that.incarnation
-        && token.equals(that.token);
-  }
-
-  @Override
-  public int hashCode() {
-    return 31 * Long.hashCode(incarnation) + token.hashCode();
   }
 }

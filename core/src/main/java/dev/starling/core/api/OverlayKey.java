@@ -1,7 +1,6 @@
 package dev.starling.core.api;
 
 import dev.starling.crdt.Sized;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The key of an entry in the shared state.
@@ -20,12 +19,6 @@ public record OverlayKey(OverlayKind kind, String id) implements Comparable<Over
   @Override
   public int hashCode() {
     return 31 * id.hashCode() + kind.name().hashCode();
-  }
-
-  /** Written by hand, since the generated method is slow until the JVM has compiled it. */
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof OverlayKey that && kind == that.kind && id.equals(that.id);
   }
 
   /** Includes everything that an entry takes beside its value. */

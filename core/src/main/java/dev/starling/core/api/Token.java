@@ -1,7 +1,5 @@
 package dev.starling.core.api;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * A fencing token. Each new commander has a higher token than the ones before it. A resource that
  * only the commander may use must refuse requests whose token is lower than one that it has seen.
@@ -17,17 +15,6 @@ public record Token(long term, long birth, String node) implements Comparable<To
     int order = Long.compare(term, other.term);
     order = order != 0 ? order : Long.compare(birth, other.birth);
     return order != 0 ? order : node.compareTo(other.node);
-  }
-
-  // Written by hand, since the JVM takes milliseconds of each start to generate them.
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Token that && compareTo(that) == 0;
-  }
-
-  @Override
-  public int hashCode() {
-    return 31 * (31 * Long.hashCode(term) + Long.hashCode(birth)) + node.hashCode();
   }
 
   /**

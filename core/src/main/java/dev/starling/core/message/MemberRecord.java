@@ -32,21 +32,7 @@ public record MemberRecord(
    * @param role the role with which it was started
    * @param term the term in which it commands; 0 if it does not
    */
-  public record Seniority(long birth, Role role, long term) {
-    // The generated methods are slow until they are compiled, and this one runs after each input.
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Seniority that
-          && birth == that.birth
-          && role == that.role
-          && term == that.term;
-    }
-
-    @Override
-    public int hashCode() {
-      return Long.hashCode(31 * birth + term);
-    }
-  }
+  public record Seniority(long birth, Role role, long term) {}
 
   /** Returns the term in which the member commands; 0 if it does not. */
   public long term() {

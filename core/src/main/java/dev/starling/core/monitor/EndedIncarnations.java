@@ -11,20 +11,7 @@ import java.util.Map;
 final class EndedIncarnations {
   static final int MAX = 1_024;
 
-  /** The first call of a generated {@code hashCode} would delay a failover by milliseconds. */
-  private record Incarnation(String node, long creation) {
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Incarnation that
-          && creation == that.creation
-          && node.equals(that.node);
-    }
-
-    @Override
-    public int hashCode() {
-      return 31 * node.hashCode() + Long.hashCode(creation);
-    }
-  }
+  private record Incarnation(String node, long creation) {}
 
   private final long holdsNanos;
   private final Map<Incarnation, Long> sinceNanos = new LinkedHashMap<>();

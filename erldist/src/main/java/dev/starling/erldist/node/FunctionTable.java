@@ -26,21 +26,7 @@ final class FunctionTable {
    */
   record Entry(AsyncTermFunction function, @Nullable Executor executor) {}
 
-  private record Key(Atom module, Atom function, int arity) {
-    // Written by hand, since the JVM takes milliseconds of each start to generate them.
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Key that
-          && arity == that.arity
-          && function.equals(that.function)
-          && module.equals(that.module);
-    }
-
-    @Override
-    public int hashCode() {
-      return 31 * (31 * module.hashCode() + function.hashCode()) + arity;
-    }
-  }
+  private record Key(Atom module, Atom function, int arity) {}
 
   void register(
       String module,

@@ -35,18 +35,7 @@ public final class Requests {
   private final Permissions permissions;
   private final Map<Signature, Entry> entries = new HashMap<>();
 
-  private record Signature(String name, int arity) {
-    // Written by hand, since the JVM takes milliseconds of each start to generate them.
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Signature that && arity == that.arity && name.equals(that.name);
-    }
-
-    @Override
-    public int hashCode() {
-      return 31 * name.hashCode() + arity;
-    }
-  }
+  private record Signature(String name, int arity) {}
 
   /**
    * @param right the right that the caller needs; null if every node may send the request
