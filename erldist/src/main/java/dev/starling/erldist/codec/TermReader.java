@@ -46,8 +46,9 @@ final class TermReader {
   }
 
   /**
-   * Reads several terms. The loop reads the most frequent ones itself: a method for them would be
-   * too large for the JIT compiler to inline.
+   * Reads several terms. The loop handles all tags itself, which saves a call for each term. It
+   * also makes this method too large to inline, so the JIT compiler does not copy it into its
+   * recursion.
    */
   private Term[] read(long count, int depth) throws TermFormatException {
     Term[] terms = new Term[(int) count];
@@ -61,33 +62,27 @@ final class TermReader {
             case Tag.SMALL_INTEGER -> IntegerTerm.of(in.u8());
             case Tag.INTEGER -> IntegerTerm.of(in.i32());
             case Tag.NEW_FLOAT -> Scalars.newFloat(in);
-            default -> readOther(tag, depth);
+            case Tag.SMALL_TUPLE -> tuple(in.u8(), depth);
+            case Tag.LARGE_TUPLE -> tuple(in.u32(), depth);
+            case Tag.NIL -> ListTerm.EMPTY;
+            case Tag.LIST -> list(depth);
+            case Tag.STRING -> ListTerm.wrapBytes(in.bytes(in.u16()));
+            case Tag.MAP -> map(depth);
+            case Tag.SMALL_BIG -> Scalars.big(in, in.u8());
+            case Tag.LARGE_BIG -> Scalars.big(in, in.u32());
+            case Tag.ATOM_UTF8, Tag.SMALL_ATOM -> IdentifierReader.atom(in, atoms, tag);
+            case Tag.FLOAT -> Scalars.oldFloat(in);
+            case Tag.BIT_BINARY -> Scalars.bitBinary(in);
+            case Tag.NEW_PID, Tag.PID -> IdentifierReader.pid(in, atoms, tag);
+            case Tag.V4_PORT, Tag.NEW_PORT, Tag.PORT -> IdentifierReader.port(in, atoms, tag);
+            case Tag.NEWER_REFERENCE, Tag.NEW_REFERENCE, Tag.REFERENCE ->
+                IdentifierReader.reference(in, atoms, tag);
+            case Tag.EXPORT -> IdentifierReader.export(in, atoms);
+            case Tag.NEW_FUN -> fun(depth);
+            default -> throw in.fail(Tag.refusal(tag));
           };
     }
     return terms;
-  }
-
-  private Term readOther(int tag, int depth) throws TermFormatException {
-    return switch (tag) {
-      case Tag.SMALL_TUPLE -> tuple(in.u8(), depth);
-      case Tag.LARGE_TUPLE -> tuple(in.u32(), depth);
-      case Tag.NIL -> ListTerm.EMPTY;
-      case Tag.LIST -> list(depth);
-      case Tag.STRING -> ListTerm.wrapBytes(in.bytes(in.u16()));
-      case Tag.MAP -> map(depth);
-      case Tag.SMALL_BIG -> Scalars.big(in, in.u8());
-      case Tag.LARGE_BIG -> Scalars.big(in, in.u32());
-      case Tag.ATOM_UTF8, Tag.SMALL_ATOM -> IdentifierReader.atom(in, atoms, tag);
-      case Tag.FLOAT -> Scalars.oldFloat(in);
-      case Tag.BIT_BINARY -> Scalars.bitBinary(in);
-      case Tag.NEW_PID, Tag.PID -> IdentifierReader.pid(in, atoms, tag);
-      case Tag.V4_PORT, Tag.NEW_PORT, Tag.PORT -> IdentifierReader.port(in, atoms, tag);
-      case Tag.NEWER_REFERENCE, Tag.NEW_REFERENCE, Tag.REFERENCE ->
-          IdentifierReader.reference(in, atoms, tag);
-      case Tag.EXPORT -> IdentifierReader.export(in, atoms);
-      case Tag.NEW_FUN -> fun(depth);
-      default -> throw in.fail(Tag.refusal(tag));
-    };
   }
 
   private void checkDepth(int depth, long size) throws TermFormatException {
