@@ -1,7 +1,6 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.PeerKind;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,13 +21,15 @@ final class WatchRing {
   /** Number of watchers of each node in a larger swarm. */
   static final int WATCHERS = 5;
 
-  private record Place(String node, int hash, boolean watches) {
-    static final Comparator<Place> ORDER =
-        Comparator.comparingInt(Place::hash).thenComparing(Place::node);
+  private record Place(String node, int hash, boolean watches) implements Comparable<Place> {
+    @Override
+    public int compareTo(Place other) {
+      return hash != other.hash ? Integer.compare(hash, other.hash) : node.compareTo(other.node);
+    }
   }
 
   private final Place self;
-  private final NavigableSet<Place> ring = new TreeSet<>(Place.ORDER);
+  private final NavigableSet<Place> ring = new TreeSet<>();
   private final Map<String, Place> places = new HashMap<>();
   private Set<String> watched = Set.of();
   private int unwatched;
