@@ -87,7 +87,7 @@ report_api_changes() {
 # Compares the files with the requirements of Maven Central, and the artifacts with those of the BOM.
 check_files() {
   local pom base file files suffix
-  diff <({ sed -n 's/.*<artifactId>\(.*\)<.*/\1/p' bom/pom.xml; echo starling-parent; } | sort -u) <(ls "$artifacts") >&2 ||
+  diff <({ sed -n 's/.*<artifactId>\(starling.*\)<.*/\1/p' bom/pom.xml; echo starling-parent; } | sort -u) <(ls "$artifacts") >&2 ||
     fail "the staged artifacts (>) are not those of bom/pom.xml (<)"
   for pom in "$artifacts"/*/"$version"/*.pom; do
     base=${pom%.pom}
