@@ -103,7 +103,8 @@ public final class Desugar {
 
   /**
    * Renames the body of a lambda expression from {@code lambda$run$0} to {@code run$lambda$0}.
-   * ArchUnit ignores methods with javac's names unless an {@code invokedynamic} refers to them.
+   * ArchUnit ignores methods with javac's names unless an {@code invokedynamic} refers to them, so
+   * rules would no longer check these bodies.
    */
   private static void renameBody(ClassNode owner, InvokeDynamicInsnNode call) {
     Handle body = (Handle) call.bsmArgs[1];

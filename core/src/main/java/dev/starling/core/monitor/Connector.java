@@ -294,7 +294,7 @@ public final class Connector implements Timed {
     }
   }
 
-  /** A dial failed. The description may begin with the name of the node, which reports omit. */
+  /** A dial failed. Reports name the node already, so its name is removed from the description. */
   public void handleDialFailed(Now now, String node, DialFailure failure, String description) {
     Candidate candidate = candidates.get(node);
     if (candidate == null || candidate.state != Candidate.State.DIALING) {

@@ -124,9 +124,9 @@ final class Main implements Callable<Integer> {
       history.regressions(measurements).forEach(System.out::println);
     }
     if (percentStolen > MAX_PERCENT_STOLEN) {
-      System.out.println(
-          "not reliable, and not written to any file: the host took %d %% of the processor time; at most %d %% are accepted"
-              .formatted(percentStolen, MAX_PERCENT_STOLEN));
+      System.out.printf(
+          "not reliable, and not written: the host took more than %d %% of the processor time%n",
+          MAX_PERCENT_STOLEN);
     } else if (isComplete()) {
       Page.write(root.resolve("docs/performance.md"), head + unmeasured() + "\n" + report.full());
       Page.write(root.resolve("README.md"), report.compact());
