@@ -57,7 +57,7 @@ final class Main implements Callable<Integer> {
       names = "--short",
       description =
           "For daily use: one pair with less work, without the three slowest rows and"
-              + " starling-c1, in less than 15 minutes; no table written.")
+              + " starling-c1, in about 15 minutes; no table written.")
   private boolean brief;
 
   @Option(
