@@ -36,7 +36,7 @@ public final class Desugar {
     this.folder = folder;
   }
 
-  /** Rewrites the classes in the folder that is the only argument. A second run changes nothing. */
+  /** Rewrites the class files in a folder, which is the only argument. Idempotent. */
   public static void main(String... arguments) throws IOException {
     if (arguments.length != 1 || !Files.isDirectory(Path.of(arguments[0]))) {
       throw new IllegalArgumentException(
@@ -66,7 +66,7 @@ public final class Desugar {
     for (ClassNode node : classes.values()) {
       if (node.name.contains(LAMBDA)) {
         ClassNode host = classes.get(node.nestHostClass);
-        if (host == null || host.nestMembers == null || !host.nestMembers.contains(node.name)) {
+        if (host == null || !isNestMember(node, host)) {
           Files.delete(file(node));
         }
       }
@@ -81,24 +81,36 @@ public final class Desugar {
     List<LambdaClass> lambdas = new ArrayList<>();
     boolean changed = false;
     for (MethodNode method : owner.methods) {
-      for (AbstractInsnNode instruction : method.instructions.toArray()) {
-        if (instruction instanceof InvokeDynamicInsnNode call) {
-          if (LambdaClass.canReplace(call)) {
-            renameBody(owner, call);
-            LambdaClass lambda = new LambdaClass(owner.name + LAMBDA + lambdas.size(), call);
-            method.instructions.set(call, lambda.creation());
-            lambdas.add(lambda);
-            changed = true;
-          } else if (RecordMethods.canReplace(call)) {
-            RecordMethods.replaceBody(method, call);
-            changed = true;
-          }
+      for (InvokeDynamicInsnNode call : dynamicCalls(method)) {
+        if (LambdaClass.canReplace(call)) {
+          renameBody(owner, call);
+          LambdaClass lambda = new LambdaClass(owner.name + LAMBDA + lambdas.size(), call);
+          method.instructions.set(call, lambda.creation());
+          lambdas.add(lambda);
+          changed = true;
+        } else if (RecordMethods.canReplace(call)) {
+          RecordMethods.replaceBody(method, call);
+          changed = true;
         }
       }
     }
     if (changed) {
       write(owner, host, lambdas);
     }
+  }
+
+  private static List<InvokeDynamicInsnNode> dynamicCalls(MethodNode method) {
+    List<InvokeDynamicInsnNode> calls = new ArrayList<>();
+    for (AbstractInsnNode instruction : method.instructions) {
+      if (instruction instanceof InvokeDynamicInsnNode call) {
+        calls.add(call);
+      }
+    }
+    return calls;
+  }
+
+  private static boolean isNestMember(ClassNode node, ClassNode host) {
+    return host.nestMembers != null && host.nestMembers.contains(node.name);
   }
 
   /**
@@ -125,11 +137,13 @@ public final class Desugar {
       ClassNode generated = lambda.generate(host);
       write(generated);
       // Only members of the nest may call the private method that contains the lambda's body.
-      if (host.nestMembers == null || !host.nestMembers.contains(generated.name)) {
+      if (!isNestMember(generated, host)) {
         host.visitNestMember(generated.name);
       }
     }
-    write(host);
+    if (!host.name.equals(owner.name)) {
+      write(host);
+    }
     write(owner);
   }
 
