@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The build has rewritten each module of the program, and the JVM accepts the result. */
+/** Checks that each module was desugared, and that its classes pass bytecode verification. */
 final class DesugaredClassesTest {
   @ParameterizedTest
   @ValueSource(

@@ -169,7 +169,7 @@ final class LambdaClass {
         implementation.getName(),
         implementation.getDesc(),
         implementation.isInterface());
-    // A method without a result may leave a value on the stack.
+    // A void method needs no pop: returning discards the operand stack.
     if (!declared.getReturnType().equals(Type.VOID_TYPE)) {
       Type result = constructs ? owner : Type.getReturnType(implementation.getDesc());
       convert(code, result, declared.getReturnType());
@@ -184,7 +184,7 @@ final class LambdaClass {
     } else if (isPrimitive(from)) {
       code.valueOf(from);
     } else if (isPrimitive(to) && from.equals(Type.getType(Character.class))) {
-      // Unlike the other wrappers that can be widened, this one is not a Number.
+      // ASM unboxes numeric types through Number, which Character does not extend.
       code.unbox(Type.CHAR_TYPE);
       code.cast(Type.CHAR_TYPE, to);
     } else if (isPrimitive(to)) {

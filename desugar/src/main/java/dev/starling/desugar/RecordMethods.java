@@ -23,7 +23,7 @@ final class RecordMethods {
   private static final Type BUILDER = Type.getType(StringBuilder.class);
   private static final int HASH_FACTOR = 31;
 
-  /** The bootstrap method receives the record and the names of its components first. */
+  /** Index of the first component in the bootstrap arguments, after the class and the names. */
   private static final int FIRST_COMPONENT = 2;
 
   private final GeneratorAdapter code;
@@ -85,7 +85,7 @@ final class RecordMethods {
       code.invokeStatic(OBJECTS, Method.getMethod("boolean equals(Object, Object)"));
       code.ifZCmp(GeneratorAdapter.EQ, target);
     } else {
-      // Unlike ==, this distinguishes 0.0 from -0.0, and NaN equals NaN.
+      // Records use compare() instead of ==, so 0.0 differs from -0.0 and NaN equals itself.
       code.invokeStatic(
           helper(type), new Method("compare", Type.INT_TYPE, new Type[] {type, type}));
       code.ifZCmp(GeneratorAdapter.NE, target);
@@ -141,7 +141,7 @@ final class RecordMethods {
     code.getField(record, component.getName(), Type.getType(component.getDesc()));
   }
 
-  /** Returns the type as which a component is compared, hashed and printed. */
+  /** Returns the parameter type of the JDK methods that compare, hash and print a component. */
   private static Type operandType(Handle component) {
     Type type = Type.getType(component.getDesc());
     return switch (type.getSort()) {

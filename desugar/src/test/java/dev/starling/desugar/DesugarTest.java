@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The expected results come from the same classes as javac compiled them, linked by the JVM. */
+/** Compares rewritten classes with the original output of javac, which serves as the oracle. */
 class DesugarTest {
   private static final String PACKAGE = "dev/starling/desugar";
 

@@ -46,9 +46,8 @@ final class TermReader {
   }
 
   /**
-   * Reads several terms. The loop handles all tags itself, which saves a call for each term. It
-   * also makes this method too large to inline, so the JIT compiler does not copy it into its
-   * recursion.
+   * Reads {@code count} terms. The switch is inside the loop to avoid a call per term. The method
+   * is then too large for recursive inlining, which shortens JIT compilation.
    */
   private Term[] read(long count, int depth) throws TermFormatException {
     Term[] terms = new Term[(int) count];

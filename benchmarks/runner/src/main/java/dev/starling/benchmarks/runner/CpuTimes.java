@@ -5,11 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The processor time of this machine since it was started, in clock ticks.
+ * CPU time counters since boot, in clock ticks.
  *
  * @param used the time in which programs or the kernel ran
- * @param stolen the time in which they were ready to run, but the host of this virtual machine ran
- *     something else. The load average does not show that
+ * @param stolen the steal time, in which this virtual machine waited for a CPU of its host. The
+ *     load average does not include it
  */
 record CpuTimes(long used, long stolen) {
   private static final Path FILE = Path.of("/proc/stat");
@@ -34,7 +34,7 @@ record CpuTimes(long used, long stolen) {
     return new CpuTimes(used, Long.parseLong(columns[STOLEN_COLUMN]));
   }
 
-  /** Returns which share of the processor time that was needed since then the host has taken. */
+  /** Returns the steal time since {@code earlier}, as a percentage of used plus steal time. */
   long percentStolenSince(CpuTimes earlier) {
     long lost = stolen - earlier.stolen;
     return lost == 0 ? 0 : Math.round(100.0 * lost / (lost + used - earlier.used));

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 final class Main implements Callable<Integer> {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
 
-  /** A virtual machine is not quiet if its host takes more of the processor time. */
+  /** Results are unreliable if the steal time exceeds this percentage. */
   private static final int MAX_PERCENT_STOLEN = 10;
 
   @Option(
