@@ -64,6 +64,7 @@ class FoundNamesTest {
         Swarm a = finding(context -> context.found("c@127.0.0.1", HOLDS))) {
       SwarmEvent.DiscoveryFailed failed = next(SwarmEvent.DiscoveryFailed.class);
       assertEquals("c@127.0.0.1", failed.node());
+      assertTrue(failed.detail().startsWith("EPMD at "), failed.detail());
       assertTrue(failed.detail().endsWith("it knows a, b"), failed.detail());
     }
   }

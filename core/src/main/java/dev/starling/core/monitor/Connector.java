@@ -294,8 +294,8 @@ public final class Connector implements Timed {
     }
   }
 
-  /** A dial failed. Reports name the node already, so its name is removed from the description. */
-  public void handleDialFailed(Now now, String node, DialFailure failure, String description) {
+  /** A dial failed. */
+  public void handleDialFailed(Now now, String node, DialFailure failure, String detail) {
     Candidate candidate = candidates.get(node);
     if (candidate == null || candidate.state != Candidate.State.DIALING) {
       return;
@@ -305,8 +305,6 @@ public final class Connector implements Timed {
     if (failure != DialFailure.SUPERSEDED) {
       failedDials++;
     }
-    String name = node + ": ";
-    String detail = description.substring(description.startsWith(name) ? name.length() : 0);
     String strategy = candidate.strategy;
     if (strategy != null && failure != candidate.lastFailure && failure != DialFailure.SUPERSEDED) {
       effects.emit(new SwarmEvent.DiscoveryFailed(now.epochMillis(), strategy, node, detail));

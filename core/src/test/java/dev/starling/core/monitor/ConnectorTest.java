@@ -443,17 +443,6 @@ class ConnectorTest {
         bench.events.stream().map(e -> ((SwarmEvent.DiscoveryFailed) e).detail()).toList());
   }
 
-  @Test
-  void aFailureNamesTheNodeOnce() {
-    bench.sighted(B, HOUR);
-    bench.advance();
-
-    bench.connector.handleDialFailed(bench.now(), B, DialFailure.REFUSED, B + ": refused");
-
-    var failed = (SwarmEvent.DiscoveryFailed) bench.events.get(0);
-    assertEquals(List.of(B, "refused"), List.of(failed.node(), failed.detail()));
-  }
-
   private double secondsUntilNextDialAfterFailure(DialFailure failure) {
     bench.fail(B, failure);
     int before = bench.dials.size();

@@ -2,26 +2,31 @@ package dev.starling.erldist.connection;
 
 import java.util.List;
 
-/** Thrown when no connection to {@link #node()} could be made; {@link #failure()} says why. */
+/**
+ * Thrown when no connection to {@link #node()} could be made; {@link #failure()} says why. The
+ * message consists of the name of the node and the {@link #reason()}.
+ */
 public final class ConnectException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final String node;
   private final ConnectFailure failure;
+  private final String reason;
   private final List<String> nodesFound;
 
-  public ConnectException(String node, ConnectFailure failure, String message) {
-    this(node, failure, message, List.of());
+  public ConnectException(String node, ConnectFailure failure, String reason) {
+    this(node, failure, reason, List.of());
   }
 
   /**
    * @param nodesFound the full names of the nodes that were found in place of {@code node}
    */
   public ConnectException(
-      String node, ConnectFailure failure, String message, List<String> nodesFound) {
-    super(message);
+      String node, ConnectFailure failure, String reason, List<String> nodesFound) {
+    super(node + ": " + reason);
     this.node = node;
     this.failure = failure;
+    this.reason = reason;
     this.nodesFound = List.copyOf(nodesFound);
   }
 
@@ -31,6 +36,11 @@ public final class ConnectException extends Exception {
 
   public ConnectFailure failure() {
     return failure;
+  }
+
+  /** Returns what went wrong, for texts that name the node already. */
+  public String reason() {
+    return reason;
   }
 
   /**

@@ -167,8 +167,7 @@ final class Dial implements HandshakeHandler.Listener {
 
   private void fail(ConnectFailure failure, String message, List<String> nodesThere) {
     over();
-    result.completeExceptionally(
-        new ConnectException(node, failure, node + ": " + message, nodesThere));
+    result.completeExceptionally(new ConnectException(node, failure, message, nodesThere));
   }
 
   private CompletionStage<InetSocketAddress> resolve() {
@@ -183,7 +182,7 @@ final class Dial implements HandshakeHandler.Listener {
     if (address == null) {
       Throwable cause = problem instanceof CompletionException ? problem.getCause() : problem;
       if (cause instanceof ConnectException known) {
-        end(known.failure(), String.valueOf(known.getMessage()), known.nodesFound());
+        end(known.failure(), known.reason(), known.nodesFound());
       } else {
         end(
             ConnectFailure.UNREACHABLE,

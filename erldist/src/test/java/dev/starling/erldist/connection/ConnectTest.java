@@ -131,7 +131,8 @@ class ConnectTest {
       a.ports.put("x@127.0.0.1", b.endpoint.port());
       ConnectException failure = Await.failure(a.endpoint.connect("x@127.0.0.1"));
       assertEquals(ConnectFailure.WRONG_NODE, failure.failure());
-      assertTrue(failure.getMessage().contains("b@127.0.0.1"), failure.getMessage());
+      assertTrue(failure.reason().contains("b@127.0.0.1"), failure.reason());
+      assertEquals("x@127.0.0.1: " + failure.reason(), failure.getMessage());
     }
   }
 

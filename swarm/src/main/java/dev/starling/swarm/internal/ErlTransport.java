@@ -88,10 +88,13 @@ final class ErlTransport implements Transport {
   }
 
   private void dialled(String to, @Nullable Throwable error) {
-    if (error != null) {
-      List<String> nodesThere =
-          cause(error) instanceof ConnectException failed ? failed.nodesFound() : List.of();
-      outcomes.dialFailed(to, failure(error), Causes.describe(error), nodesThere);
+    if (error == null) {
+      return;
+    }
+    if (cause(error) instanceof ConnectException failed) {
+      outcomes.dialFailed(to, failure(error), failed.reason(), failed.nodesFound());
+    } else {
+      outcomes.dialFailed(to, failure(error), Causes.describe(error), List.of());
     }
   }
 

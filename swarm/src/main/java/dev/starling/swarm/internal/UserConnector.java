@@ -121,7 +121,7 @@ final class UserConnector {
   }
 
   void handleDialFailed(String other, String detail) {
-    connecting.failed(other, detail);
+    connecting.failed(other, other + ": " + detail);
   }
 
   void handleJoined(String other) {
