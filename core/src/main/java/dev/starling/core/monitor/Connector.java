@@ -5,12 +5,6 @@ import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -64,9 +58,6 @@ public final class Connector implements Timed {
    */
   private static final Duration MENTION_HOLDS = Duration.ofMinutes(1);
 
-  /** Minimum time between two searches for unwanted candidates. */
-  private static final long SWEEP_NANOS = 1_000_000_000L;
-
   private static final Duration FOREVER = Duration.ofDays(36_525);
 
   /** Effects on the outside. */
@@ -94,19 +85,9 @@ public final class Connector implements Timed {
   private final String self;
   private final RandomGenerator random;
   private final Effects effects;
-  private final Map<String, Candidate> candidates = new LinkedHashMap<>();
-
-  /** Candidates that lack a needed connection. Usually few, even if there are many members. */
-  private final Set<Candidate> unconnected = new LinkedHashSet<>();
-
-  /** Forgotten members that are still dialed, in the order in which they were forgotten. */
-  private final Set<Candidate> remembered = new LinkedHashSet<>();
-
   private final DialQueue queue = new DialQueue();
+  private final Candidates candidates;
   private final DialSelection selection;
-
-  /** When unwanted candidates were last removed. */
-  private long sweptNanos;
 
   private boolean completesMesh;
 
@@ -125,7 +106,8 @@ public final class Connector implements Timed {
     this.self = self;
     this.random = random;
     this.effects = effects;
-    this.selection = new DialSelection(this, candidates, unconnected, effects);
+    this.candidates = new Candidates(queue, effects::noLongerFailing);
+    this.selection = new DialSelection(candidates, effects);
   }
 
   /** Returns the part through which a partial view selects the nodes to dial. */
@@ -146,8 +128,8 @@ public final class Connector implements Timed {
     }
     Candidate candidate = candidates.get(node);
     if (candidate == null) {
-      if (!hasRoom(now, maxOfStrategy, c -> strategy.equals(c.strategy))
-          || !hasRoom(now, MAX_CANDIDATES, any -> true)) {
+      if (!candidates.hasRoom(now, maxOfStrategy, c -> strategy.equals(c.strategy))
+          || !candidates.hasRoom(now, MAX_CANDIDATES, any -> true)) {
         refusedCandidates++;
         return;
       }
@@ -173,7 +155,7 @@ public final class Connector implements Timed {
     }
     Candidate candidate = candidates.get(node);
     if (candidate == null) {
-      if (!hasRoom(now, MAX_CANDIDATES, any -> true)) {
+      if (!candidates.hasRoom(now, MAX_CANDIDATES, any -> true)) {
         refusedCandidates++;
         return;
       }
@@ -209,8 +191,7 @@ public final class Connector implements Timed {
     }
     Candidate candidate = candidates.get(node);
     if (candidate == null) {
-      if (unconnected.size() >= MAX_CANDIDATES
-          && unconnected.stream().filter(c -> c.urgent).count() >= MAX_CANDIDATES) {
+      if (!candidates.hasRoomForRequest()) {
         refusedCandidates++;
         return false;
       }
@@ -224,8 +205,7 @@ public final class Connector implements Timed {
 
   /** Returns whether at least this many nodes are connected, or have not been tried yet. */
   public boolean expectsAtLeast(int nodes) {
-    int missing = nodes - (candidates.size() - unconnected.size());
-    return candidates.size() >= nodes && (missing <= 0 || hasUntried(missing));
+    return candidates.expectsAtLeast(nodes);
   }
 
   /** Returns whether a requested node is about to be dialed. */
@@ -236,7 +216,7 @@ public final class Connector implements Timed {
 
   /** A connection was established, by either side. */
   public void handleConnected(Now now, String node) {
-    Candidate candidate = candidates.computeIfAbsent(node, Candidate::new);
+    Candidate candidate = candidates.getOrAdd(node);
     queue.handleTried(now.nanos(), candidate);
     enter(candidate, Candidate.State.CONNECTED);
     queue.handleConnected(now.nanos(), candidate);
@@ -252,7 +232,7 @@ public final class Connector implements Timed {
     Candidate candidate = candidates.get(node);
     if (candidate != null) {
       candidate.listed = true;
-      stopRemembering(candidate);
+      candidates.stopRemembering(candidate);
     }
   }
 
@@ -321,7 +301,7 @@ public final class Connector implements Timed {
     if (candidate.urgent) {
       makeUrgent(now, candidate);
     }
-    dropIfUnwanted(now, candidate);
+    candidates.dropIfUnwanted(now, candidate);
   }
 
   /** A node was removed from the list of members. */
@@ -333,20 +313,10 @@ public final class Connector implements Timed {
     candidate.listed = false;
     candidate.unneeded = false;
     if (candidate.strategy == null) {
-      candidate.remembered = true;
-      remembered.add(candidate);
+      candidates.remember(candidate);
       effects.noLongerFailing(node);
-      if (remembered.size() > MAX_REMEMBERED) {
-        stopRemembering(remembered.iterator().next());
-      }
     }
-    place(candidate);
-  }
-
-  void stopRemembering(Candidate candidate) {
-    candidate.remembered = false;
-    remembered.remove(candidate);
-    queue.update(candidate);
+    candidates.place(candidate);
   }
 
   /** This node leaves the swarm. It accepts no further candidates. */
@@ -365,9 +335,9 @@ public final class Connector implements Timed {
       candidate.sighted = false;
       candidate.listed = false;
       candidate.urgent = false;
-      stopRemembering(candidate);
+      candidates.stopRemembering(candidate);
       pause(now, candidate);
-      dropIfUnwanted(now, candidate);
+      candidates.dropIfUnwanted(now, candidate);
     }
   }
 
@@ -379,16 +349,11 @@ public final class Connector implements Timed {
   /** Dials the candidates that are due, in the order of the {@link DialQueue}. */
   @Override
   public void advance(Now now) {
-    if (!unconnected.isEmpty() && Math.abs(now.nanos() - sweptNanos) >= SWEEP_NANOS) {
-      sweptNanos = now.nanos();
-      for (Candidate candidate : List.copyOf(unconnected)) {
-        dropIfUnwanted(now, candidate);
-      }
-    }
+    candidates.sweep(now);
     for (Candidate candidate = queue.due(now.nanos());
         candidate != null;
         candidate = queue.due(now.nanos())) {
-      if (!dropIfUnwanted(now, candidate)) {
+      if (!candidates.dropIfUnwanted(now, candidate)) {
         enter(candidate, Candidate.State.DIALING);
         candidate.urgent = false;
         candidate.dialedNanos = now.nanos();
@@ -400,7 +365,7 @@ public final class Connector implements Timed {
 
   /** Returns whether the first dial of a candidate is due or has no result yet. */
   public boolean isContacting() {
-    return hasUntried(1);
+    return candidates.hasUntried(1);
   }
 
   /**
@@ -409,7 +374,7 @@ public final class Connector implements Timed {
   public boolean isJoiningLargeSwarm() {
     return !selection.defersStrangers()
         && candidates.size() >= WatchRing.MESH
-        && hasUntried(MANY_UNTRIED);
+        && candidates.hasUntried(MANY_UNTRIED);
   }
 
   /** Returns the number of candidates, including connected ones. */
@@ -436,62 +401,16 @@ public final class Connector implements Timed {
   }
 
   private Candidate add(Now now, String node) {
-    Candidate candidate = new Candidate(node);
+    Candidate candidate = candidates.getOrAdd(node);
     candidate.deferred = selection.defersStrangers();
     candidate.addedNanos = now.nanos();
     candidate.nextDialNanos =
         now.nanos()
-            + (hasUntried(FirstDial.AT_ONCE) ? FirstDial.delayNanos(self, node, random) : 0);
-    candidates.put(node, candidate);
+            + (candidates.hasUntried(FirstDial.AT_ONCE)
+                ? FirstDial.delayNanos(self, node, random)
+                : 0);
     enter(candidate, Candidate.State.IDLE);
     return candidate;
-  }
-
-  /**
-   * Returns whether there is room for another stranger, after removing one that failed if
-   * necessary.
-   *
-   * @param bound maximum number of strangers that match {@code which}
-   */
-  private boolean hasRoom(Now now, int bound, Predicate<Candidate> which) {
-    if (unconnected.size() < bound) {
-      return true;
-    }
-    int strangers = 0;
-    Candidate failedMost = null;
-    for (Candidate candidate : unconnected) {
-      boolean idle = candidate.state == Candidate.State.IDLE;
-      if (candidate.isStranger()
-          && which.test(candidate)
-          && (!idle || candidate.isWanted(now.nanos()))) {
-        strangers++;
-        if (idle
-            && !candidate.sightedForever
-            && candidate.attempts > (failedMost == null ? 0 : failedMost.attempts)) {
-          failedMost = candidate;
-        }
-      }
-    }
-    if (strangers < bound) {
-      return true;
-    }
-    if (failedMost == null) {
-      return false;
-    }
-
-    drop(failedMost);
-    return true;
-  }
-
-  /** Returns whether at least this many candidates wait for their first dial, or for its result. */
-  private boolean hasUntried(int count) {
-    int untried = 0;
-    for (Candidate candidate : unconnected) {
-      if (candidate.attempts == 0 && ++untried == count) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private void makeUrgent(Now now, Candidate candidate) {
@@ -504,17 +423,7 @@ public final class Connector implements Timed {
     queue.entering(candidate, state);
     selection.entering(candidate, state);
     candidate.state = state;
-    place(candidate);
-  }
-
-  /** Puts a candidate into the collections that fit its state. */
-  void place(Candidate candidate) {
-    queue.update(candidate);
-    if (candidate.state == Candidate.State.CONNECTED || candidate.unneeded) {
-      unconnected.remove(candidate);
-    } else {
-      unconnected.add(candidate);
-    }
+    candidates.place(candidate);
   }
 
   /** Schedules the next dial after 50 to 100 % of a pause that doubles each time. */
@@ -525,20 +434,5 @@ public final class Connector implements Timed {
     long pauseNanos = Math.min(FIRST_PAUSE_NANOS << doublings, longestNanos);
     candidate.nextDialNanos = now.nanos() + pauseNanos / 2 + random.nextLong(pauseNanos / 2 + 1);
     queue.update(candidate);
-  }
-
-  private boolean dropIfUnwanted(Now now, Candidate candidate) {
-    boolean unwanted = candidate.state == Candidate.State.IDLE && !candidate.isWanted(now.nanos());
-    if (unwanted) {
-      drop(candidate);
-    }
-    return unwanted;
-  }
-
-  private void drop(Candidate candidate) {
-    unconnected.remove(candidate);
-    queue.remove(candidate);
-    candidates.remove(candidate.node);
-    effects.noLongerFailing(candidate.node);
   }
 }

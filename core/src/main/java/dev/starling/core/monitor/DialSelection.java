@@ -3,8 +3,6 @@ package dev.starling.core.monitor;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The part of the {@link Connector} through which a partial view selects the nodes to dial. */
@@ -14,21 +12,13 @@ public final class DialSelection {
 
   private static final int MIN_GROUP = 8;
 
-  private final Connector connector;
-  private final Map<String, Candidate> candidates;
-  private final Set<Candidate> unconnected;
+  private final Candidates candidates;
   private final Connector.Effects effects;
   private boolean defersStrangers;
   private long changesOfUntried;
 
-  DialSelection(
-      Connector connector,
-      Map<String, Candidate> candidates,
-      Set<Candidate> unconnected,
-      Connector.Effects effects) {
-    this.connector = connector;
+  DialSelection(Candidates candidates, Connector.Effects effects) {
     this.candidates = candidates;
-    this.unconnected = unconnected;
     this.effects = effects;
   }
 
@@ -47,9 +37,9 @@ public final class DialSelection {
   /** From now on, the first dial of each stranger waits for {@link #dialDeferred}. */
   public void deferStrangers() {
     defersStrangers = true;
-    for (Candidate candidate : unconnected) {
+    for (Candidate candidate : candidates.unconnected()) {
       candidate.deferred = candidate.state == Candidate.State.IDLE && candidate.isUntriedStranger();
-      connector.place(candidate);
+      candidates.place(candidate);
     }
   }
 
@@ -58,14 +48,14 @@ public final class DialSelection {
     Candidate candidate = candidates.get(node);
     if (candidate != null && candidate.deferred) {
       candidate.deferred = false;
-      connector.place(candidate);
+      candidates.place(candidate);
     }
   }
 
   /** Dials at most so many strangers that were deferred for this long. Returns their number. */
   public int dialDeferred(Now now, long waitedNanos, int most) {
     int dialed = 0;
-    for (Candidate candidate : unconnected) {
+    for (Candidate candidate : candidates.unconnected()) {
       if (dialed < most
           && candidate.deferred
           && now.nanos() - candidate.addedNanos >= waitedNanos) {
@@ -78,14 +68,14 @@ public final class DialSelection {
 
   /** Returns whether the first dial of a stranger is in progress. */
   public boolean isDialingStrangers() {
-    return unconnected.stream()
+    return candidates.unconnected().stream()
         .anyMatch(c -> c.state == Candidate.State.DIALING && c.isUntriedStranger());
   }
 
   /** Returns a new list of the strangers whose first dial has no result yet. */
   public List<String> untriedStrangers() {
     List<String> nodes = new ArrayList<>();
-    for (Candidate candidate : unconnected) {
+    for (Candidate candidate : candidates.unconnected()) {
       if (candidate.isUntriedStranger()) {
         nodes.add(candidate.node);
       }
@@ -105,7 +95,7 @@ public final class DialSelection {
       candidate.unneeded = true;
       candidate.lostInGroup = false;
       candidate.attempts = 0;
-      connector.place(candidate);
+      candidates.place(candidate);
       effects.noLongerFailing(node);
     }
   }
@@ -133,7 +123,7 @@ public final class DialSelection {
       candidate.unneeded = false;
       candidate.nextDialNanos = now.nanos() + delayNanos;
     }
-    connector.place(candidate);
+    candidates.place(candidate);
   }
 
   /** Returns whether this node reaches a member through others, and does not dial it. */
@@ -161,13 +151,13 @@ public final class DialSelection {
   }
 
   private Candidate member(Now now, String node) {
-    Candidate candidate = candidates.computeIfAbsent(node, Candidate::new);
+    Candidate candidate = candidates.getOrAdd(node);
     if (!candidate.listed) {
       candidate.listed = true;
       candidate.deferred = false;
       candidate.nextDialNanos = now.nanos();
       if (candidate.remembered) {
-        connector.stopRemembering(candidate);
+        candidates.stopRemembering(candidate);
       }
     }
     return candidate;

@@ -1,0 +1,170 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.port.Now;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The nodes that the {@link Connector} knows, and the limits on their number. */
+final class Candidates {
+  /** Minimum time between two searches for unwanted candidates. */
+  private static final long SWEEP_NANOS = 1_000_000_000L;
+
+  private final Map<String, Candidate> byName = new HashMap<>();
+
+  /** Candidates that lack a needed connection. Usually few, even if there are many members. */
+  private final Set<Candidate> unconnected = new LinkedHashSet<>();
+
+  /** Forgotten members that are still dialed, in the order in which they were forgotten. */
+  private final Set<Candidate> remembered = new LinkedHashSet<>();
+
+  private final DialQueue queue;
+  private final Consumer<String> dropped;
+
+  /** When unwanted candidates were last removed. */
+  private long sweptNanos;
+
+  /**
+   * Creates an empty table.
+   *
+   * @param dropped receives the name of each candidate that is removed
+   */
+  Candidates(DialQueue queue, Consumer<String> dropped) {
+    this.queue = queue;
+    this.dropped = dropped;
+  }
+
+  @Nullable Candidate get(String node) {
+    return byName.get(node);
+  }
+
+  /** Returns the candidate with that name. The caller has to {@link #place} a new one. */
+  Candidate getOrAdd(String node) {
+    return byName.computeIfAbsent(node, Candidate::new);
+  }
+
+  int size() {
+    return byName.size();
+  }
+
+  /** Returns a view of the candidates that lack a needed connection. */
+  Set<Candidate> unconnected() {
+    return Collections.unmodifiableSet(unconnected);
+  }
+
+  /** Puts a candidate into the collections that fit its state. */
+  void place(Candidate candidate) {
+    queue.update(candidate);
+    if (candidate.state == Candidate.State.CONNECTED || candidate.unneeded) {
+      unconnected.remove(candidate);
+    } else {
+      unconnected.add(candidate);
+    }
+  }
+
+  /** Keeps a forgotten member. If there are too many, the one that was forgotten first goes. */
+  void remember(Candidate candidate) {
+    candidate.remembered = true;
+    remembered.add(candidate);
+    if (remembered.size() > Connector.MAX_REMEMBERED) {
+      stopRemembering(remembered.iterator().next());
+    }
+  }
+
+  void stopRemembering(Candidate candidate) {
+    candidate.remembered = false;
+    remembered.remove(candidate);
+    queue.update(candidate);
+  }
+
+  /**
+   * Returns whether there is room for another stranger, after removing one that failed if
+   * necessary.
+   *
+   * @param bound maximum number of strangers that match {@code which}
+   */
+  boolean hasRoom(Now now, int bound, Predicate<Candidate> which) {
+    if (unconnected.size() < bound) {
+      return true;
+    }
+    int strangers = 0;
+    Candidate failedMost = null;
+    for (Candidate candidate : unconnected) {
+      boolean idle = candidate.state == Candidate.State.IDLE;
+      if (candidate.isStranger()
+          && which.test(candidate)
+          && (!idle || candidate.isWanted(now.nanos()))) {
+        strangers++;
+        if (idle
+            && !candidate.sightedForever
+            && candidate.attempts > (failedMost == null ? 0 : failedMost.attempts)) {
+          failedMost = candidate;
+        }
+      }
+    }
+    if (strangers < bound) {
+      return true;
+    }
+    if (failedMost == null) {
+      return false;
+    }
+
+    drop(failedMost);
+    return true;
+  }
+
+  /** Returns whether there is room for another request of the application. */
+  boolean hasRoomForRequest() {
+    return unconnected.size() < Connector.MAX_CANDIDATES
+        || unconnected.stream().filter(c -> c.urgent).count() < Connector.MAX_CANDIDATES;
+  }
+
+  /** Returns whether at least this many candidates wait for their first dial, or for its result. */
+  boolean hasUntried(int count) {
+    int untried = 0;
+    for (Candidate candidate : unconnected) {
+      if (candidate.attempts == 0 && ++untried == count) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether at least this many nodes are connected, or have not been tried yet. */
+  boolean expectsAtLeast(int nodes) {
+    int missing = nodes - (byName.size() - unconnected.size());
+    return byName.size() >= nodes && (missing <= 0 || hasUntried(missing));
+  }
+
+  /** Removes the candidates that there is no reason to dial, unless that was done recently. */
+  void sweep(Now now) {
+    if (!unconnected.isEmpty() && Math.abs(now.nanos() - sweptNanos) >= SWEEP_NANOS) {
+      sweptNanos = now.nanos();
+      for (Candidate candidate : List.copyOf(unconnected)) {
+        dropIfUnwanted(now, candidate);
+      }
+    }
+  }
+
+  /** Removes a candidate if there is no reason to dial it. Returns whether it was removed. */
+  boolean dropIfUnwanted(Now now, Candidate candidate) {
+    boolean unwanted = candidate.state == Candidate.State.IDLE && !candidate.isWanted(now.nanos());
+    if (unwanted) {
+      drop(candidate);
+    }
+    return unwanted;
+  }
+
+  private void drop(Candidate candidate) {
+    unconnected.remove(candidate);
+    queue.remove(candidate);
+    byName.remove(candidate.node);
+    dropped.accept(candidate.node);
+  }
+}
