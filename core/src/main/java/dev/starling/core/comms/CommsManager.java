@@ -4,8 +4,6 @@ import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.MessageCounts;
-import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
@@ -18,10 +16,8 @@ import dev.starling.core.port.CommsTransport;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.Timed;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,21 +43,14 @@ public final class CommsManager implements Timed {
 
   private final String self;
   private final CommsConfig config;
-  private final OverlayLimits limits;
   private final CommsTransport transport;
   private final Effects effects;
-  private final CommsPeers peers = new CommsPeers();
-
-  /** Peers for which messages wait. */
-  private final Set<CommsPeer> busy = new LinkedHashSet<>();
-
+  private final CommsPeers peers;
   private final OutcomeCounter outcomes = new OutcomeCounter();
   private final Inbound inbound;
   private final Relays relays;
   private final Outbound outbound;
-  private long incarnation;
-
-  private boolean left;
+  private final SendAdmission admission;
 
   /** Effects on the outside, and what the manager has to know about members. */
   public interface Effects extends ProtocolEffects {
@@ -94,14 +83,14 @@ public final class CommsManager implements Timed {
       CommsTransport transport,
       Effects effects) {
     this.self = self;
-    this.incarnation = incarnation;
     this.config = config;
     this.transport = transport;
     this.effects = effects;
-    this.limits = new OverlayLimits(config.maxMessageBytes(), OverlayLimits.DEFAULT.maxDepth(), 0);
+    this.peers = new CommsPeers(effects::isKnown);
     this.inbound = new Inbound(self, config, effects::emit);
     this.relays = new Relays(self, peers, transport, effects);
-    this.outbound = new Outbound(transport, relays, effects::readsBatches);
+    this.outbound = new Outbound(incarnation, peers, transport, relays, effects::readsBatches);
+    this.admission = new SendAdmission(self, config, peers, inbound, relays, outbound, effects);
   }
 
   /** Sets which nodes have the role of a relay. Routes through them are preferred. */
@@ -119,7 +108,7 @@ public final class CommsManager implements Timed {
     CommsPeer peer = peers.get(node);
     if (peer != null && peer.connected) {
       peer.closing = closing;
-      pump(now, peer);
+      outbound.pump(now, peer);
     }
   }
 
@@ -136,81 +125,7 @@ public final class CommsManager implements Timed {
    * @return the first outcome
    */
   public SendOutcome send(Now now, String node, Value body, Priority priority, Completion last) {
-    return accept(now, node, body, priority, outcomes.count(priority, last));
-  }
-
-  private SendOutcome accept(Now now, String node, Value body, Priority priority, Completion last) {
-    Reason refusal = refusal(body);
-    CommsPeer peer = node.equals(self) || refusal != null ? null : known(node);
-    if (refusal == null && peer == null && !node.equals(self)) {
-      refusal = Reason.UNKNOWN_NODE;
-    }
-    if (refusal != null) {
-      return end(null, SendOutcome.rejected(refusal), last);
-    }
-    long bytes = OverlayLimits.size(body);
-    if (peer == null) {
-      return inbound.sendToSelf(now, body, bytes, priority, last);
-    }
-    if (peer.queued >= config.maxQueued()
-        || peer.queuedBytes + bytes > config.maxQueuedBytes()
-        || peers.queuedBytes() + bytes > config.maxTotalQueuedBytes()) {
-      return end(peer, SendOutcome.rejected(Reason.QUEUE_FULL), last);
-    }
-    relays.distant().connect(now, node);
-    if (!peer.connected
-        && peer.via == null
-        && !peer.dialing
-        && relays.distant().routeTo(node) != null) {
-      peer.awaitDial(now.nanos());
-    }
-    if (priority.compareTo(Priority.HIGH) > 0
-        && !peer.dialing
-        && (!peer.connected || !peer.quality().carries(priority))) {
-      effects.measureAgain(peer.node);
-      Reason reason = peer.connected ? Reason.LINK_POOR : Reason.NOT_CONNECTED;
-      return end(peer, SendOutcome.dropped(reason), last);
-    }
-    return enqueue(now, peer, new QueuedMessage(body, bytes, last), priority);
-  }
-
-  private SendOutcome enqueue(Now now, CommsPeer peer, QueuedMessage message, Priority priority) {
-    peer.enqueue(now.nanos(), message, priority, config);
-    busy.add(peer);
-    peers.changed();
-    pump(now, peer);
-    return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;
-  }
-
-  private @Nullable Reason refusal(Value body) {
-    if (left) {
-      return Reason.CLOSED;
-    }
-    try {
-      limits.checkValue(body);
-      return null;
-    } catch (OverlayException e) {
-      return e.reason() == OverlayException.Reason.TOO_LARGE ? Reason.TOO_LARGE : Reason.BAD_VALUE;
-    }
-  }
-
-  private SendOutcome end(@Nullable CommsPeer peer, SendOutcome outcome, Completion last) {
-    if (peer != null) {
-      peer.dropped++;
-      peers.changed();
-    }
-    last.complete(outcome);
-    return outcome;
-  }
-
-  /** Returns the peer for a node in the list of members; null if it is not in the list. */
-  private @Nullable CommsPeer known(String node) {
-    CommsPeer peer = peers.get(node);
-    if ((peer == null || peer.forgotten) && effects.isKnown(node)) {
-      peer = peers.add(node);
-      peer.forgotten = false;
-    }
-    return peer != null && peer.forgotten ? null : peer;
+    return admission.send(now, node, body, priority, outcomes.count(priority, last));
   }
 
   /**
@@ -239,7 +154,7 @@ public final class CommsManager implements Timed {
       peer.critical.pathChanged(now.nanos());
     }
     relays.handleConnected(now, node);
-    pump(now, peer);
+    outbound.pump(now, peer);
   }
 
   /**
@@ -304,23 +219,13 @@ public final class CommsManager implements Timed {
     if (peer != null && !peer.connected) {
       peers.changed();
       peer.forgotten = true;
-      if (peer.isIdle()) {
-        remove(peer);
-      }
+      outbound.releaseIfIdle(peer);
     }
-  }
-
-  private void remove(CommsPeer peer) {
-    busy.remove(peer);
-    peers.remove(peer);
   }
 
   /** The incarnation of this node has changed. */
   public void handleIncarnationChanged(Now now, long higher) {
-    incarnation = higher;
-    for (CommsPeer peer : List.copyOf(busy)) {
-      pump(now, peer);
-    }
+    outbound.handleIncarnationChanged(now, higher);
   }
 
   /**
@@ -391,16 +296,12 @@ public final class CommsManager implements Timed {
 
   /** A connection is ready for more messages, see {@link CommsTransport#awaitReady}. */
   public void handleReady(Now now, String node) {
-    for (CommsPeer peer : List.copyOf(busy)) {
-      if (peer.node.equals(node) || node.equals(peer.via)) {
-        pump(now, peer);
-      }
-    }
+    outbound.handleReady(now, node);
   }
 
   /** A message of a connected Starling node. */
   public void handleMessage(Now now, String from, CommsMessage message) {
-    if (!left && peers.get(from) != null) {
+    if (!admission.isClosed() && peers.get(from) != null) {
       message.passTo(new Received(now, from, from));
     }
   }
@@ -428,17 +329,17 @@ public final class CommsManager implements Timed {
 
     @Override
     public void handle(CommsMessage.Critical message) {
-      answer(inbound.handleCritical(now, from, message, incarnation));
+      answer(inbound.handleCritical(now, from, message, outbound.incarnation()));
     }
 
     @Override
     public void handle(CommsMessage.CriticalProbe probe) {
-      answer(inbound.handleProbe(from, probe, incarnation));
+      answer(inbound.handleProbe(from, probe, outbound.incarnation()));
     }
 
     private void answer(CommsMessage.@Nullable CriticalAck ack) {
       if (ack != null) {
-        relays.answer(from, incarnation, ack, lastHop);
+        relays.answer(from, outbound.incarnation(), ack, lastHop);
       }
     }
 
@@ -448,7 +349,7 @@ public final class CommsManager implements Timed {
       if (peer != null) {
         peers.changed();
         peer.left(peer.critical.handleAck(now.nanos(), ack));
-        pump(now, peer);
+        outbound.pump(now, peer);
       }
     }
 
@@ -478,7 +379,7 @@ public final class CommsManager implements Timed {
 
   /** A plain BEAM node has sent a message. */
   public void handlePlain(Now now, String from, Value body) {
-    if (!left) {
+    if (!admission.isClosed()) {
       inbound.handle(now, from, null, body);
     }
   }
@@ -490,10 +391,12 @@ public final class CommsManager implements Timed {
    *     ignored
    */
   public void handleHandled(List<Long> numbers) {
-    if (!left) {
+    if (!admission.isClosed()) {
       inbound
           .handled(numbers)
-          .forEach((from, ack) -> relays.answer(from, incarnation, ack, relays.lastHop(from)));
+          .forEach(
+              (from, ack) ->
+                  relays.answer(from, outbound.incarnation(), ack, relays.lastHop(from)));
     }
   }
 
@@ -509,10 +412,9 @@ public final class CommsManager implements Timed {
 
   /** This node leaves. All undelivered messages are dropped. */
   public void handleLeave() {
-    left = true;
-    peers.all().forEach(CommsPeer::close);
+    admission.close();
+    outbound.close();
     inbound.close();
-    busy.clear();
   }
 
   @Override
@@ -520,7 +422,7 @@ public final class CommsManager implements Timed {
     if (relays.advance(now)) {
       handleRoutesChanged(now);
     }
-    for (CommsPeer peer : List.copyOf(busy)) {
+    for (CommsPeer peer : outbound.busy()) {
       int queued = peer.queued;
       if (peer.untilDialEndsNanos(now.nanos()) <= 0) {
         peer.dialing = false;
@@ -531,13 +433,8 @@ public final class CommsManager implements Timed {
       if (peer.queued != queued) {
         peers.changed();
       }
-      pump(now, peer);
-      if (peer.isIdle()) {
-        busy.remove(peer);
-        if (peer.forgotten) {
-          remove(peer);
-        }
-      }
+      outbound.pump(now, peer);
+      outbound.releaseIfIdle(peer);
     }
   }
 
@@ -545,7 +442,7 @@ public final class CommsManager implements Timed {
   public void handleRoutesChanged(Now now) {
     peers.changed();
     // Create peers for members that were never connected.
-    relays.routes().all().keySet().forEach(this::known);
+    relays.routes().all().keySet().forEach(peers::member);
     for (CommsPeer peer : peers.all()) {
       Route route = peer.connected || peer.dialing ? null : relays.routeTo(peer.node);
       String via = route == null ? null : route.via();
@@ -559,7 +456,7 @@ public final class CommsManager implements Timed {
           peer.kind = PeerKind.STARLING;
           peer.reachable();
           peer.critical.pathChanged(now.nanos());
-          pump(now, peer);
+          outbound.pump(now, peer);
         } else if (!peer.connected) {
           peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
         }
@@ -569,17 +466,7 @@ public final class CommsManager implements Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    long until = relays.untilNextNanos(now);
-    for (CommsPeer peer : busy) {
-      until = Math.min(until, outbound.untilNextNanos(now, peer));
-    }
-    return until;
-  }
-
-  private void pump(Now now, CommsPeer peer) {
-    if (outbound.pump(now, peer, incarnation)) {
-      peers.changed();
-    }
+    return Math.min(relays.untilNextNanos(now), outbound.untilNextNanos(now));
   }
 
   /** Returns the quality of the link to a node. */

@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All nodes that messages are sent to, and an immutable list of the links to them. */
 final class CommsPeers {
+  private final Predicate<String> isMember;
   private final Map<String, CommsPeer> peers = new HashMap<>();
 
   /** Sorted by name, except for those that were added last. Sorting that takes linear time. */
@@ -25,6 +27,10 @@ final class CommsPeers {
   /** Null if the list has to be rebuilt. */
   private @Nullable List<Link> links = List.of();
 
+  CommsPeers(Predicate<String> isMember) {
+    this.isMember = isMember;
+  }
+
   @Nullable CommsPeer get(String node) {
     return peers.get(node);
   }
@@ -40,6 +46,16 @@ final class CommsPeers {
     }
     links = null;
     return peer;
+  }
+
+  /** Returns the peer for a node in the list of members; null if it is not in the list. */
+  @Nullable CommsPeer member(String node) {
+    CommsPeer peer = peers.get(node);
+    if ((peer == null || peer.forgotten) && isMember.test(node)) {
+      peer = add(node);
+      peer.forgotten = false;
+    }
+    return peer != null && peer.forgotten ? null : peer;
   }
 
   /**

@@ -6,7 +6,10 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.port.CommsTransport;
 import dev.starling.core.port.Now;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -22,23 +25,85 @@ final class Outbound {
 
   private static final Priority[] UNACKNOWLEDGED = {Priority.HIGH, Priority.NORMAL, Priority.LOW};
 
+  private final CommsPeers peers;
   private final CommsTransport transport;
   private final Relays relays;
   private final Predicate<String> readsBatches;
 
-  Outbound(CommsTransport transport, Relays relays, Predicate<String> readsBatches) {
+  /** Peers for which messages wait. */
+  private final Set<CommsPeer> busy = new LinkedHashSet<>();
+
+  private long incarnation;
+
+  Outbound(
+      long incarnation,
+      CommsPeers peers,
+      CommsTransport transport,
+      Relays relays,
+      Predicate<String> readsBatches) {
+    this.incarnation = incarnation;
+    this.peers = peers;
     this.transport = transport;
     this.relays = relays;
     this.readsBatches = readsBatches;
   }
 
-  /**
-   * Sends all messages to a peer that can be sent now.
-   *
-   * @param incarnation the incarnation of this node
-   * @return whether anything was sent
-   */
-  boolean pump(Now now, CommsPeer peer, long incarnation) {
+  /** Returns the incarnation of this node. */
+  long incarnation() {
+    return incarnation;
+  }
+
+  void handleIncarnationChanged(Now now, long higher) {
+    incarnation = higher;
+    busy().forEach(peer -> pump(now, peer));
+  }
+
+  /** A message was added to a queue of the peer. */
+  void handleQueued(Now now, CommsPeer peer) {
+    busy.add(peer);
+    peers.changed();
+    pump(now, peer);
+  }
+
+  /** The connection to a node is ready for more messages. */
+  void handleReady(Now now, String node) {
+    for (CommsPeer peer : busy()) {
+      if (peer.node.equals(node) || node.equals(peer.via)) {
+        pump(now, peer);
+      }
+    }
+  }
+
+  /** Returns a copy of the peers for which messages may wait. */
+  List<CommsPeer> busy() {
+    return List.copyOf(busy);
+  }
+
+  /** If no message waits for a peer, it is no longer busy. A forgotten one is removed then. */
+  void releaseIfIdle(CommsPeer peer) {
+    if (peer.isIdle()) {
+      busy.remove(peer);
+      if (peer.forgotten) {
+        peers.remove(peer);
+      }
+    }
+  }
+
+  /** Drops all messages that wait. */
+  void close() {
+    peers.all().forEach(CommsPeer::close);
+    busy.clear();
+  }
+
+  /** Sends all messages to a peer that can be sent now. */
+  void pump(Now now, CommsPeer peer) {
+    if (sendWaiting(now, peer)) {
+      peers.changed();
+    }
+  }
+
+  /** Returns whether anything was sent. */
+  private boolean sendWaiting(Now now, CommsPeer peer) {
     if (!peer.isReachable()) {
       return false;
     }
@@ -50,12 +115,12 @@ final class Outbound {
     }
     boolean sent = false;
     while (!peer.isIdle()) {
-      if (!isReadyForCritical(peer) || !sendCritical(now, peer, incarnation)) {
+      if (!isReadyForCritical(peer) || !sendCritical(now, peer)) {
         if (!isReady(peer)) {
           transport.awaitReady(nextHop(peer));
           return sent;
         }
-        if (!sendNext(peer, incarnation)) {
+        if (!sendNext(peer)) {
           return sent;
         }
       }
@@ -64,8 +129,16 @@ final class Outbound {
     return sent;
   }
 
-  /** Returns the nanoseconds until something is due for a peer. */
-  long untilNextNanos(Now now, CommsPeer peer) {
+  /** Returns the nanoseconds until something is due for any peer. */
+  long untilNextNanos(Now now) {
+    long until = Long.MAX_VALUE;
+    for (CommsPeer peer : busy) {
+      until = Math.min(until, untilNextNanos(now, peer));
+    }
+    return until;
+  }
+
+  private long untilNextNanos(Now now, CommsPeer peer) {
     long until = peer.untilNextNanos(now.nanos());
     return peer.isReachable() && !isReadyForCritical(peer) ? Math.max(until, BLOCKED_NANOS) : until;
   }
@@ -82,7 +155,7 @@ final class Outbound {
     return peer.connected || peer.via == null ? peer.node : peer.via;
   }
 
-  private boolean sendCritical(Now now, CommsPeer peer, long incarnation) {
+  private boolean sendCritical(Now now, CommsPeer peer) {
     if (peer.kind == PeerKind.BEAM) {
       QueuedMessage message = peer.plain.poll();
       if (message == null) {
@@ -102,7 +175,7 @@ final class Outbound {
     return true;
   }
 
-  private boolean sendNext(CommsPeer peer, long incarnation) {
+  private boolean sendNext(CommsPeer peer) {
     for (Priority priority : UNACKNOWLEDGED) {
       Queue<QueuedMessage> queue = peer.queue(priority);
       QueuedMessage message = queue.poll();

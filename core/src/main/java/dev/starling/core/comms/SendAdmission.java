@@ -1,0 +1,111 @@
+package dev.starling.core.comms;
+
+import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.SendOutcome.Reason;
+import dev.starling.core.api.Value;
+import dev.starling.core.port.Now;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a message of a user is rejected, dropped or queued. */
+final class SendAdmission {
+  private final String self;
+  private final CommsConfig config;
+  private final OverlayLimits limits;
+  private final CommsPeers peers;
+  private final Inbound inbound;
+  private final Relays relays;
+  private final Outbound outbound;
+  private final CommsManager.Effects effects;
+  private boolean closed;
+
+  SendAdmission(
+      String self,
+      CommsConfig config,
+      CommsPeers peers,
+      Inbound inbound,
+      Relays relays,
+      Outbound outbound,
+      CommsManager.Effects effects) {
+    this.self = self;
+    this.config = config;
+    this.limits = new OverlayLimits(config.maxMessageBytes(), OverlayLimits.DEFAULT.maxDepth(), 0);
+    this.peers = peers;
+    this.inbound = inbound;
+    this.relays = relays;
+    this.outbound = outbound;
+    this.effects = effects;
+  }
+
+  /** See {@link CommsManager#send}. */
+  SendOutcome send(Now now, String node, Value body, Priority priority, Completion last) {
+    Reason refusal = refusal(body);
+    CommsPeer peer = node.equals(self) || refusal != null ? null : peers.member(node);
+    if (refusal == null && peer == null && !node.equals(self)) {
+      refusal = Reason.UNKNOWN_NODE;
+    }
+    if (refusal != null) {
+      return end(null, SendOutcome.rejected(refusal), last);
+    }
+    long bytes = OverlayLimits.size(body);
+    if (peer == null) {
+      return inbound.sendToSelf(now, body, bytes, priority, last);
+    }
+    if (peer.queued >= config.maxQueued()
+        || peer.queuedBytes + bytes > config.maxQueuedBytes()
+        || peers.queuedBytes() + bytes > config.maxTotalQueuedBytes()) {
+      return end(peer, SendOutcome.rejected(Reason.QUEUE_FULL), last);
+    }
+    relays.distant().connect(now, node);
+    if (!peer.connected
+        && peer.via == null
+        && !peer.dialing
+        && relays.distant().routeTo(node) != null) {
+      peer.awaitDial(now.nanos());
+    }
+    if (priority.compareTo(Priority.HIGH) > 0
+        && !peer.dialing
+        && (!peer.connected || !peer.quality().carries(priority))) {
+      effects.measureAgain(peer.node);
+      Reason reason = peer.connected ? Reason.LINK_POOR : Reason.NOT_CONNECTED;
+      return end(peer, SendOutcome.dropped(reason), last);
+    }
+    QueuedMessage message = new QueuedMessage(body, bytes, last);
+    peer.enqueue(now.nanos(), message, priority, config);
+    outbound.handleQueued(now, peer);
+    return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;
+  }
+
+  /** Rejects all further messages. */
+  void close() {
+    closed = true;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  private @Nullable Reason refusal(Value body) {
+    if (closed) {
+      return Reason.CLOSED;
+    }
+    try {
+      limits.checkValue(body);
+      return null;
+    } catch (OverlayException e) {
+      return e.reason() == OverlayException.Reason.TOO_LARGE ? Reason.TOO_LARGE : Reason.BAD_VALUE;
+    }
+  }
+
+  private SendOutcome end(@Nullable CommsPeer peer, SendOutcome outcome, Completion last) {
+    if (peer != null) {
+      peer.dropped++;
+      peers.changed();
+    }
+    last.complete(outcome);
+    return outcome;
+  }
+}
