@@ -19,6 +19,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.ViewMessage;
 import dev.starling.core.port.Now;
@@ -35,6 +36,7 @@ import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -63,6 +65,7 @@ class PartialViewTest {
   private List<String> names = IntStream.range(0, NODES).mapToObj(i -> "n" + i).toList();
   private final List<SwarmEvent> events = new ArrayList<>();
   private final WriteLog writes = new WriteLog();
+  private final Set<MemberRecord> sentRecords = new HashSet<>();
   private Consumer<String> onCloseRequestOfN0 = to -> {};
   private World world = world(Quorum.ONE);
 
@@ -79,6 +82,42 @@ class PartialViewTest {
           NODES - 2, members.stream().filter(each -> each.role() == Role.WINGMATE).count());
       assertTrue(core(node).topology().isRelay("n7") || node.equals("n7"));
     }
+  }
+
+  @Test
+  void nodesThatStartTogetherPublishOneRecordEach() {
+    world = world(Quorum.ONE, true);
+
+    form();
+
+    assertEquals(NODES, sentRecords.stream().filter(record -> record.term() == 0).count());
+  }
+
+  @Test
+  void nodeThatFindsAllOthersAtOnceDialsItsNeighborsWithoutDelay() {
+    world = world(Quorum.ONE, true);
+    form();
+
+    world.add("late");
+    world.start("late");
+    world.advance(Duration.ofMillis(20));
+
+    assertTrue(connections("late").size() >= 2, connections("late").toString());
+  }
+
+  @Test
+  void nodeJoinsAlthoughOneOfItsNeighborsDoesNotAnswer() {
+    world = world(Quorum.ONE, true);
+    form();
+    String neighbor = connections("n0").iterator().next();
+    world.leave("n0");
+    world.advance(SETTLED);
+    world.cut("n0", neighbor);
+
+    world.start("n0");
+    world.advance(SECOND);
+
+    assertSee(without("n0"), "n0", NodeStatus.HEALTHY);
   }
 
   @Test
@@ -333,10 +372,14 @@ class PartialViewTest {
   }
 
   private World world(Quorum quorum) {
+    return world(quorum, false);
+  }
+
+  private World world(Quorum quorum, boolean staticHosts) {
     return new World(
         new WorldSettings(
             7,
-            false,
+            staticHosts,
             false,
             OVERLAY,
             TopologyConfig.DEFAULT.withQuorum(quorum),
@@ -356,6 +399,8 @@ class PartialViewTest {
       public void messageSent(String to, Message message) {
         if (message instanceof ViewMessage.Close && process.node().equals("n0")) {
           onCloseRequestOfN0.accept(to);
+        } else if (message instanceof ViewMessage.Records sent) {
+          sentRecords.addAll(sent.records());
         }
       }
     };

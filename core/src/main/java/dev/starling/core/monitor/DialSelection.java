@@ -2,7 +2,9 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The part of the {@link Connector} through which a partial view selects the nodes to dial. */
@@ -14,6 +16,7 @@ public final class DialSelection {
 
   private final Candidates candidates;
   private final Connector.Effects effects;
+  private final Set<Candidate> connected = new LinkedHashSet<>();
   private boolean defersStrangers;
   private long changesOfUntried;
 
@@ -32,6 +35,11 @@ public final class DialSelection {
       changesOfUntried++;
     }
     candidate.deferred &= state == Candidate.State.IDLE;
+    if (state == Candidate.State.CONNECTED) {
+      connected.add(candidate);
+    } else {
+      connected.remove(candidate);
+    }
   }
 
   /** From now on, the first dial of each stranger waits for {@link #dialDeferred}. */
@@ -49,6 +57,18 @@ public final class DialSelection {
     if (candidate != null && candidate.deferred) {
       candidate.deferred = false;
       candidates.place(candidate);
+    }
+  }
+
+  /**
+   * Dials a stranger without the delay of a {@link FirstDial}. That delay avoids connections that a
+   * partial view does not need.
+   */
+  public void dialNeighbor(Now now, String node) {
+    Candidate candidate = candidates.get(node);
+    if (candidate != null && candidate.deferred) {
+      candidate.nextDialNanos = now.nanos();
+      dialDeferred(node);
     }
   }
 
@@ -77,6 +97,17 @@ public final class DialSelection {
     List<String> nodes = new ArrayList<>();
     for (Candidate candidate : candidates.unconnected()) {
       if (candidate.isUntriedStranger()) {
+        nodes.add(candidate.node);
+      }
+    }
+    return nodes;
+  }
+
+  /** Returns the strangers that are about to become members, because they have connected. */
+  public List<String> joiningStrangers() {
+    List<String> nodes = new ArrayList<>();
+    for (Candidate candidate : connected) {
+      if (candidate.isStranger()) {
         nodes.add(candidate.node);
       }
     }

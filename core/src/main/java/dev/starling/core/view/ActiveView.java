@@ -81,7 +81,7 @@ final class ActiveView implements Timed, DistantMembers {
     this.protocols = protocols;
     this.effects = effects;
     this.dials = protocols.connector().selection();
-    this.own = new OwnRecord(now, table.self());
+    this.own = new OwnRecord(table.self());
     this.exchange = new RecordExchange(now, table, effects);
     this.reports = new MemberReports(demand, protocols, random);
     this.throttle = new UpdateThrottle(now);
@@ -251,9 +251,11 @@ final class ActiveView implements Timed, DistantMembers {
 
   private void update(Now now) {
     table.removeLost(now);
-    Rings rings = selectNeighbors();
+    Rings rings = selectNeighbors(now);
     updatePaths(now);
-    exchange.update(connections.linked());
+    if (own.isPublished()) {
+      exchange.update(connections.linked());
+    }
     boolean reported = reports.update(now, table.others());
 
     int size = table.reachable().size();
@@ -274,7 +276,10 @@ final class ActiveView implements Timed, DistantMembers {
     LongList bridges = connections.bridges();
     seniority = protocols.topology().seniority();
 
-    own.update(now, effects.incarnation(), seniority, neighbors, bridges, linkFailed);
+    // The first record waits a moment, since every member would also receive its corrections.
+    boolean complete = seniority != null && neighbors.size() == demand.neighbors().size();
+    boolean urgent = own.isPublished() ? linkFailed : complete;
+    own.update(now, effects.incarnation(), seniority, neighbors, bridges, urgent);
     // The rings change if members are lost or found.
     outdated = table.findPaths(now, neighbors, bridges);
   }
@@ -286,15 +291,13 @@ final class ActiveView implements Timed, DistantMembers {
   /**
    * Builds the rings. They include discovered nodes, so neighbors stay the same when these join.
    */
-  private Rings rings(List<String> untried) {
+  private Rings rings(List<String> expected) {
     Rings rings = new Rings(table.self().id, config.rings());
     for (Member member : table.others()) {
       if (!member.lost) {
         rings.add(member.node(), member.id);
       }
     }
-    List<String> expected = new ArrayList<>(untried);
-    expected.addAll(connections.nodes());
     for (String node : expected) {
       long id = NameHash.of(node);
       if (table.get(id) == null) {
@@ -305,11 +308,10 @@ final class ActiveView implements Timed, DistantMembers {
   }
 
   /** Returns whether there are neighbors, and none of them has failed. */
-  private boolean areAllAlive(Set<String> neighbors, List<String> untried) {
+  private boolean areAllAlive(Set<String> neighbors, List<String> expected) {
     for (String node : neighbors) {
       Member member = table.get(node);
-      boolean expected = connections.nodes().contains(node) || untried.contains(node);
-      if (member == null ? !expected : member.lost) {
+      if (member == null ? !expected.contains(node) : member.lost) {
         return false;
       }
     }
@@ -320,23 +322,30 @@ final class ActiveView implements Timed, DistantMembers {
    * Selects the neighbors, and dials those that are not members yet. While the swarm grows, they
    * are replaced only if one fails.
    */
-  private Rings selectNeighbors() {
+  private Rings selectNeighbors(Now now) {
     changesOfUntried = dials.changesOfUntried();
     List<String> untried = dials.untriedStrangers();
-    Rings rings = rings(untried);
-    large = config.isLarge(rings.size());
     Set<String> neighbors = demand.neighbors();
+    List<String> expected = new ArrayList<>(untried);
+    expected.addAll(connections.nodes());
+    if (growing) {
+      expected.addAll(dials.joiningStrangers());
+    }
+    Rings rings = rings(expected);
+    large = config.isLarge(rings.size());
     // Lists of hosts and DNS report all nodes at once, unlike gossip.
     boolean foundAllAtOnce = rings.size() == firstSize;
     if (!growing || foundAllAtOnce) {
       neighbors = rings.neighbors();
-    } else if (!areAllAlive(neighbors, untried)) {
+    } else if (!areAllAlive(neighbors, expected)) {
       neighbors = hasStoppedGrowing ? rings.neighbors() : rings.successors(FIRST_RINGS);
     }
     firstSize = firstSize == 0 ? rings.size() : firstSize;
     demand.update(neighbors, needsAll());
     for (String node : untried) {
-      if (demand.includes(node)) {
+      if (demand.isNeighbor(node)) {
+        dials.dialNeighbor(now, node);
+      } else if (demand.includes(node)) {
         dials.dialDeferred(node);
       }
     }

@@ -8,18 +8,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when this node publishes a new record. Each version is sent to every member. */
 final class OwnRecord {
-  /** Minimum time between two versions, unless the change is urgent. */
+  /** Minimum time between two versions, and before the first one, unless a change is urgent. */
   private static final long GAP_NANOS = 500_000_000;
 
   private final Member self;
   private long highestVersion;
-  private long publishedNanos;
+  private boolean published;
+
+  /** When the next version may be published; null until there is a reason for the first one. */
+  private @Nullable Long allowedNanos;
+
   private boolean postponed;
 
-  OwnRecord(Now now, Member self) {
+  OwnRecord(Member self) {
     this.self = self;
     this.highestVersion = self.record.version();
-    this.publishedNanos = now.nanos() - GAP_NANOS;
+  }
+
+  /** Returns whether there is a first version that other nodes may receive. */
+  boolean isPublished() {
+    return published;
   }
 
   /** Another node has a version under this name. An earlier process may have used higher ones. */
@@ -30,7 +38,7 @@ final class OwnRecord {
   /**
    * Publishes a new record if anything has changed.
    *
-   * @param linkFailed whether a link has stopped working, which others must learn at once
+   * @param urgent whether others must learn of a change at once
    */
   void update(
       Now now,
@@ -38,7 +46,7 @@ final class OwnRecord {
       MemberRecord.@Nullable Seniority seniority,
       LongList neighbors,
       LongList bridges,
-      boolean linkFailed) {
+      boolean urgent) {
     postponed = false;
     MemberRecord last = self.record;
     if (highestVersion == last.version()
@@ -48,12 +56,15 @@ final class OwnRecord {
         && bridges.equals(last.bridges())) {
       return;
     }
-    boolean urgent = linkFailed || hasOtherTerm(seniority);
-    if (!urgent && now.nanos() - publishedNanos < GAP_NANOS) {
+    if (allowedNanos == null) {
+      allowedNanos = now.nanos() + GAP_NANOS;
+    }
+    if (!urgent && !hasOtherTerm(seniority) && allowedNanos - now.nanos() > 0) {
       postponed = true;
       return;
     }
-    publishedNanos = now.nanos();
+    allowedNanos = now.nanos() + GAP_NANOS;
+    published = true;
     self.offered = false;
     self.record =
         new MemberRecord(
@@ -69,7 +80,7 @@ final class OwnRecord {
 
   /** Returns the nanoseconds until a postponed change is due; {@link Long#MAX_VALUE} if none is. */
   long untilDueNanos(Now now) {
-    return postponed ? publishedNanos + GAP_NANOS - now.nanos() : Long.MAX_VALUE;
+    return postponed && allowedNanos != null ? allowedNanos - now.nanos() : Long.MAX_VALUE;
   }
 
   /** Returns whether this node has taken or given up the command since its last record. */
