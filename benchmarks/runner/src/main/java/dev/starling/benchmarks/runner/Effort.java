@@ -81,7 +81,7 @@ record Effort(
         1_000,
         10_000,
         100_000,
-        Duration.ofSeconds(5),
+        Duration.ofSeconds(3),
         Duration.ofSeconds(5),
         Duration.ofSeconds(10),
         Duration.ofSeconds(5),
