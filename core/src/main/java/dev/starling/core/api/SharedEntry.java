@@ -19,7 +19,7 @@ public record SharedEntry(Value value, long ttlMillis) {
   private static final Value TTL = Value.of("ttl");
 
   /**
-   * Creates an entry that expires.
+   * Creates an entry that expires. Its life is rounded up to whole milliseconds.
    *
    * @throws IllegalArgumentException if {@code ttl} is below 1 ms or above {@link #MAX_TTL}
    */
@@ -28,7 +28,7 @@ public record SharedEntry(Value value, long ttlMillis) {
       throw new IllegalArgumentException(
           "ttl: " + ttl + " is not usable; accepted: 1 ms to " + MAX_TTL.toDays() + " days");
     }
-    return new SharedEntry(value, ttl.toMillis());
+    return new SharedEntry(value, ttl.plusNanos(999_999).toMillis());
   }
 
   /** Returns the entry that is stored as {@code stored}; null if that is no entry. */

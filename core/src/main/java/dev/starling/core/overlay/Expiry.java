@@ -215,7 +215,8 @@ final class Expiry {
   }
 
   private static RemainingLife life(Now now, Deadline deadline) {
-    long millis = Math.max((deadline.dueNanos - now.nanos()) / 1_000_000, 0);
+    // Rounds up. Otherwise each node on the way could shorten the life by a millisecond.
+    long millis = Math.max((deadline.dueNanos - now.nanos() + 999_999) / 1_000_000, 0);
     return new RemainingLife(deadline.key, deadline.stamp, millis);
   }
 

@@ -17,6 +17,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +105,23 @@ class ExpiryTest {
     assertEquals(0, overlay.snapshot().size());
     advance(overlay, 1_000);
     assertEquals(Long.MAX_VALUE, overlay.untilNextNanos(now()), "nothing is left to do");
+  }
+
+  @Test
+  void aLifeIsRoundedUp() {
+    assertEquals(2, SharedEntry.expiring(Value.of(1), Duration.ofNanos(1_000_001)).ttlMillis());
+  }
+
+  @Test
+  void aRemainingLifeIsRoundedUp() {
+    TacticalOverlay overlay = start("a", 1, CausalStore.empty());
+    put(overlay, now(), MINUTE_MILLIS);
+    nanos += 1;
+
+    overlay.handleConnected(now(), "b");
+
+    var lives = (OverlayMessage.RemainingLives) sent.get(0);
+    assertEquals(MINUTE_MILLIS, lives.lives().get(0).millis());
   }
 
   @Test
