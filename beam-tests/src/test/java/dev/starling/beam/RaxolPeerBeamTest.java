@@ -132,7 +132,7 @@ class RaxolPeerBeamTest {
         .join();
     awaitView("{%{}, [%{id: \"wp1\", label: \"Alpha\"}, %{id: \"wp2\", label: \"Bravo\"}], %{}}");
     b.overlay().removeWaypoint("wp1").toCompletableFuture().join();
-    // A removal that y sent to x itself could arrive late, and remove the waypoint added below.
+    // A removal sent directly from y to x could arrive late and delete the waypoint added below.
     cast(y, "{:set_peers, [:\"a@127.0.0.1\"]}");
     cast(y, "{:remove_waypoint, \"wp2\"}");
     awaitView("{%{}, [], %{}}");

@@ -30,7 +30,7 @@ final class Outbound {
   private final Relays relays;
   private final Predicate<String> readsBatches;
 
-  /** Peers for which messages wait. */
+  /** Peers with queued messages. */
   private final Set<CommsPeer> busy = new LinkedHashSet<>();
 
   private long incarnation;
@@ -74,12 +74,12 @@ final class Outbound {
     }
   }
 
-  /** Returns a copy of the peers for which messages may wait. */
+  /** Returns a copy of the set of peers that may have queued messages. */
   List<CommsPeer> busy() {
     return List.copyOf(busy);
   }
 
-  /** If no message waits for a peer, it is no longer busy. A forgotten one is removed then. */
+  /** Removes a peer with empty queues from the busy set. Also deletes it if it was forgotten. */
   void releaseIfIdle(CommsPeer peer) {
     if (peer.isIdle()) {
       busy.remove(peer);
@@ -89,13 +89,13 @@ final class Outbound {
     }
   }
 
-  /** Drops all messages that wait. */
+  /** Drops all queued messages. */
   void close() {
     peers.all().forEach(CommsPeer::close);
     busy.clear();
   }
 
-  /** Sends all messages to a peer that can be sent now. */
+  /** Sends the queued messages of a peer until its queues are empty or its connection is busy. */
   void pump(Now now, CommsPeer peer) {
     if (sendWaiting(now, peer)) {
       peers.changed();

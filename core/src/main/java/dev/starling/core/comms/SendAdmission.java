@@ -10,7 +10,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.port.Now;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a message of a user is rejected, dropped or queued. */
+/** Rejects, drops or queues each message that the application sends. */
 final class SendAdmission {
   private final String self;
   private final CommsConfig config;

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes that the {@link Connector} knows, and the limits on their number. */
 final class Candidates {
-  /** Minimum time between two searches for unwanted candidates. */
+  /** Minimum interval between two calls of {@link #sweep} that scan the candidates. */
   private static final long SWEEP_NANOS = 1_000_000_000L;
 
   private final Map<String, Candidate> byName = new HashMap<>();
 
-  /** Candidates that lack a needed connection. Usually few, even if there are many members. */
+  /** Candidates that need a connection and have none. Usually small, even in a large swarm. */
   private final Set<Candidate> unconnected = new LinkedHashSet<>();
 
-  /** Forgotten members that are still dialed, in the order in which they were forgotten. */
+  /** Former members that this node still dials, oldest first. */
   private final Set<Candidate> remembered = new LinkedHashSet<>();
 
   private final DialQueue queue;
@@ -68,7 +68,7 @@ final class Candidates {
     }
   }
 
-  /** Keeps a forgotten member. If there are too many, the one that was forgotten first goes. */
+  /** Keeps dialing a former member. Evicts the oldest one if the limit is exceeded. */
   void remember(Candidate candidate) {
     candidate.remembered = true;
     remembered.add(candidate);
@@ -142,7 +142,7 @@ final class Candidates {
     return byName.size() >= nodes && (missing <= 0 || hasUntried(missing));
   }
 
-  /** Removes the candidates that there is no reason to dial, unless that was done recently. */
+  /** Calls {@link #dropIfUnwanted} for each unconnected candidate, at most once a second. */
   void sweep(Now now) {
     if (!unconnected.isEmpty() && Math.abs(now.nanos() - sweptNanos) >= SWEEP_NANOS) {
       sweptNanos = now.nanos();
@@ -152,7 +152,7 @@ final class Candidates {
     }
   }
 
-  /** Removes a candidate if there is no reason to dial it. Returns whether it was removed. */
+  /** Removes an idle stranger whose discovery report has expired. Returns whether it did. */
   boolean dropIfUnwanted(Now now, Candidate candidate) {
     boolean unwanted = candidate.state == Candidate.State.IDLE && !candidate.isWanted(now.nanos());
     if (unwanted) {

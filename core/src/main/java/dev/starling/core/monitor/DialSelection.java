@@ -16,7 +16,10 @@ public final class DialSelection {
 
   private final Candidates candidates;
   private final Connector.Effects effects;
+
+  /** Avoids a scan of all candidates in {@link #joiningStrangers}. */
   private final Set<Candidate> connected = new LinkedHashSet<>();
+
   private boolean defersStrangers;
   private long changesOfUntried;
 
@@ -103,7 +106,7 @@ public final class DialSelection {
     return nodes;
   }
 
-  /** Returns the strangers that are about to become members, because they have connected. */
+  /** Returns the nodes that have connected but are not members yet. */
   public List<String> joiningStrangers() {
     List<String> nodes = new ArrayList<>();
     for (Candidate candidate : connected) {

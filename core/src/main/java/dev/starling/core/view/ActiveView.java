@@ -276,7 +276,7 @@ final class ActiveView implements Timed, DistantMembers {
     LongList bridges = connections.bridges();
     seniority = protocols.topology().seniority();
 
-    // The first record waits a moment, since every member would also receive its corrections.
+    // Delays the first record until it is complete, because each version goes to every member.
     boolean complete = seniority != null && neighbors.size() == demand.neighbors().size();
     boolean urgent = own.isPublished() ? linkFailed : complete;
     own.update(now, effects.incarnation(), seniority, neighbors, bridges, urgent);

@@ -15,7 +15,7 @@ final class OwnRecord {
   private long highestVersion;
   private boolean published;
 
-  /** When the next version may be published; null until there is a reason for the first one. */
+  /** Earliest time for the next version; null until the record first changes. */
   private @Nullable Long allowedNanos;
 
   private boolean postponed;

@@ -38,7 +38,7 @@ public final class ConnectException extends Exception {
     return failure;
   }
 
-  /** Returns what went wrong, for texts that name the node already. */
+  /** Returns the message without the node name at its start. */
   public String reason() {
     return reason;
   }
