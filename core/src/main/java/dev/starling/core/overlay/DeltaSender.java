@@ -71,6 +71,7 @@ final class DeltaSender {
   void handleAck(Now now, SyncPeer peer, OverlayMessage.Ack ack) {
     if (ack.number() > peer.acknowledged && ack.number() <= peer.number) {
       peer.acknowledged = ack.number();
+      peer.recentAcks.count(now);
       peer.waits |= !ack.goOn();
       sendTo(now, peer);
     }
@@ -134,7 +135,13 @@ final class DeltaSender {
   }
 
   private void pump(Now now, SyncPeer peer) {
-    if (!peer.known || peer.waits) {
+    if (peer.expectedVector.equals(replica.vector())) {
+      // Waiting for the flow control would wake this node for nothing.
+      peer.unsentChanges = 0;
+      peer.hasMore = false;
+      peer.wantsAll = false;
+      pending.remove(peer);
+    } else if (!peer.known || peer.waits) {
       pending.remove(peer);
     } else if (flow.untilSendNanos(now, peer) <= 0 && !send(now, peer)) {
       pending.remove(peer);
@@ -147,11 +154,6 @@ final class DeltaSender {
    */
   private boolean send(Now now, SyncPeer peer) {
     peer.unsentChanges = 0;
-    if (peer.expectedVector.equals(replica.vector())) {
-      peer.hasMore = false;
-      peer.wantsAll = false;
-      return false;
-    }
     Predicate<String> origins = fanout.originsFor(peer.node);
     DeltaLog.Batch batch =
         replica.records.lacking(

@@ -18,10 +18,18 @@ final class FlowControl {
   /** This many changes are sent without a gap, since waiting for more would save little. */
   private static final int MANY_CHANGES = 128;
 
-  /** Maximum number of unacknowledged messages while a member catches up. Otherwise it is one. */
-  private static final int CATCH_UP_WINDOW = 4;
+  /**
+   * A member that catches up may have as many unacknowledged messages as it has acknowledged in
+   * this time. By Little's law, that is also how long other messages wait behind them.
+   */
+  static final long QUEUE_NANOS = 50_000_000;
 
-  private final ChangeRate rate = new ChangeRate(BUSY_WINDOW_NANOS);
+  /** The limits of that number. */
+  static final int MIN_WINDOW = 4;
+
+  static final int MAX_WINDOW = 32;
+
+  private final RecentCount rate = new RecentCount(BUSY_WINDOW_NANOS);
   private final long syncNanos;
 
   FlowControl(long syncNanos) {
@@ -39,13 +47,19 @@ final class FlowControl {
       return 0;
     }
     long sinceNanos = now.nanos() - peer.sentNanos;
-    if (peer.number - peer.acknowledged >= (peer.hasMore && !peer.slow ? CATCH_UP_WINDOW : 1)
-        || (peer.slow && !peer.hasMore)) {
+    if (peer.number - peer.acknowledged >= window(now, peer) || (peer.slow && !peer.hasMore)) {
       return syncNanos - sinceNanos;
     }
     if (peer.hasMore || peer.unsentChanges >= MANY_CHANGES) {
       return 0;
     }
     return (rate.last(now) > BUSY ? BUSY_GAP_NANOS : MIN_GAP_NANOS) - sinceNanos;
+  }
+
+  /** Returns how many messages to the member may be unacknowledged. */
+  private static long window(Now now, SyncPeer peer) {
+    return peer.hasMore && !peer.slow
+        ? Math.min(Math.max(peer.recentAcks.last(now), MIN_WINDOW), MAX_WINDOW)
+        : 1;
   }
 }

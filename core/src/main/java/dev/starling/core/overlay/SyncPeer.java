@@ -67,6 +67,9 @@ final class SyncPeer {
   /** Number of the last message that it has acknowledged or rejected. */
   long acknowledged;
 
+  /** Shows how fast it takes messages with changes. */
+  final RecentCount recentAcks = new RecentCount(FlowControl.QUEUE_NANOS);
+
   /**
    * Number of the last message before all missing changes were sent again. Rejections up to this
    * number are outdated.

@@ -184,6 +184,42 @@ class SynchronizerTest {
     assertTrue(bench.isConverged());
   }
 
+  @Test
+  void anAcknowledgedChangeLeavesNoTimerForTheNextOne() {
+    startThreeNodes();
+    bench.put("a", "x", "1");
+    bench.step(20);
+
+    assertEquals(2, count(OverlayMessage.Ack.class));
+    long untilNanos = bench.overlays.get("a").untilNextNanos(bench.now("a"));
+    assertTrue(untilNanos > Duration.ofMillis(400).toNanos(), untilNanos + " ns");
+  }
+
+  /** The link holds all messages, and delivers them once in each round trip. */
+  @ParameterizedTest
+  @CsvSource({"25, 32", "200, 4"})
+  void moreDeltasAreUnacknowledgedOnlyIfAMemberAnswersQuickly(int roundTripMillis, int window) {
+    bench.start("a");
+    bench.start("b");
+    bench.connectAll();
+    bench.advance(SOON);
+    for (int i = 0; i < 500; i++) {
+      bench.put("a", "x" + i, "x".repeat(DeltaSender.MAX_BATCH_BYTES));
+    }
+    long most = 0;
+    for (int round = 0; round < 10; round++) {
+      bench.setStopped("b", true);
+      bench.advance(Duration.ofMillis(roundTripMillis));
+      most = Math.max(most, count(OverlayMessage.Changes.class) - count(OverlayMessage.Ack.class));
+      bench.setStopped("a", true);
+      bench.setStopped("b", false);
+      bench.step(200);
+      bench.setStopped("a", false);
+    }
+
+    assertEquals(window, most);
+  }
+
   private long deltasOf(int changes, Duration apart) {
     bench.sent.clear();
     for (int i = 0; i < changes; i++) {

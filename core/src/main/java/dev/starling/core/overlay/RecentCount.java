@@ -3,17 +3,17 @@ package dev.starling.core.overlay;
 import dev.starling.core.port.Now;
 
 /**
- * Estimates the number of changes in the last window, from the counts of the current and the
- * previous one.
+ * Estimates the number of events in the last window of time, from the counts of the current and the
+ * previous window.
  */
-final class ChangeRate {
+final class RecentCount {
   private final long windowNanos;
   private boolean started;
   private long startNanos;
   private int before;
   private int current;
 
-  ChangeRate(long windowNanos) {
+  RecentCount(long windowNanos) {
     this.windowNanos = windowNanos;
   }
 
@@ -23,7 +23,7 @@ final class ChangeRate {
   }
 
   /**
-   * Returns the estimate. It assumes that the changes of the previous window were evenly
+   * Returns the estimate. It assumes that the events of the previous window were evenly
    * distributed.
    */
   long last(Now now) {
