@@ -86,7 +86,9 @@ final class DeltaLog {
    */
   private final Map<Replica, TreeMap<Long, Kept>> byReplica = new HashMap<>();
 
-  private @Nullable Combined combined;
+  /** The latest batches, for other members that lack the same changes. */
+  private final Deque<Combined> shared = new ArrayDeque<>();
+
   private long added;
   private long heapBytes;
 
@@ -179,15 +181,27 @@ final class DeltaLog {
     if (first == null) {
       return Batch.NOTHING;
     }
-    // The members of a swarm usually lack the same changes, and then share one batch.
-    Combined last = combined;
-    if (last == null || !last.isFor(first, added, known, maxBatchBytes)) {
-      last =
-          new Combined(
-              first.position, added, known, maxBatchBytes, batchFrom(first, known, maxBatchBytes));
-      combined = last;
+    return sharedBatchFrom(first, known, maxBatchBytes);
+  }
+
+  /**
+   * The members of a swarm usually lack the same changes, and then share one batch. While they
+   * catch up, some are a few batches ahead of others.
+   */
+  private Batch sharedBatchFrom(Kept first, Map<Replica, Long> known, int maxBatchBytes) {
+    for (Combined each : shared) {
+      if (each.isFor(first, added, known, maxBatchBytes)) {
+        return each.batch();
+      }
     }
-    return last.batch();
+    Batch batch = batchFrom(first, known, maxBatchBytes);
+    if (!batch.more()) {
+      shared.clear();
+    } else if (shared.size() == FlowControl.MAX_WINDOW) {
+      shared.remove();
+    }
+    shared.add(new Combined(first.position, added, known, maxBatchBytes, batch));
+    return batch;
   }
 
   /** Combines the deltas from {@code first} on that have changes above the known counters. */

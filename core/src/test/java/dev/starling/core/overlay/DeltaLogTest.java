@@ -2,6 +2,7 @@ package dev.starling.core.overlay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,25 @@ class DeltaLogTest {
     }
     DeltaLog.Batch other = lacking(records, store, VersionVector.EMPTY.with(SELF, 2));
     assertEquals(List.of(new Delta.Span(SELF, 2, 5)), other.delta().spans());
+  }
+
+  @Test
+  void aMemberSharesTheBatchesOfOneThatIsAheadOfIt() {
+    DeltaLog records = new DeltaLog(1_000, 10_000_000);
+    CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
+    Value.Dictionary fillsABatch = OverlayBench.value("x".repeat(DeltaSender.MAX_BATCH_BYTES));
+    for (int i = 1; i <= FlowControl.MAX_WINDOW + 2; i++) {
+      store = write(records, store, i, "e" + i, fillsABatch);
+    }
+    List<DeltaLog.Batch> ahead = new ArrayList<>();
+    for (int known = 1; known <= FlowControl.MAX_WINDOW; known++) {
+      ahead.add(lacking(records, store, VersionVector.EMPTY.with(SELF, known)));
+    }
+    VersionVector behind = VersionVector.EMPTY.with(SELF, 1);
+    assertSame(ahead.get(0), lacking(records, store, behind));
+
+    lacking(records, store, VersionVector.EMPTY);
+    assertNotSame(ahead.get(0), lacking(records, store, behind), "the oldest batch is dropped");
   }
 
   /** Adds a write to the log, and returns the store with that write. */

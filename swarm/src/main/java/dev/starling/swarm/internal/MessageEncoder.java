@@ -3,30 +3,54 @@ package dev.starling.swarm.internal;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage.Changes;
 import dev.starling.erldist.term.TupleTerm;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the messages of a node to terms. If several members receive the same message or the same
- * delta in a row, it is converted only once. Not thread-safe.
+ * Converts the messages of a node to terms. If several members receive the same message in a row,
+ * or one of the latest deltas, it is converted only once. Not thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // Comparing the contents would take as long as converting.
 final class MessageEncoder {
+  /** Members that catch up together are rarely more deltas apart. */
+  private static final int MAX_DELTAS = 32;
+
+  private record Converted(Changes changes, TupleTerm term) {}
+
+  /** The latest deltas of a transfer. The delta that ends it replaces all others. */
+  private final Deque<Converted> deltas = new ArrayDeque<>();
+
   private @Nullable Message last;
   private TupleTerm lastTerm = TupleTerm.EMPTY;
 
   /** Returns the same as {@link MessageCodec#encode}. */
-  @SuppressWarnings("ReferenceEquality") // Comparing the contents would take as long as converting.
   TupleTerm encode(Message message) {
-    if (message instanceof Changes next
-        && last instanceof Changes before
-        && next.delta() == before.delta()
-        && next.compact() == before.compact()) {
-      FieldWriter progress = new FieldWriter();
-      OverlayCodec.putProgress(next, progress);
-      lastTerm = MessageCodec.withFields(lastTerm, progress.toMap());
-    } else if (message != last) {
-      lastTerm = MessageCodec.encode(message);
+    if (message instanceof Changes changes) {
+      return encodeChanges(changes);
     }
-    last = message;
+    if (message != last) {
+      lastTerm = MessageCodec.encode(message);
+      last = message;
+    }
     return lastTerm;
+  }
+
+  private TupleTerm encodeChanges(Changes changes) {
+    for (Converted each : deltas) {
+      if (each.changes.delta() == changes.delta() && each.changes.compact() == changes.compact()) {
+        FieldWriter progress = new FieldWriter();
+        OverlayCodec.putProgress(changes, progress);
+        return MessageCodec.withFields(each.term, progress.toMap());
+      }
+    }
+    if (!changes.more()) {
+      deltas.clear();
+    } else if (deltas.size() == MAX_DELTAS) {
+      deltas.remove();
+    }
+    TupleTerm term = MessageCodec.encode(changes);
+    deltas.add(new Converted(changes, term));
+    return term;
   }
 }

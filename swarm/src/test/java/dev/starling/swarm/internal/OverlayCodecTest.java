@@ -3,6 +3,7 @@ package dev.starling.swarm.internal;
 import static dev.starling.swarm.internal.MessageCodecTest.assertMalformed;
 import static dev.starling.swarm.internal.MessageCodecTest.envelope;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -129,9 +130,31 @@ class OverlayCodecTest {
             ack)) {
       TupleTerm term = encoder.encode(message);
       assertEquals(new MessageCodec.Known(message), MessageCodec.decode(term));
-      entries.add(((MapTerm) term.get(3)).get("entries"));
+      entries.add(entries(term));
     }
     assertSame(entries.get(0), entries.get(1));
+  }
+
+  @Test
+  void theDeltasOfATransferAreKeptUntilItsLastOne() {
+    List<OverlayMessage.Changes> transfer = new ArrayList<>();
+    for (int i = 1; i <= 3; i++) {
+      transfer.add(
+          new OverlayMessage.Changes(
+              i, i < 3, new Delta<>(List.of(new Delta.Span(A, i - 1, i)), List.of(moved("a", i)))));
+    }
+    MessageEncoder encoder = new MessageEncoder();
+    Term first = entries(encoder.encode(transfer.get(0)));
+    encoder.encode(transfer.get(1));
+    encoder.encode(new OverlayMessage.Ack(3, true));
+    assertSame(first, entries(encoder.encode(transfer.get(0))));
+
+    encoder.encode(transfer.get(2));
+    assertNotSame(first, entries(encoder.encode(transfer.get(0))));
+  }
+
+  private static Term entries(TupleTerm message) {
+    return ((MapTerm) message.get(3)).get("entries");
   }
 
   @Test
