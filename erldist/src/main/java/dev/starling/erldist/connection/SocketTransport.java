@@ -11,6 +11,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -21,8 +22,10 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.Errors;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
 import java.nio.channels.spi.SelectorProvider;
+import java.util.concurrent.Executor;
 
 /** The socket implementation of Netty to use. An event loop supports only one of them. */
 public enum SocketTransport {
@@ -72,6 +75,13 @@ public enum SocketTransport {
 
   private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
+  /**
+   * How long the loop of a node runs tasks before it reads its sockets again. With Netty's default
+   * of a second, a thread that keeps submitting tasks would delay all answers of peers that long.
+   * Netty looks at the clock only after every 64 tasks.
+   */
+  private static final long MAX_TASKS_MILLIS = 10;
+
   private final Class<? extends Channel> socket;
   private final Class<? extends ServerChannel> serverSocket;
 
@@ -119,7 +129,19 @@ public enum SocketTransport {
     TakingTurns turns = new TakingTurns(selectStrategy().newSelectStrategy());
     MultiThreadIoEventLoopGroup group =
         new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("erl-node"), handlerFactory(() -> turns));
+            1, new DefaultThreadFactory("erl-node"), handlerFactory(() -> turns)) {
+          @Override
+          protected IoEventLoop newChild(
+              Executor executor, IoHandlerFactory handlers, Object... arguments) {
+            return new SingleThreadIoEventLoop(
+                this,
+                executor,
+                handlers,
+                Integer.MAX_VALUE,
+                RejectedExecutionHandlers.reject(),
+                MAX_TASKS_MILLIS);
+          }
+        };
     group.terminationFuture().addListener(ended -> turns.close());
     return group;
   }

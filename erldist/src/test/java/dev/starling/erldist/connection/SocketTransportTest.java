@@ -10,11 +10,22 @@ import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -52,6 +63,58 @@ class SocketTransportTest {
   void eventLoopReportsItsTransport() {
     try (TestNode node = TestNode.startOn(transport, US)) {
       assertEquals(transport, SocketTransport.of(node.eventLoop));
+    }
+  }
+
+  @Test
+  void loopOfANodeAcceptsAConnectionWhileTasksWait() throws Exception {
+    int tasks = 500;
+    EventLoopGroup group = transport.newNodeLoop();
+    try (Socket client = new Socket()) {
+      AtomicInteger done = new AtomicInteger();
+      CompletableFuture<Integer> doneBefore = new CompletableFuture<>();
+      Channel server =
+          SocketTransport.server(group.next())
+              .childHandler(
+                  new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel accepted) {}
+                  })
+              .handler(
+                  new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelRead(ChannelHandlerContext context, Object accepted) {
+                      doneBefore.complete(done.get());
+                      context.fireChannelRead(accepted);
+                    }
+                  })
+              .bind(InetAddress.getLoopbackAddress(), 0)
+              .sync()
+              .channel();
+      CompletableFuture<Void> blocked = new CompletableFuture<>();
+      CompletableFuture<Void> connected = new CompletableFuture<>();
+      group.execute(
+          () -> {
+            blocked.complete(null);
+            connected.join();
+          });
+      blocked.get(10, TimeUnit.SECONDS);
+      for (int i = 0; i < tasks; i++) {
+        group.execute(
+            () -> {
+              LockSupport.parkNanos(1_000_000); // Stands for a millisecond of work.
+              done.incrementAndGet();
+            });
+      }
+      try {
+        client.connect(server.localAddress());
+      } finally {
+        connected.complete(null);
+      }
+
+      assertTrue(doneBefore.get(30, TimeUnit.SECONDS) < tasks / 2, doneBefore.get() + " tasks");
+    } finally {
+      group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
     }
   }
 

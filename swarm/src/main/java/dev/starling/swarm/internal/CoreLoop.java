@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -41,6 +40,7 @@ final class CoreLoop implements CoreAccess {
 
   private final EventExecutor eventLoop;
   private final Backlog backlog;
+  private final InputQueue<BiConsumer<SwarmCore, Now>> fromOtherThreads;
   private final SwarmCore core;
   private final EventSink listeners;
 
@@ -81,6 +81,7 @@ final class CoreLoop implements CoreAccess {
   CoreLoop(EventExecutor eventLoop, Function<EventSink, SwarmCore> core, EventSink listeners) {
     this.eventLoop = eventLoop;
     this.backlog = Backlog.of(eventLoop);
+    this.fromOtherThreads = new InputQueue<>(eventLoop, this::handle);
     this.listeners = listeners;
     this.core = core.apply(this::handleEvent);
     shared.load(this.core.overlay().snapshot());
@@ -154,12 +155,7 @@ final class CoreLoop implements CoreAccess {
       handle(input);
       return true;
     }
-    try {
-      eventLoop.execute(() -> handle(input));
-      return true;
-    } catch (RejectedExecutionException e) {
-      return false;
-    }
+    return fromOtherThreads.add(input);
   }
 
   @Override
@@ -235,6 +231,10 @@ final class CoreLoop implements CoreAccess {
           !(event instanceof SwarmEvent.OverlayChanged
               || event instanceof SwarmEvent.SharedChanged
               || event instanceof SwarmEvent.MessageReceived);
+      if (!eventsWait) {
+        // A change of the shared state waits neither for the snapshots nor for its acknowledgement.
+        emitInNextTask();
+      }
     }
   }
 
@@ -267,8 +267,6 @@ final class CoreLoop implements CoreAccess {
 
   private void endTurn() {
     endScheduled = false;
-    // Changes of the shared state need not wait for the snapshots.
-    emitEvents();
     Now now = now();
     guard(() -> publish(now));
     guard(() -> awaited.removeIf(condition -> condition.test(core)));
@@ -347,12 +345,18 @@ final class CoreLoop implements CoreAccess {
       }
       guard(() -> listeners.emit(event));
     }
-    emitting = true;
-    eventLoop.execute(
-        () -> {
-          emitting = false;
-          emitEvents();
-        });
+    emitInNextTask();
+  }
+
+  private void emitInNextTask() {
+    if (!emitting) {
+      emitting = true;
+      eventLoop.execute(
+          () -> {
+            emitting = false;
+            emitEvents();
+          });
+    }
   }
 
   /** Returns the statistics of slow steps. */
