@@ -40,15 +40,19 @@ class BackgroundHandlerTest {
     int missing = 0;
     BufferedReader reader = new BufferedReader(new InputStreamReader(pipe, StandardCharsets.UTF_8));
     while (read + missing < entries) {
-      String first = reader.readLine().split(" ")[0];
-      if (Integer.parseInt(first) == read) {
-        read++;
+      String line = reader.readLine();
+      int number = Integer.parseInt(line.split(" ")[0]);
+      if (line.contains("were dropped")) {
+        // There are two gaps if the thread of the log starts when the buffer is already full.
+        missing += number;
       } else {
-        missing = Integer.parseInt(first);
+        assertEquals(read + missing, number);
+        read++;
       }
     }
     assertEquals(entries, read + missing);
     assertTrue(read > 1_000, "a megabyte waits: " + read);
+    assertTrue(missing > 0, "the rest is dropped");
 
     handler.publish(new LogRecord(Level.INFO, "again"));
     assertEquals("again", reader.readLine());
