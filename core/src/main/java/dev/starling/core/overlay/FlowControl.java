@@ -25,7 +25,7 @@ final class FlowControl {
   static final long QUEUE_NANOS = 50_000_000;
 
   /** The limits of that number. */
-  static final int MIN_WINDOW = 4;
+  private static final int MIN_WINDOW = 4;
 
   static final int MAX_WINDOW = 32;
 

@@ -158,6 +158,11 @@ final class CoreLoop implements CoreAccess {
     return fromOtherThreads.add(input);
   }
 
+  /** Lets the event loop handle all inputs before any task that it gets after this call. */
+  void flushInputs() {
+    fromOtherThreads.flush();
+  }
+
   @Override
   public Backlog backlog() {
     return backlog;

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * can be tens of thousands of inputs ahead of the loop. As tasks of the loop, all of them would run
  * before its next timer, and before it sends its next answer.
  *
- * <p>Thread-safe. The {@link Backlog} limits the memory of the inputs.
+ * <p>Thread-safe. The {@link Backlog} limits the memory of the writes and messages in it.
  */
 final class InputQueue<T> {
   static final int INPUTS_PER_TASK = 256;
@@ -43,11 +43,18 @@ final class InputQueue<T> {
     return schedule() || !waiting.remove(input);
   }
 
+  /** Lets the loop handle all inputs before any task that it gets after this call. */
+  void flush() {
+    submit(() -> handle(Integer.MAX_VALUE));
+  }
+
   private boolean schedule() {
+    return !scheduled.compareAndSet(false, true) || submit(this::handleSome);
+  }
+
+  private boolean submit(Runnable task) {
     try {
-      if (scheduled.compareAndSet(false, true)) {
-        loop.execute(this::handleSome);
-      }
+      loop.execute(task);
       return true;
     } catch (RejectedExecutionException ended) {
       return false;
@@ -56,13 +63,19 @@ final class InputQueue<T> {
 
   private void handleSome() {
     scheduled.set(false);
-    for (int i = 0; i < INPUTS_PER_TASK; i++) {
+    handle(INPUTS_PER_TASK);
+    if (!waiting.isEmpty()) {
+      schedule();
+    }
+  }
+
+  private void handle(int atMost) {
+    for (int i = 0; i < atMost; i++) {
       T input = waiting.poll();
       if (input == null) {
         return;
       }
       handler.accept(input);
     }
-    schedule();
   }
 }

@@ -279,6 +279,7 @@ public final class SwarmNode implements Swarm {
           views.calls.end();
           parts.beamViews.calls.end();
         });
+    loop.flushInputs();
     parts.node.close();
     views.calls.end();
     parts.beamViews.calls.end();

@@ -48,6 +48,18 @@ class InputQueueTest {
   }
 
   @Test
+  void aTaskAfterAFlushWaitsForAllInputs() throws Exception {
+    CompletableFuture<Void> allAdded = new CompletableFuture<>();
+    loop.execute(allAdded::join);
+    IntStream.range(0, INPUTS).forEach(queue::add);
+    queue.flush();
+    Future<Integer> handledBefore = loop.submit(() -> handled.size());
+    allAdded.complete(null);
+
+    assertEquals(INPUTS, handledBefore.get(10, TimeUnit.SECONDS));
+  }
+
+  @Test
   void inputsOfSeveralThreadsAreHandledOnce() throws Exception {
     IntStream.range(0, INPUTS).parallel().forEach(queue::add);
 
