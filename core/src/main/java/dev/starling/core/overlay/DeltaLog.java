@@ -185,8 +185,8 @@ final class DeltaLog {
   }
 
   /**
-   * The members of a swarm usually lack the same changes, and then share one batch. While they
-   * catch up, some are a few batches ahead of others.
+   * Returns a cached batch, or builds and caches one. Members usually lack the same changes. The
+   * cache holds several batches, because members catch up at different speeds.
    */
   private Batch sharedBatchFrom(Kept first, Map<Replica, Long> known, int maxBatchBytes) {
     for (Combined each : shared) {

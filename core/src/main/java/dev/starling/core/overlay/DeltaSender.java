@@ -136,7 +136,7 @@ final class DeltaSender {
 
   private void pump(Now now, SyncPeer peer) {
     if (peer.expectedVector.equals(replica.vector())) {
-      // Waiting for the flow control would wake this node for nothing.
+      // The member has all changes, so no timer is needed for it.
       peer.unsentChanges = 0;
       peer.hasMore = false;
       peer.wantsAll = false;

@@ -19,12 +19,12 @@ final class FlowControl {
   private static final int MANY_CHANGES = 128;
 
   /**
-   * A member that catches up may have as many unacknowledged messages as it has acknowledged in
-   * this time. By Little's law, that is also how long other messages wait behind them.
+   * The send window of a member that catches up is the number of its acknowledgements in this
+   * period. By Little's law, the queueing delay is then about one period.
    */
   static final long QUEUE_NANOS = 50_000_000;
 
-  /** The limits of that number. */
+  /** Lower and upper limit of the send window, in messages. */
   private static final int MIN_WINDOW = 4;
 
   static final int MAX_WINDOW = 32;

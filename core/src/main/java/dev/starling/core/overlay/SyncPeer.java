@@ -67,7 +67,7 @@ final class SyncPeer {
   /** Number of the last message that it has acknowledged or rejected. */
   long acknowledged;
 
-  /** Shows how fast it takes messages with changes. */
+  /** Counts its recent acknowledgements, which determine the send window. */
   final RecentCount recentAcks = new RecentCount(FlowControl.QUEUE_NANOS);
 
   /**

@@ -195,7 +195,7 @@ class SynchronizerTest {
     assertTrue(untilNanos > Duration.ofMillis(400).toNanos(), untilNanos + " ns");
   }
 
-  /** The link holds all messages, and delivers them once in each round trip. */
+  /** Simulates the round-trip time by suspending the receiver for that long. */
   @ParameterizedTest
   @CsvSource({"25, 32", "200, 4"})
   void moreDeltasAreUnacknowledgedOnlyIfAMemberAnswersQuickly(int roundTripMillis, int window) {

@@ -158,7 +158,7 @@ final class CoreLoop implements CoreAccess {
     return fromOtherThreads.add(input);
   }
 
-  /** Lets the event loop handle all inputs before any task that it gets after this call. */
+  /** Schedules all queued inputs, so that they run before any task submitted after this call. */
   void flushInputs() {
     fromOtherThreads.flush();
   }
@@ -237,7 +237,7 @@ final class CoreLoop implements CoreAccess {
               || event instanceof SwarmEvent.SharedChanged
               || event instanceof SwarmEvent.MessageReceived);
       if (!eventsWait) {
-        // A change of the shared state waits neither for the snapshots nor for its acknowledgement.
+        // Notifies listeners before the loop updates its snapshots or sends the acknowledgement.
         emitInNextTask();
       }
     }

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Passes inputs from other threads to an event loop, in order and a few at a time. A fast writer
- * can be tens of thousands of inputs ahead of the loop. As tasks of the loop, all of them would run
- * before its next timer, and before it sends its next answer.
+ * Passes inputs from other threads to an event loop, in order and in batches. A fast writer can
+ * queue tens of thousands of inputs. If each input were a task of the loop, timers and outgoing
+ * messages would wait behind all of them.
  *
  * <p>Thread-safe. The {@link Backlog} limits the memory of the writes and messages in it.
  */
@@ -21,7 +21,7 @@ final class InputQueue<T> {
   private final Consumer<T> handler;
   private final Queue<T> waiting = new ConcurrentLinkedQueue<>();
 
-  /** Whether the loop has a task that has not looked for inputs yet. */
+  /** Whether {@link #handleSome} is scheduled and has not started yet. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   /**
@@ -43,7 +43,7 @@ final class InputQueue<T> {
     return schedule() || !waiting.remove(input);
   }
 
-  /** Lets the loop handle all inputs before any task that it gets after this call. */
+  /** Schedules all queued inputs, so that they run before any task submitted after this call. */
   void flush() {
     submit(() -> handle(Integer.MAX_VALUE));
   }

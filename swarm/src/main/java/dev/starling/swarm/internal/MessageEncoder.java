@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // Comparing the contents would take as long as converting.
 final class MessageEncoder {
-  /** Members that catch up together are rarely more deltas apart. */
+  /** Maximum number of cached deltas. Equals the largest send window of the overlay. */
   private static final int MAX_DELTAS = 32;
 
   private record Converted(Changes changes, TupleTerm term) {}
 
-  /** The latest deltas of a transfer. The delta that ends it replaces all others. */
+  /** Caches the latest deltas of a transfer. Its last delta evicts all earlier ones. */
   private final Deque<Converted> deltas = new ArrayDeque<>();
 
   private @Nullable Message last;
