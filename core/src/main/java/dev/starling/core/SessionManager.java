@@ -90,8 +90,17 @@ public final class SessionManager implements Timed {
       transport.disconnect(peer.node());
       return;
     }
-    sessions.add(new Session(peer, rights().of(peer.node()), now.nanos() + intervalNanos));
+    Session session =
+        new Session(
+            peer,
+            rights().of(peer.node()),
+            now.nanos() + intervalNanos,
+            now.nanos() - peer.handshakeNanos());
+    sessions.add(session);
     connector.handleConnected(now, peer.node());
+    if (closeIfOutdated(now, session)) {
+      return;
+    }
     problems.solved(Problem.Kind.CANDIDATE, peer.node());
     monitor.handleIncarnation(now, peer.node(), peer.creation());
     if (peer.takesFirstMessage()) {
@@ -144,7 +153,7 @@ public final class SessionManager implements Timed {
   /** A plain BEAM node answered {@link Transport#pingBeam}. */
   public void handleBeamAnswer(Now now, String node, long sequence) {
     Session session = sessions.get(node);
-    if (session != null && session.peer.visible()) {
+    if (session != null && session.peer.visible() && !closeIfOutdated(now, session)) {
       join(now, session, now.nanos());
       if (!session.takesComms) {
         // A Starling node would have sent a hello before. Treat this one as a plain BEAM node.
@@ -158,7 +167,7 @@ public final class SessionManager implements Timed {
   /** A Starling node sent a message. */
   public void handleMessage(Now now, String from, Message message) {
     Session session = sessions.get(from);
-    if (session == null) {
+    if (session == null || closeIfOutdated(now, session)) {
       return;
     }
     if (admission.admits(now, session, message)) {
@@ -330,6 +339,24 @@ public final class SessionManager implements Timed {
   }
 
   /**
+   * Closes a connection if another process with that node name became a member after its handshake
+   * began. Either process may be the later one, and their incarnations do not tell, because a clock
+   * may have been set back. The next handshake decides.
+   *
+   * @return whether the connection was closed
+   */
+  private boolean closeIfOutdated(Now now, Session session) {
+    String node = session.node();
+    if (session.member
+        || !monitor.hasOtherProcessJoinedAfter(
+            node, session.peer.creation(), session.provenNanos)) {
+      return false;
+    }
+    close(now, node);
+    return true;
+  }
+
+  /**
    * Makes a peer a member.
    *
    * @param silentSinceNanos when it last showed that it is alive
@@ -370,7 +397,7 @@ public final class SessionManager implements Timed {
     view.handleDisconnected(node);
   }
 
-  /** Closes a connection, because the peer is silent or the list of members is full. */
+  /** Closes a connection. The node is dialed again after a pause. */
   void close(Now now, String node) {
     sessions.remove(node);
     disconnectProtocols(now, node);
@@ -428,7 +455,9 @@ public final class SessionManager implements Timed {
   public void advance(Now now) {
     Session first = sessions.firstPending();
     while (first != null && now.nanos() - first.joinNanos >= 0) {
-      join(now, first, now.nanos() - intervalNanos);
+      if (!closeIfOutdated(now, first)) {
+        join(now, first, now.nanos() - intervalNanos);
+      }
       first = sessions.firstPending();
     }
   }

@@ -28,6 +28,9 @@ final class Sessions {
     /** When a visible peer becomes a member at the latest, on the clock of {@code Now.nanos}. */
     final long joinNanos;
 
+    /** When the handshake began. The peer was running then, but may have ended since. */
+    final long provenNanos;
+
     PeerKind kind = PeerKind.BEAM;
 
     /** The features in the peer's hello; null before it. */
@@ -38,10 +41,11 @@ final class Sessions {
     boolean takesComms;
     boolean sharesTopology;
 
-    Session(ConnectedPeer peer, Set<Right> rights, long joinNanos) {
+    Session(ConnectedPeer peer, Set<Right> rights, long joinNanos, long provenNanos) {
       this.peer = peer;
       this.rights = rights;
       this.joinNanos = joinNanos;
+      this.provenNanos = provenNanos;
     }
 
     String node() {

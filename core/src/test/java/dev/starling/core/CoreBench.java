@@ -144,18 +144,17 @@ final class CoreBench implements Transport, EventSink {
   }
 
   void connect(String node, long creation) {
-    input(
-        (core, now) ->
-            core.sessions().handleConnected(now, new ConnectedPeer(node, creation, true, true)));
+    connect(new ConnectedPeer(node, creation, true, true, 0));
+  }
+
+  void connect(ConnectedPeer peer) {
+    input((core, now) -> core.sessions().handleConnected(now, peer));
     settle();
   }
 
   /** A hidden node connects to this one. */
   void connectHidden(String node, long creation) {
-    input(
-        (core, now) ->
-            core.sessions().handleConnected(now, new ConnectedPeer(node, creation, false, false)));
-    settle();
+    connect(new ConnectedPeer(node, creation, false, false, 0));
   }
 
   /** Connects a Starling node that sends a hello immediately. */

@@ -235,7 +235,7 @@ class SessionTest {
   @Test
   void aPeerGetsOnlyMessagesOfFeaturesThatItHasAnnounced() {
     Sessions.Session session =
-        new Sessions.Session(new ConnectedPeer(B, 1, true, true), Set.of(), 0);
+        new Sessions.Session(new ConnectedPeer(B, 1, true, true, 0), Set.of(), 0, 0);
     Message vote = new VoteMessage.TermReleased(1);
     assertTrue(session.understands(vote), "its hello has not arrived");
 

@@ -83,6 +83,34 @@ class PartialMeshTest {
   }
 
   @Test
+  void aLateHelloOfAnEndedProcessDoesNotMarkItsSuccessorAsDown() {
+    world.add("a", "r", "b");
+    world.hide("b");
+    world.start("a", "r", "b");
+    world
+        .requireProcess("b")
+        .input(CoreInput.TIMER, (core, now) -> core.connector().handleRequested(now, "a"));
+    // Stop between the two ends of the handshake, so that the cut delays the hello of b.
+    for (int i = 0; i < 1_000 && !world.requireProcess("a").connectedTo().contains("b"); i++) {
+      world.advance(Duration.ofNanos(50_000));
+    }
+    assertFalse(world.requireProcess("b").connectedTo().contains("a"));
+    world.cutOneWay("b", "a");
+    world.advance(Duration.ofMillis(10));
+    assertTrue(world.requireProcess("b").connectedTo().contains("a"));
+    world.cut("a", "b");
+    world.kill("b");
+    world.start("b");
+    assertTrue(world.advanceUntil(() -> via(world, "a", "b", "r"), Duration.ofSeconds(20)));
+    long successor = world.health("a", "b").orElseThrow().creation();
+
+    world.healAll();
+
+    assertTrue(world.advanceUntil(world::isFullyConnected, Duration.ofSeconds(10)));
+    assertEquals(successor, world.health("a", "b").orElseThrow().creation());
+  }
+
+  @Test
   void anotherRelayReplacesADeadOne() {
     World plain = plainWorld("a", "r", "s", "b");
     plain.cut("a", "b");

@@ -4,7 +4,6 @@ import dev.starling.core.api.DownReason;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.message.MemberRecord;
-import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import org.jspecify.annotations.Nullable;
 
@@ -182,8 +181,7 @@ public final class IndirectHealth {
 
   private void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
 
-    MonitoredNode member =
-        new MonitoredNode(new ConnectedPeer(node, creation, true, true), PeerKind.STARLING, now);
+    MonitoredNode member = new MonitoredNode(node, creation, PeerKind.STARLING, now);
     member.connected = false;
     member.via = relay;
     member.silentSinceNanos = now.nanos();

@@ -4,7 +4,6 @@ import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,10 +83,10 @@ final class MonitoredNode {
   private RttWindow rtts = new RttWindow();
   private @Nullable NodeHealth snapshot;
 
-  MonitoredNode(ConnectedPeer peer, PeerKind kind, Now now) {
+  MonitoredNode(String node, long creation, PeerKind kind, Now now) {
     this.kind = kind;
-    this.node = peer.node();
-    this.creation = peer.creation();
+    this.node = node;
+    this.creation = creation;
     this.joinedAtMillis = now.epochMillis();
     this.joinedNanos = now.nanos();
     this.lastSeenMillis = now.epochMillis();

@@ -135,7 +135,7 @@ public final class NodeMonitor implements MembershipView, Timed {
       ping(now, known);
       return true;
     }
-    MonitoredNode member = new MonitoredNode(peer, kind, now);
+    MonitoredNode member = new MonitoredNode(peer.node(), peer.creation(), kind, now);
     member.silentSinceNanos = silentSinceNanos;
     boolean added = add(now, member);
     if (added) {
@@ -201,6 +201,12 @@ public final class NodeMonitor implements MembershipView, Timed {
   public boolean hasJoinedAfter(String node, long nanos) {
     MonitoredNode member = members.get(node);
     return member != null && member.joinedNanos - nanos > 0;
+  }
+
+  /** Returns whether another process than that one became a member after that time. */
+  public boolean hasOtherProcessJoinedAfter(String node, long creation, long nanos) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.creation != creation && hasJoinedAfter(node, nanos);
   }
 
   /** The process of a node has certainly ended. Ignored if the node is connected. */

@@ -3,7 +3,6 @@ package dev.starling.core.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,9 +49,9 @@ class DeadlineQueueTest {
   }
 
   private void add(long nowNanos) {
-    ConnectedPeer peer = new ConnectedPeer("n" + born++ % 50, born, true, true);
-    members.stream().filter(m -> m.node.equals(peer.node())).toList().forEach(this::forget);
-    MonitoredNode member = new MonitoredNode(peer, PeerKind.STARLING, new Now(nowNanos, 0));
+    String node = "n" + born++ % 50;
+    members.stream().filter(m -> m.node.equals(node)).toList().forEach(this::forget);
+    MonitoredNode member = new MonitoredNode(node, born, PeerKind.STARLING, new Now(nowNanos, 0));
     members.add(member);
     dueNanos.put(member, nowNanos);
     schedule.touch(member);

@@ -91,7 +91,7 @@ final class MonitorBench implements NodeMonitor.Effects {
 
   boolean connect(String node, long creation) {
     return monitor.handleConnected(
-        now(), new ConnectedPeer(node, creation, true, true), PeerKind.STARLING, now().nanos());
+        now(), new ConnectedPeer(node, creation, true, true, 0), PeerKind.STARLING, now().nanos());
   }
 
   void stopAnswering(String node) {

@@ -67,7 +67,7 @@ class ProbeTest {
     bench.join("cut@h", Duration.ofMillis(2));
     bench.monitor.handleConnected(
         bench.now(),
-        new ConnectedPeer("beam@h", 1, true, true),
+        new ConnectedPeer("beam@h", 1, true, true, 0),
         PeerKind.BEAM,
         bench.now().nanos());
     bench.joinSilent(B);

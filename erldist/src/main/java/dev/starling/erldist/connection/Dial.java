@@ -265,10 +265,10 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   @Override
-  public void established(ChannelHandlerContext context, HandshakePeer peer) {
+  public void established(ChannelHandlerContext context, HandshakePeer peer, Duration took) {
     if (channel == context.channel()) {
       channel = null;
-      table.established(context, peer, true);
+      table.established(context, peer, true, took);
     } else {
       Sockets.close(context.channel());
     }

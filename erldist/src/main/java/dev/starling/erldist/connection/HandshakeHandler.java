@@ -21,8 +21,10 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     /**
      * The handshake has succeeded. The callee must replace this handler in the pipeline; the new
      * handler receives the bytes that follow.
+     *
+     * @param took how long the handshake took
      */
-    void established(ChannelHandlerContext context, HandshakePeer peer);
+    void established(ChannelHandlerContext context, HandshakePeer peer, Duration took);
 
     /** The handshake has failed. The socket is closed afterwards. */
     void failed(ChannelHandlerContext context, ConnectFailure failure, String message);
@@ -31,6 +33,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   private final Handshake handshake;
   private final Listener party;
   private final Duration timeout;
+  private final long startedNanos = System.nanoTime();
 
   private @Nullable Future<?> timer;
 
@@ -130,7 +133,8 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     send(context, effects);
     for (HandshakeEffect effect : effects) {
       if (effect instanceof HandshakeEffect.Established established) {
-        party.established(context, established.peer());
+        party.established(
+            context, established.peer(), Duration.ofNanos(System.nanoTime() - startedNanos));
       } else if (effect instanceof HandshakeEffect.Failed failed) {
         closeWhenSent(context);
         party.failed(context, failed.failure(), failed.message());

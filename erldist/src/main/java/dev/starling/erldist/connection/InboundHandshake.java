@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** A handshake in progress that a peer started. */
@@ -56,8 +57,8 @@ final class InboundHandshake implements HandshakeHandler.Listener {
   }
 
   @Override
-  public void established(ChannelHandlerContext context, HandshakePeer peer) {
-    table.inboundEstablished(this, context, peer);
+  public void established(ChannelHandlerContext context, HandshakePeer peer, Duration took) {
+    table.inboundEstablished(this, context, peer, took);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 
 /**
  * The peer of a connection, as identified by the handshake.
@@ -13,6 +14,8 @@ import java.net.InetSocketAddress;
  *     hidden
  * @param dialed whether this side opened the connection
  * @param encrypted whether the connection uses TLS, so that certificates have proven both names
+ * @param handshake how long the handshake took. It proves that the peer was running when it began,
+ *     but not that the peer still runs: its last message may have been delayed
  */
 public record PeerInfo(
     String node,
@@ -21,4 +24,5 @@ public record PeerInfo(
     boolean visible,
     boolean dialed,
     boolean encrypted,
-    InetSocketAddress address) {}
+    InetSocketAddress address,
+    Duration handshake) {}

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -212,9 +213,9 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   void inboundEstablished(
-      InboundHandshake from, ChannelHandlerContext context, HandshakePeer peer) {
+      InboundHandshake from, ChannelHandlerContext context, HandshakePeer peer, Duration took) {
     incoming.remove(from);
-    established(context, peer, false);
+    established(context, peer, false, took);
     // The resolver remembers the last address of each node. A node that has only dialed us is
     // looked up now: if its EPMD dies together with it, the refused port is the only proof that it
     // is down.
@@ -260,7 +261,8 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   /** Replaces a completed handshake, inbound or outbound, by a connection. */
-  void established(ChannelHandlerContext context, HandshakePeer peer, boolean dialed) {
+  void established(
+      ChannelHandlerContext context, HandshakePeer peer, boolean dialed, Duration took) {
     Channel channel = context.channel();
     TcpConnection old = connections.get(peer.node());
     if (old != null) {
@@ -284,7 +286,8 @@ final class PeerTable implements TcpConnection.Table {
             visible,
             dialed,
             context.pipeline().get(SslHandler.class) != null,
-            (InetSocketAddress) channel.remoteAddress());
+            (InetSocketAddress) channel.remoteAddress(),
+            took);
     TcpConnection connection =
         new TcpConnection(channel, info, settings, parser, largeTerms, log, this);
     connections.put(peer.node(), connection);

@@ -91,7 +91,8 @@ final class NodeCore implements DistHandler {
             true,
             true,
             false,
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            Duration.ZERO);
     return new PeerNode(self, new LocalConnection(nodeContext, self, this), nodeContext);
   }
 

@@ -42,6 +42,23 @@ class ReplaceTest {
   }
 
   @Test
+  void aConnectionTellsHowLongItsHandshakeTook() throws IOException {
+    long beforeNanos = System.nanoTime();
+    try (RawPeer slow = RawPeer.dial(node).sendName(PEER, 1)) {
+      slow.expectStatus("ok");
+      long begunNanos = System.nanoTime();
+      RawPeer.connect(node, "other@127.0.0.1").close();
+      long delayNanos = System.nanoTime() - begunNanos;
+      slow.finishDialing();
+      node.handler.awaitEvent("connected " + PEER);
+
+      long tookNanos = node.endpoint.connection(PEER).peer().handshake().toNanos();
+      assertTrue(tookNanos >= delayNanos, "the delay of the last message counts");
+      assertTrue(tookNanos <= System.nanoTime() - beforeNanos);
+    }
+  }
+
+  @Test
   void replyFalseKeepsTheOldConnection() throws IOException {
     try (RawPeer old = RawPeer.connect(node, PEER);
         RawPeer replacement = RawPeer.dial(node).sendName(PEER, 2)) {

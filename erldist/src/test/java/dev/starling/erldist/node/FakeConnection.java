@@ -8,6 +8,7 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,8 @@ final class FakeConnection implements Connection {
             visible,
             false,
             false,
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+            Duration.ZERO);
   }
 
   @Override

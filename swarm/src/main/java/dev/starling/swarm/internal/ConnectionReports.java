@@ -49,7 +49,9 @@ final class ConnectionReports implements NodeListener {
   public void up(PeerInfo info) {
     // Use the peer's flag: the connection also counts as hidden if only this node is hidden.
     boolean published = (info.flags() & DistFlags.PUBLISHED) != 0;
-    ConnectedPeer peer = new ConnectedPeer(info.node(), info.creation(), published, info.dialed());
+    ConnectedPeer peer =
+        new ConnectedPeer(
+            info.node(), info.creation(), published, info.dialed(), info.handshake().toNanos());
     loop.input((core, now) -> core.sessions().handleConnected(now, peer));
     reportPlain(info.node(), preferTls && !info.encrypted());
     transport.rejoin(info.node());

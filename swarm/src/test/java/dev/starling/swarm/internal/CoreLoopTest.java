@@ -110,7 +110,7 @@ class CoreLoopTest {
 
     // Far more turns than the rate of snapshots allows.
     for (int i = 0; i < 200; i++) {
-      ConnectedPeer peer = new ConnectedPeer("n" + i + "@h", 1, true, true);
+      ConnectedPeer peer = new ConnectedPeer("n" + i + "@h", 1, true, true, 0);
       loop.input(
           (core, now) -> core.monitor().handleConnected(now, peer, PeerKind.BEAM, now.nanos()));
       loop.when(core -> true).get(10, TimeUnit.SECONDS);

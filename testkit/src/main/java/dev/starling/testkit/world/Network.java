@@ -147,7 +147,7 @@ final class Network {
     if (dialer.dials.containsKey(target)) {
       return;
     }
-    VirtualDial dial = new VirtualDial(dialer, target);
+    VirtualDial dial = new VirtualDial(dialer, target, world.nowNanos());
     dialer.dials.put(target, dial);
     world.eventQueue().after(DIAL_TIMEOUT_NANOS, () -> settle(dial, DialFailure.TIMEOUT));
     boolean cut = wire(dialer.node, target).isCut() || wire(target, dialer.node).isCut();
@@ -209,7 +209,7 @@ final class Network {
             dialer, acceptor, back.newLane(), wire(dialer.node, acceptor.node).newLane());
     dial.accepted = connection;
     connection.from(acceptor).send(() -> established(dial, connection));
-    open(acceptor, connection);
+    open(acceptor, connection, 0);
   }
 
   private void established(VirtualDial dial, VirtualConnection connection) {
@@ -226,7 +226,7 @@ final class Network {
             return;
           }
           settleQuietly(dial);
-          open(dialer, connection);
+          open(dialer, connection, world.nowNanos() - dial.startedNanos);
         });
   }
 
@@ -238,7 +238,7 @@ final class Network {
   }
 
   /** Opens one end of a connection, and replaces the previous connection to the same node. */
-  private void open(SimulatedProcess end, VirtualConnection connection) {
+  private void open(SimulatedProcess end, VirtualConnection connection, long handshakeNanos) {
     String other = connection.other(end).node;
     VirtualConnection old = end.closeEnd(other);
     if (old != null) {
@@ -249,7 +249,7 @@ final class Network {
     end.connections.put(other, connection);
     connection.to(end).lastReceivedNanos = world.nowNanos();
     end.connected(connection.other(end));
-    ConnectedPeer peer = connection.other(end).asPeer();
+    ConnectedPeer peer = connection.other(end).asPeer(handshakeNanos);
     end.core.handle(end.now(), (core, now) -> core.sessions().handleConnected(now, peer));
   }
 

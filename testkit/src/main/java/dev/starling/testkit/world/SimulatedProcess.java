@@ -166,8 +166,8 @@ public final class SimulatedProcess implements Transport {
     return journal == null || (journal.isIdle() && !core.storage().isFailing());
   }
 
-  ConnectedPeer asPeer() {
-    return new ConnectedPeer(node, creation, visible, true);
+  ConnectedPeer asPeer(long handshakeNanos) {
+    return new ConnectedPeer(node, creation, visible, true, handshakeNanos);
   }
 
   public boolean isDead() {

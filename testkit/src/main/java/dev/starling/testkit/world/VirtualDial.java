@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class VirtualDial {
   final SimulatedProcess dialer;
   final String target;
+  final long startedNanos;
 
   /** Whether the dialer knows the result. */
   boolean settled;
@@ -13,8 +14,9 @@ final class VirtualDial {
   /** The connection that the other side has accepted; null if it has not. */
   @Nullable VirtualConnection accepted;
 
-  VirtualDial(SimulatedProcess dialer, String target) {
+  VirtualDial(SimulatedProcess dialer, String target, long startedNanos) {
     this.dialer = dialer;
     this.target = target;
+    this.startedNanos = startedNanos;
   }
 }
