@@ -4,14 +4,15 @@ import dev.starling.erldist.bytes.BigEndian;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.concurrent.FastThreadLocal;
 
 /**
  * Appends encoded values to a buffer, through a window of a few KiB. Writing direct memory value by
  * value would be several times slower. Long binaries are copied without the window.
  *
  * <p>Each method takes the position in the window and returns the next one, so that the position
- * stays in a register. Only {@link #makeRoom} and {@link #binary} check for space.
+ * stays in a register. Only {@link #makeRoom} and {@link #binary} check for space. The buffer is a
+ * parameter, too, because the garbage collector makes it expensive to store a reference in an old
+ * object.
  */
 final class TermOutput {
   private static final int WINDOW_BYTES = 8 * 1024;
@@ -19,38 +20,25 @@ final class TermOutput {
   /** Enough for any term without its elements and binary data. The longest has two atoms. */
   private static final int ROOM_BYTES = 2 * Atom.MAX_BYTES + 64;
 
-  private static final FastThreadLocal<byte[]> WINDOW =
-      new FastThreadLocal<>() {
-        @Override
-        protected byte[] initialValue() {
-          return new byte[WINDOW_BYTES];
-        }
-      };
-
-  private final ByteBuf out;
-  private final byte[] window = WINDOW.get();
-
-  TermOutput(ByteBuf out) {
-    this.out = out;
-  }
+  private final byte[] window = new byte[WINDOW_BYTES];
 
   /** Makes room for one term. */
-  int makeRoom(int at) {
-    return at <= WINDOW_BYTES - ROOM_BYTES ? at : moveWindow(at, 0);
+  int makeRoom(ByteBuf out, int at) {
+    return at <= WINDOW_BYTES - ROOM_BYTES ? at : moveWindow(out, at, 0);
   }
 
   /** Appends the rest of the window to the buffer. */
-  void finish(int at) {
+  void finish(ByteBuf out, int at) {
     out.writeBytes(window, 0, at);
   }
 
   /** Flushes the window. Grows the buffer first if {@code following} more bytes would not fit. */
-  private int moveWindow(int at, int following) {
+  private int moveWindow(ByteBuf out, int at, int following) {
     if (out.isContiguous() && out.writableBytes() - at < following) {
       // Doubles the capacity, because Netty extends buffers above 4 MiB by only 4 MiB at a time.
       out.ensureWritable(Math.min(out.writerIndex(), out.maxWritableBytes()));
     }
-    finish(at);
+    finish(out, at);
     return 0;
   }
 
@@ -97,9 +85,9 @@ final class TermOutput {
     return name + length;
   }
 
-  int binary(int at, BinaryTerm binary) {
+  int binary(ByteBuf out, int at, BinaryTerm binary) {
     if (binary.length() > WINDOW_BYTES - at) {
-      int start = moveWindow(at, binary.length());
+      int start = moveWindow(out, at, binary.length());
       out.writeBytes(binary.toByteBuffer());
       return start;
     }

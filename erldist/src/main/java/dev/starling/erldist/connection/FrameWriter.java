@@ -30,6 +30,7 @@ final class FrameWriter {
   private final Channel channel;
   private final boolean withHeader;
   private final int maxFrameBytes;
+  private final TermEncoder encoder = TermEncoder.ofCurrentThread();
   private final ControlEncoder controls = new ControlEncoder();
   private final Runnable endOfTurn = this::endOfTurn;
 
@@ -95,9 +96,9 @@ final class FrameWriter {
     beginFrame(control, out);
     if (payload != null) {
       if (withHeader) {
-        TermEncoder.encode(payload, out);
+        encoder.append(payload, out);
       } else {
-        TermEncoder.encodeExternal(payload, out);
+        encoder.appendExternal(payload, out);
       }
     }
     out.setInt(start, checkedLength(out.writerIndex() - start - FrameParser.LENGTH_BYTES));

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /** Decodes from and encodes to direct buffers that are reused, as connections do. */
-@State(Scope.Benchmark)
+@State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class StarlingCodec {
@@ -28,6 +28,7 @@ public class StarlingCodec {
   public String work = "";
 
   private final TermDecoder decoder = new TermDecoder(TermLimits.DEFAULT);
+  private final TermEncoder encoder = TermEncoder.ofCurrentThread();
   private ByteBuf in = Unpooled.EMPTY_BUFFER;
   private ByteBuf out = Unpooled.EMPTY_BUFFER;
   private Term term = Atom.OK;
@@ -51,7 +52,7 @@ public class StarlingCodec {
 
   @Benchmark
   public ByteBuf encode() {
-    TermEncoder.encodeExternal(term, out.clear());
+    encoder.appendExternal(term, out.clear());
     return out;
   }
 }
