@@ -112,7 +112,8 @@ record Commands(Path benchmarks, Path java) {
         new ArrayList<>(List.of(java.toString(), "-Xms8g", "-Xmx8g", "-XX:+UseParallelGC"));
     command.add("-XX:+UseTransparentHugePages");
     // What survives one collection is the state of the nodes, which need not be copied again.
-    command.addAll(List.of("-Xmn5g", "-XX:+AlwaysTenure"));
+    // A larger young generation is slower, because the first use of each page is expensive.
+    command.addAll(List.of("-Xmn1g", "-XX:+AlwaysTenure"));
     command.addAll(List.of("-cp", classPath(Contender.STARLING)));
     command.addAll(List.of(Contender.STARLING.className("Simulation"), Integer.toString(nodes)));
     return command;
