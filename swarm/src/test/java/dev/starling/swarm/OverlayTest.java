@@ -16,10 +16,13 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +136,27 @@ class OverlayTest {
         event = next(events);
       } while (!event.id().equals("last"));
       assertEquals(2_002, a.overlay().snapshot().size());
+    }
+  }
+
+  @Test
+  void aNodeThatClosesFirstCompletesAndSendsItsQueuedWrites() throws Exception {
+    int count = 5_000;
+    try (Swarm b = start("b")) {
+      CountDownLatch missing = new CountDownLatch(count);
+      b.overlay().subscribe(change -> missing.countDown());
+      List<CompletionStage<?>> writes = new ArrayList<>();
+      try (Swarm a = start("a")) {
+        await(a.connect("b@127.0.0.1"));
+        for (int i = 0; i < count; i++) {
+          writes.add(a.overlay().updateEntity("e" + i, value("v")));
+        }
+      }
+
+      for (CompletionStage<?> write : writes) {
+        await(write);
+      }
+      assertTrue(missing.await(20, TimeUnit.SECONDS), missing.getCount() + " are missing");
     }
   }
 
