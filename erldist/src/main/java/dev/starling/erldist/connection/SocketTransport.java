@@ -11,7 +11,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -22,7 +21,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.Errors;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Executor;
@@ -75,13 +73,6 @@ public enum SocketTransport {
 
   private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
-  /**
-   * How long the loop of a node runs tasks before it reads its sockets again. With Netty's default
-   * of a second, a thread that keeps submitting tasks would delay all answers of peers that long.
-   * Netty looks at the clock only after every 64 tasks.
-   */
-  private static final long MAX_TASKS_MILLIS = 10;
-
   private final Class<? extends Channel> socket;
   private final Class<? extends ServerChannel> serverSocket;
 
@@ -133,13 +124,7 @@ public enum SocketTransport {
           @Override
           protected IoEventLoop newChild(
               Executor executor, IoHandlerFactory handlers, Object... arguments) {
-            return new SingleThreadIoEventLoop(
-                this,
-                executor,
-                handlers,
-                Integer.MAX_VALUE,
-                RejectedExecutionHandlers.reject(),
-                MAX_TASKS_MILLIS);
+            return new NodeEventLoop(this, executor, handlers);
           }
         };
     group.terminationFuture().addListener(ended -> turns.close());

@@ -112,7 +112,8 @@ class SocketTransportTest {
         connected.complete(null);
       }
 
-      assertTrue(doneBefore.get(30, TimeUnit.SECONDS) < tasks / 2, doneBefore.get() + " tasks");
+      // Netty's own loop runs at least 64 tasks in a row.
+      assertTrue(doneBefore.get(30, TimeUnit.SECONDS) < 32, doneBefore.get() + " tasks");
     } finally {
       group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
     }
