@@ -339,9 +339,9 @@ public final class SessionManager implements Timed {
   }
 
   /**
-   * Closes a connection if another process with that node name became a member after its handshake
-   * began. Either process may be the later one, and their incarnations do not tell, because a clock
-   * may have been set back. The next handshake decides.
+   * Closes the connection if a different process of the same node joined after the handshake began.
+   * Only a new handshake shows which process is alive. Incarnations cannot show it, because the
+   * clock of that node may have been set back.
    *
    * @return whether the connection was closed
    */
@@ -349,7 +349,7 @@ public final class SessionManager implements Timed {
     String node = session.node();
     if (session.member
         || !monitor.hasOtherProcessJoinedAfter(
-            node, session.peer.creation(), session.provenNanos)) {
+            node, session.peer.creation(), session.handshakeStartNanos)) {
       return false;
     }
     close(now, node);

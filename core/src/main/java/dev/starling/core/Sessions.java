@@ -29,7 +29,7 @@ final class Sessions {
     final long joinNanos;
 
     /** When the handshake began. The peer was running then, but may have ended since. */
-    final long provenNanos;
+    final long handshakeStartNanos;
 
     PeerKind kind = PeerKind.BEAM;
 
@@ -41,11 +41,11 @@ final class Sessions {
     boolean takesComms;
     boolean sharesTopology;
 
-    Session(ConnectedPeer peer, Set<Right> rights, long joinNanos, long provenNanos) {
+    Session(ConnectedPeer peer, Set<Right> rights, long joinNanos, long handshakeStartNanos) {
       this.peer = peer;
       this.rights = rights;
       this.joinNanos = joinNanos;
-      this.provenNanos = provenNanos;
+      this.handshakeStartNanos = handshakeStartNanos;
     }
 
     String node() {

@@ -43,7 +43,7 @@ class BackgroundHandlerTest {
       String line = reader.readLine();
       int number = Integer.parseInt(line.split(" ")[0]);
       if (line.contains("were dropped")) {
-        // There are two gaps if the thread of the log starts when the buffer is already full.
+        // Entries are dropped twice if the buffer fills before the logging thread starts.
         missing += number;
       } else {
         assertEquals(read + missing, number);

@@ -180,7 +180,6 @@ public final class IndirectHealth {
   }
 
   private void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
-
     MonitoredNode member = new MonitoredNode(node, creation, PeerKind.STARLING, now);
     member.connected = false;
     member.via = relay;

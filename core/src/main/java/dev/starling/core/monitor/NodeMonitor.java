@@ -203,7 +203,7 @@ public final class NodeMonitor implements MembershipView, Timed {
     return member != null && member.joinedNanos - nanos > 0;
   }
 
-  /** Returns whether another process than that one became a member after that time. */
+  /** Returns whether the member has a different {@code creation} and joined after {@code nanos}. */
   public boolean hasOtherProcessJoinedAfter(String node, long creation, long nanos) {
     MonitoredNode member = members.get(node);
     return member != null && member.creation != creation && hasJoinedAfter(node, nanos);

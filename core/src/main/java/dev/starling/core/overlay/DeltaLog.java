@@ -86,7 +86,7 @@ final class DeltaLog {
    */
   private final Map<Replica, TreeMap<Long, Kept>> byReplica = new HashMap<>();
 
-  /** The latest batches, for other members that lack the same changes. */
+  /** Caches the latest batches, so that members that lack the same changes can share them. */
   private final Deque<Combined> shared = new ArrayDeque<>();
 
   private long added;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event loop that reads its sockets regularly while tasks keep arriving. Netty's own loop runs
- * tasks for up to a second, and looks at the clock only after every 64 of them. A thread that keeps
- * submitting work would delay all answers of peers that long.
+ * tasks for up to a second, and checks its deadline only every 64 tasks. A thread that keeps
+ * submitting tasks would therefore delay all incoming messages.
  */
 final class NodeEventLoop extends SingleThreadIoEventLoop {
   /** After running tasks for this long, the loop reads its sockets before it starts another one. */
@@ -22,7 +22,7 @@ final class NodeEventLoop extends SingleThreadIoEventLoop {
     super(group, executor, handlers);
   }
 
-  /** Netty calls this between two reads. At shutdown it runs all tasks through another method. */
+  /** Limits the time for tasks between socket reads. Shutdown uses the overload without a limit. */
   @Override
   protected boolean runAllTasks(long timeoutNanos) {
     limited = true;

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param dialed whether this side opened the connection
  * @param encrypted whether the connection uses TLS, so that certificates have proven both names
  * @param handshake how long the handshake took. It proves that the peer was running when it began,
- *     but not that the peer still runs: its last message may have been delayed
+ *     but not that the peer is still running, because its last message may have been delayed
  */
 public record PeerInfo(
     String node,

@@ -245,9 +245,9 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   /**
-   * Runs a task after the event loop has handled its sockets and timers. A loop of the application
-   * runs up to 64 other tasks in a row before that, which takes seconds if each of them handles a
-   * large message.
+   * Runs a task after the event loop has handled its sockets and timers. The application may supply
+   * a plain Netty loop, which runs up to 64 tasks between socket reads. That takes seconds if each
+   * task handles a large message.
    */
   private void nextTurn(Runnable task) {
     var unused = settings.eventLoop().schedule(task, 0, TimeUnit.NANOSECONDS);
