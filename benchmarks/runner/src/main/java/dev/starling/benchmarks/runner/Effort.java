@@ -122,12 +122,15 @@ record Effort(
   }
 
   /**
-   * Returns how often to measure. Replication mostly waits, large swarms take minutes, and other
-   * clusters need up to a minute to agree, so these are measured once.
+   * Returns how often to measure. Some rows take minutes. Two of them are repeated for Starling,
+   * because one sample cannot show whether they reach their goals. The others are measured once.
    */
   int pairs(Row row, Contender contender) {
     return switch (row.kind()) {
-      case REPLICATION, LARGE -> 1;
+      case REPLICATION, LARGE ->
+          contender == Contender.STARLING && (row == Row.REPLICATION || row == Row.SWARM_OF_100)
+              ? pairs
+              : 1;
       case CLUSTER -> contender.isPeer() ? 1 : pairs;
       default -> pairs;
     };

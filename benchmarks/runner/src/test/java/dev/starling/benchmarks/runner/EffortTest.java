@@ -1,0 +1,23 @@
+package dev.starling.benchmarks.runner;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+class EffortTest {
+  private final Effort effort = Effort.full(3);
+
+  @Test
+  void replicationAndHundredNodesAreRepeatedForStarling() {
+    assertEquals(3, effort.pairs(Row.REPLICATION, Contender.STARLING));
+    assertEquals(3, effort.pairs(Row.SWARM_OF_100, Contender.STARLING));
+  }
+
+  @Test
+  void otherSlowMeasurementsRunOnce() {
+    assertEquals(1, effort.pairs(Row.REPLICATION, Contender.PEKKO));
+    assertEquals(1, effort.pairs(Row.REPLICATION, Contender.STARLING_C1));
+    assertEquals(1, effort.pairs(Row.SIMULATION, Contender.STARLING));
+    assertEquals(1, effort.pairs(Row.CLUSTER, Contender.PEKKO));
+  }
+}
