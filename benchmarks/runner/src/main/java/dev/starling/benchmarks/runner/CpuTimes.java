@@ -5,13 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * CPU time counters since boot, in clock ticks.
+ * CPU time since boot or during a period, in clock ticks.
  *
  * @param used the time in which programs or the kernel ran
  * @param stolen the steal time, in which this virtual machine waited for a CPU of its host. The
  *     load average does not include it
  */
 record CpuTimes(long used, long stolen) {
+  static final CpuTimes NONE = new CpuTimes(0, 0);
+
   private static final Path FILE = Path.of("/proc/stat");
 
   /** The columns user, nice, system, irq and softirq; see proc_stat(5). */
@@ -21,7 +23,7 @@ record CpuTimes(long used, long stolen) {
 
   /** Returns the current times; zeros on systems other than Linux. */
   static CpuTimes now() throws IOException {
-    return Files.exists(FILE) ? parse(Files.readAllLines(FILE).get(0)) : new CpuTimes(0, 0);
+    return Files.exists(FILE) ? parse(Files.readAllLines(FILE).get(0)) : NONE;
   }
 
   /** Reads the first line of {@code /proc/stat}. */
@@ -34,9 +36,16 @@ record CpuTimes(long used, long stolen) {
     return new CpuTimes(used, Long.parseLong(columns[STOLEN_COLUMN]));
   }
 
-  /** Returns the steal time since {@code earlier}, as a percentage of used plus steal time. */
-  long percentStolenSince(CpuTimes earlier) {
-    long lost = stolen - earlier.stolen;
-    return lost == 0 ? 0 : Math.round(100.0 * lost / (lost + used - earlier.used));
+  CpuTimes since(CpuTimes earlier) {
+    return new CpuTimes(used - earlier.used, stolen - earlier.stolen);
+  }
+
+  CpuTimes plus(CpuTimes other) {
+    return new CpuTimes(used + other.used, stolen + other.stolen);
+  }
+
+  /** Returns the steal time as a percentage of used plus steal time. */
+  long percentStolen() {
+    return stolen == 0 ? 0 : Math.round(100.0 * stolen / (stolen + used));
   }
 }

@@ -3,6 +3,7 @@ package dev.starling.benchmarks.runner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -30,9 +31,6 @@ import picocli.CommandLine.Option;
 final class Main implements Callable<Integer> {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
 
-  /** Results are unreliable if the steal time exceeds this percentage. */
-  private static final int MAX_PERCENT_STOLEN = 10;
-
   @Option(
       names = "--rows",
       split = ",",
@@ -49,9 +47,19 @@ final class Main implements Callable<Integer> {
 
   @Option(
       names = "--pairs",
+      defaultValue = "5",
       paramLabel = "N",
       description = "Processes, or pairs of them, for each figure (default: ${DEFAULT-VALUE}).")
-  private int pairs = 5;
+  private int pairs;
+
+  @Option(
+      names = "--retry-minutes",
+      defaultValue = "60",
+      paramLabel = "N",
+      description =
+          "Total time for repeating measurements that the host of a virtual machine has"
+              + " disturbed (default: ${DEFAULT-VALUE}). --short and --quick repeat nothing.")
+  private int retryMinutes;
 
   @Option(
       names = "--short",
@@ -81,6 +89,12 @@ final class Main implements Callable<Integer> {
   private final List<String> skipped = new ArrayList<>();
   private final List<String> failed = new ArrayList<>();
 
+  /** The measurements that count although the host has disturbed them. */
+  private final List<String> disturbed = new ArrayList<>();
+
+  /** The processor time during the measurements that count. */
+  private CpuTimes keptTimes = CpuTimes.NONE;
+
   public static void main(String[] arguments) {
     System.exit(
         new CommandLine(new Main()).setCaseInsensitiveEnumValuesAllowed(true).execute(arguments));
@@ -92,9 +106,11 @@ final class Main implements Callable<Integer> {
     if (pairs < 1 || pairs > 100) {
       throw usage("--pairs is 1 to 100, got " + pairs);
     }
+    if (retryMinutes < 0 || retryMinutes > 1_000) {
+      throw usage("--retry-minutes is 0 to 1000, got " + retryMinutes);
+    }
     Path benchmarks = root.resolve("benchmarks");
     String loadBefore = Machine.load();
-    CpuTimes start = CpuTimes.now();
     // Read now, because this run changes the documentation.
     String commit = Machine.commit(root);
     Commands commands = new Commands(benchmarks, java);
@@ -103,10 +119,12 @@ final class Main implements Callable<Integer> {
       rows.removeAll(Set.of(Row.CLUSTER_OF_9, Row.SWARM_OF_300, Row.SIMULATION));
       contenders.remove(Contender.STARLING_C1);
     }
+    Retries retries =
+        new Retries(Duration.ofMinutes(quick || brief ? 0 : retryMinutes), System::nanoTime);
     History history = History.read(benchmarks.resolve("history.tsv"));
     try (Bench bench = new Bench(commands, effort, benchmarks.resolve("target"))) {
       for (Row row : rows) {
-        measure(bench, commands, row, effort);
+        measure(bench, commands, row, effort, retries);
       }
       if (bench.sharedLoopback()) {
         skipped.add(
@@ -115,18 +133,17 @@ final class Main implements Callable<Integer> {
       }
     }
     Report report = new Report(measurements);
-    long percentStolen = CpuTimes.now().percentStolenSince(start);
-    String head = head(java, benchmarks, effort, loadBefore, percentStolen);
+    String head = head(java, benchmarks, effort, loadBefore) + disturbances();
     System.out.println("\n" + head + "\n" + report.full());
     skipped.forEach(System.out::println);
     failed.forEach(System.out::println);
     if (!quick) {
       history.regressions(measurements).forEach(System.out::println);
     }
-    if (percentStolen > MAX_PERCENT_STOLEN) {
+    if (keptTimes.percentStolen() > Retries.MAX_PERCENT_STOLEN) {
       System.out.printf(
           "not reliable, and not written: the host took more than %d %% of the processor time%n",
-          MAX_PERCENT_STOLEN);
+          Retries.MAX_PERCENT_STOLEN);
     } else if (isComplete()) {
       Page.write(root.resolve("docs/performance.md"), head + unmeasured() + "\n" + report.full());
       Page.write(root.resolve("README.md"), report.compact());
@@ -145,7 +162,7 @@ final class Main implements Callable<Integer> {
    * Measures all contenders in turn, and repeats that for each pair. A contender that fails once is
    * tried again with the next pair.
    */
-  private void measure(Bench bench, Commands commands, Row row, Effort effort)
+  private void measure(Bench bench, Commands commands, Row row, Effort effort, Retries retries)
       throws InterruptedException {
     Set<Contender> running = EnumSet.noneOf(Contender.class);
     for (Contender contender : contenders) {
@@ -162,18 +179,8 @@ final class Main implements Callable<Integer> {
           continue;
         }
         try {
-          CpuTimes start = CpuTimes.now();
-          bench.measure(row, contender, measurements);
-          System.err.println(
-              LocalTime.now(ZoneOffset.UTC).format(TIME)
-                  + " "
-                  + row
-                  + " "
-                  + pair
-                  + "/"
-                  + repetitions
-                  + " "
-                  + progress(row, contender, CpuTimes.now().percentStolenSince(start)));
+          String number = pair + "/" + repetitions;
+          keep(row, contender, retries.measure(() -> attempt(bench, row, contender, number)));
         } catch (MeasurementException | IOException e) {
           failed.add("failed: " + row + ", " + contender.title() + ": " + e.getMessage());
         }
@@ -181,17 +188,35 @@ final class Main implements Callable<Integer> {
     }
   }
 
-  private String progress(Row row, Contender contender, long percentStolen) {
-    StringBuilder words = new StringBuilder(contender.title());
+  private void keep(Row row, Contender contender, Retries.Attempt attempt) {
+    measurements.addAll(attempt.figures());
+    keptTimes = keptTimes.plus(attempt.times());
+    if (attempt.isDisturbed()) {
+      disturbed.add("%s, %s (%d %%)".formatted(row, contender, attempt.times().percentStolen()));
+    }
+  }
+
+  /** Measures once, and prints the figures. */
+  private static Retries.Attempt attempt(Bench bench, Row row, Contender contender, String number)
+      throws IOException, MeasurementException, InterruptedException {
+    Measurements figures = new Measurements();
+    CpuTimes start = CpuTimes.now();
+    bench.measure(row, contender, figures);
+    Retries.Attempt attempt = new Retries.Attempt(figures, CpuTimes.now().since(start));
+
+    StringBuilder line = new StringBuilder(LocalTime.now(ZoneOffset.UTC).format(TIME));
+    line.append(" %s %s %s".formatted(row, number, contender.title()));
     for (Metric metric : row.metrics()) {
-      List<Double> all = measurements.all(metric, contender);
-      words.append(' ').append(Numbers.format(all.get(all.size() - 1))).append(' ');
-      words.append(metric.unit());
+      line.append(' ').append(Numbers.format(figures.all(metric, contender).get(0)));
+      line.append(' ').append(metric.unit());
     }
-    if (percentStolen > MAX_PERCENT_STOLEN) {
-      words.append(" (the host took ").append(percentStolen).append(" % of the processor time)");
+    if (attempt.isDisturbed()) {
+      line.append(
+          " (the host took %d %% of the processor time)"
+              .formatted(attempt.times().percentStolen()));
     }
-    return words.toString();
+    System.err.println(line);
+    return attempt;
   }
 
   /**
@@ -207,6 +232,14 @@ final class Main implements Callable<Integer> {
         && contenders.size() == Contender.values().length;
   }
 
+  private String disturbances() {
+    return disturbed.isEmpty()
+        ? ""
+        : "\n**Disturbed** by the host, with the steal time: "
+            + String.join("; ", disturbed)
+            + ".\n";
+  }
+
   private String unmeasured() {
     return rows.stream()
         .filter(row -> !isMeasured(row))
@@ -218,8 +251,7 @@ final class Main implements Callable<Integer> {
     return !measurements.all(row.metrics().get(0), Contender.STARLING).isEmpty();
   }
 
-  private String head(
-      Path java, Path benchmarks, Effort effort, String loadBefore, long percentStolen)
+  private String head(Path java, Path benchmarks, Effort effort, String loadBefore)
       throws IOException, InterruptedException {
     return """
     %s, %s. %s; %s.
@@ -233,7 +265,7 @@ final class Main implements Callable<Integer> {
             Machine.system(),
             loadBefore,
             Machine.load(),
-            percentStolen,
+            keptTimes.percentStolen(),
             Machine.jdk(java),
             Machine.otp(),
             String.join(", ", Machine.peers(benchmarks)));

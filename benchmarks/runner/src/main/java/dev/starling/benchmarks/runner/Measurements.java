@@ -16,6 +16,14 @@ final class Measurements {
         .add(figure);
   }
 
+  void addAll(Measurements other) {
+    for (Metric metric : Metric.values()) {
+      for (Contender contender : Contender.values()) {
+        other.all(metric, contender).forEach(figure -> add(metric, contender, figure));
+      }
+    }
+  }
+
   /** Returns the median of each contender that was measured. */
   Map<Contender, Double> medians(Metric metric) {
     Map<Contender, Double> medians = new EnumMap<>(Contender.class);

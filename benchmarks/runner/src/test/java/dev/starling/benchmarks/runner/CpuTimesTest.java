@@ -11,11 +11,16 @@ class CpuTimesTest {
   void idleTimeDoesNotHideStolenTime() {
     CpuTimes later = CpuTimes.parse("cpu  1200 20 570 99000 900 10 35 170 0 0");
 
-    assertEquals(25, later.percentStolenSince(START));
+    assertEquals(25, later.since(START).percentStolen());
   }
 
   @Test
   void nothingIsStolenIfNoTimeHasPassed() {
-    assertEquals(0, START.percentStolenSince(START));
+    assertEquals(0, START.since(START).percentStolen());
+  }
+
+  @Test
+  void periodsAreWeightedByTheirProcessorTime() {
+    assertEquals(5, new CpuTimes(50, 50).plus(new CpuTimes(900, 0)).percentStolen());
   }
 }
