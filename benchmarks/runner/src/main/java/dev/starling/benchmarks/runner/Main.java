@@ -10,7 +10,9 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -89,8 +91,8 @@ final class Main implements Callable<Integer> {
   private final List<String> skipped = new ArrayList<>();
   private final List<String> failed = new ArrayList<>();
 
-  /** The measurements that count although the host has disturbed them. */
-  private final List<String> disturbed = new ArrayList<>();
+  /** The highest steal time, in percent, of each row and contender whose retries ran out. */
+  private final Map<String, Long> disturbed = new LinkedHashMap<>();
 
   /** The processor time during the measurements that count. */
   private CpuTimes keptTimes = CpuTimes.NONE;
@@ -192,7 +194,7 @@ final class Main implements Callable<Integer> {
     measurements.addAll(attempt.figures());
     keptTimes = keptTimes.plus(attempt.times());
     if (attempt.isDisturbed()) {
-      disturbed.add("%s, %s (%d %%)".formatted(row, contender, attempt.times().percentStolen()));
+      disturbed.merge(row + " of " + contender.title(), attempt.times().percentStolen(), Math::max);
     }
   }
 
@@ -233,11 +235,13 @@ final class Main implements Callable<Integer> {
   }
 
   private String disturbances() {
+    String rowsWithSteal =
+        disturbed.entrySet().stream()
+            .map(each -> "%s (%d %%)".formatted(each.getKey(), each.getValue()))
+            .collect(Collectors.joining("; "));
     return disturbed.isEmpty()
         ? ""
-        : "\n**Disturbed** by the host, with the steal time: "
-            + String.join("; ", disturbed)
-            + ".\n";
+        : "\n**Disturbed** by the host, with the highest steal time: " + rowsWithSteal + ".\n";
   }
 
   private String unmeasured() {
