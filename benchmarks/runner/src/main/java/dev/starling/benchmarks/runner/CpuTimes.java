@@ -12,6 +12,9 @@ import java.nio.file.Path;
  *     load average does not include it
  */
 record CpuTimes(long used, long stolen) {
+  /** Results are unreliable if the steal time exceeds this percentage. */
+  static final int MAX_PERCENT_STOLEN = 10;
+
   static final CpuTimes NONE = new CpuTimes(0, 0);
 
   private static final Path FILE = Path.of("/proc/stat");
@@ -47,5 +50,9 @@ record CpuTimes(long used, long stolen) {
   /** Returns the steal time as a percentage of used plus steal time. */
   long percentStolen() {
     return stolen == 0 ? 0 : Math.round(100.0 * stolen / (stolen + used));
+  }
+
+  boolean isDisturbed() {
+    return percentStolen() > MAX_PERCENT_STOLEN;
   }
 }

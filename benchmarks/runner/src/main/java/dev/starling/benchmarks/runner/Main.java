@@ -142,10 +142,10 @@ final class Main implements Callable<Integer> {
     if (!quick) {
       history.regressions(measurements).forEach(System.out::println);
     }
-    if (keptTimes.percentStolen() > Retries.MAX_PERCENT_STOLEN) {
+    if (keptTimes.isDisturbed()) {
       System.out.printf(
           "not reliable, and not written: the host took more than %d %% of the processor time%n",
-          Retries.MAX_PERCENT_STOLEN);
+          CpuTimes.MAX_PERCENT_STOLEN);
     } else if (isComplete()) {
       Page.write(root.resolve("docs/performance.md"), head + unmeasured() + "\n" + report.full());
       Page.write(root.resolve("README.md"), report.compact());
@@ -193,7 +193,7 @@ final class Main implements Callable<Integer> {
   private void keep(Row row, Contender contender, Retries.Attempt attempt) {
     measurements.addAll(attempt.figures());
     keptTimes = keptTimes.plus(attempt.times());
-    if (attempt.isDisturbed()) {
+    if (attempt.times().isDisturbed()) {
       disturbed.merge(row + " of " + contender.title(), attempt.times().percentStolen(), Math::max);
     }
   }
@@ -212,7 +212,7 @@ final class Main implements Callable<Integer> {
       line.append(' ').append(Numbers.format(figures.all(metric, contender).get(0)));
       line.append(' ').append(metric.unit());
     }
-    if (attempt.isDisturbed()) {
+    if (attempt.times().isDisturbed()) {
       line.append(
           " (the host took %d %% of the processor time)"
               .formatted(attempt.times().percentStolen()));

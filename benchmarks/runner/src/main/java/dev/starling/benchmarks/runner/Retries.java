@@ -9,20 +9,13 @@ import java.util.function.LongSupplier;
  * Only the steal time decides which attempt counts, never the result.
  */
 final class Retries {
-  /** Results are unreliable if the steal time exceeds this percentage. */
-  static final int MAX_PERCENT_STOLEN = 10;
-
   private final LongSupplier nanoClock;
 
   /** The time that is left for the retries of the whole run. */
   private long leftNanos;
 
   /** The figures of one measurement, and the processor time of the machine during it. */
-  record Attempt(Measurements figures, CpuTimes times) {
-    boolean isDisturbed() {
-      return times.percentStolen() > MAX_PERCENT_STOLEN;
-    }
-  }
+  record Attempt(Measurements figures, CpuTimes times) {}
 
   interface Measurement {
     Attempt run() throws IOException, MeasurementException, InterruptedException;
@@ -40,7 +33,7 @@ final class Retries {
   Attempt measure(Measurement measurement)
       throws IOException, MeasurementException, InterruptedException {
     Attempt best = measurement.run();
-    while (best.isDisturbed() && leftNanos > 0) {
+    while (best.times.isDisturbed() && leftNanos > 0) {
       long startNanos = nanoClock.getAsLong();
       try {
         Attempt next = measurement.run();
