@@ -122,8 +122,8 @@ record Effort(
   }
 
   /**
-   * Returns how often to measure. Some rows take minutes. Two of them are repeated for Starling,
-   * because one sample cannot show whether they reach their goals. The others are measured once.
+   * Returns the number of samples. Measurements that take minutes get one sample. Starling's
+   * replication and its swarm of 100 nodes are exceptions, because their results vary too much.
    */
   int pairs(Row row, Contender contender) {
     return switch (row.kind()) {

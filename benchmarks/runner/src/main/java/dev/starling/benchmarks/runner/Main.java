@@ -91,10 +91,13 @@ final class Main implements Callable<Integer> {
   private final List<String> skipped = new ArrayList<>();
   private final List<String> failed = new ArrayList<>();
 
-  /** The highest steal time, in percent, of each row and contender whose retries ran out. */
+  /**
+   * The highest steal time of the disturbed results in the report, in percent, by row and
+   * contender.
+   */
   private final Map<String, Long> disturbed = new LinkedHashMap<>();
 
-  /** The processor time during the measurements that count. */
+  /** The total CPU time of the reported attempts. Excludes discarded attempts. */
   private CpuTimes keptTimes = CpuTimes.NONE;
 
   public static void main(String[] arguments) {

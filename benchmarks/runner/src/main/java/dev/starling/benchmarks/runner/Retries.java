@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Repeats a measurement if the host of this virtual machine took too much processor time during it.
- * Only the steal time decides which attempt counts, never the result.
+ * Repeats a measurement if its CPU steal time was too high. The steal time alone selects the
+ * attempt to report, never the measured values.
  */
 final class Retries {
   private final LongSupplier nanoClock;
 
-  /** The time that is left for the retries of the whole run. */
+  /** The remaining retry budget. All measurements of a run share it. */
   private long leftNanos;
 
-  /** The figures of one measurement, and the processor time of the machine during it. */
+  /** The results of one attempt, and the CPU time of the machine during it. */
   record Attempt(Measurements figures, CpuTimes times) {}
 
   interface Measurement {
@@ -22,7 +22,7 @@ final class Retries {
   }
 
   /**
-   * @param limit no further retry begins once all retries together have taken this long
+   * @param limit the retry budget; no retry starts after it is used up
    */
   Retries(Duration limit, LongSupplier nanoClock) {
     this.leftNanos = limit.toNanos();

@@ -54,7 +54,10 @@ class RetriesTest {
     return new Retries(ATTEMPT.multipliedBy(count), () -> nowNanos);
   }
 
-  /** Returns the steal time of the attempt that counts. An attempt after the given ones fails. */
+  /**
+   * Runs attempts with the given steal times, and returns the steal time of the selected one. Any
+   * further attempt throws.
+   */
   private long measure(Retries retries, Integer... percentStolen) throws Exception {
     Queue<Integer> next = new ArrayDeque<>(List.of(percentStolen));
     return retries.measure(() -> attempt(next)).times().percentStolen();
