@@ -185,7 +185,8 @@ final class Main implements Callable<Integer> {
         }
         try {
           String number = pair + "/" + repetitions;
-          keep(row, contender, retries.measure(() -> attempt(bench, row, contender, number)));
+          retries.measure(
+              () -> attempt(bench, row, contender, number), best -> keep(row, contender, best));
         } catch (MeasurementException | IOException e) {
           failed.add("failed: " + row + ", " + contender.title() + ": " + e.getMessage());
         }

@@ -2,6 +2,7 @@ package dev.starling.benchmarks.runner;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,19 +30,30 @@ final class Retries {
     this.nanoClock = nanoClock;
   }
 
-  /** Returns the first undisturbed attempt, or the least disturbed one if the time runs out. */
-  Attempt measure(Measurement measurement)
+  /**
+   * Reports the first undisturbed attempt, or the least disturbed one if the time runs out. If a
+   * retry fails, reports the least disturbed of the earlier attempts and then throws.
+   */
+  void measure(Measurement measurement, Consumer<Attempt> report)
       throws IOException, MeasurementException, InterruptedException {
     Attempt best = measurement.run();
-    while (best.times.isDisturbed() && leftNanos > 0) {
-      long startNanos = nanoClock.getAsLong();
-      try {
-        Attempt next = measurement.run();
+    try {
+      while (best.times.isDisturbed() && leftNanos > 0) {
+        Attempt next = retry(measurement);
         best = next.times.percentStolen() < best.times.percentStolen() ? next : best;
-      } finally {
-        leftNanos -= nanoClock.getAsLong() - startNanos;
       }
+    } finally {
+      report.accept(best);
     }
-    return best;
+  }
+
+  private Attempt retry(Measurement measurement)
+      throws IOException, MeasurementException, InterruptedException {
+    long startNanos = nanoClock.getAsLong();
+    try {
+      return measurement.run();
+    } finally {
+      leftNanos -= nanoClock.getAsLong() - startNanos;
+    }
   }
 }

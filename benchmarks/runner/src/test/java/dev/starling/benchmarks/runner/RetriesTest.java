@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class RetriesTest {
   private static final Duration ATTEMPT = Duration.ofMinutes(1);
 
+  private final List<Long> reported = new ArrayList<>();
   private long nowNanos;
   private int attempts;
 
@@ -50,6 +52,18 @@ class RetriesTest {
     assertEquals(30, measure(retries, 30, 0));
   }
 
+  @Test
+  void failedRetryKeepsTheLeastDisturbedEarlierAttempt() {
+    assertThrows(IOException.class, () -> measure(retries(5), 45, 20, 30));
+    assertEquals(List.of(20L), reported);
+  }
+
+  @Test
+  void failedFirstAttemptReportsNothing() {
+    assertThrows(IOException.class, () -> measure(retries(5)));
+    assertEquals(List.of(), reported);
+  }
+
   private Retries retries(int count) {
     return new Retries(ATTEMPT.multipliedBy(count), () -> nowNanos);
   }
@@ -60,7 +74,8 @@ class RetriesTest {
    */
   private long measure(Retries retries, Integer... percentStolen) throws Exception {
     Queue<Integer> next = new ArrayDeque<>(List.of(percentStolen));
-    return retries.measure(() -> attempt(next)).times().percentStolen();
+    retries.measure(() -> attempt(next), best -> reported.add(best.times().percentStolen()));
+    return reported.get(reported.size() - 1);
   }
 
   private Retries.Attempt attempt(Queue<Integer> percentStolen) throws IOException {
