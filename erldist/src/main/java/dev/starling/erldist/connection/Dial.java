@@ -1,7 +1,6 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.internal.PatientTimeout;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -198,9 +197,7 @@ final class Dial implements HandshakeHandler.Listener {
   private void connect(InetSocketAddress address) {
     dialedAddress = address;
     ChannelFuture connecting =
-        new Bootstrap()
-            .group(settings.eventLoop())
-            .channel(SocketTransport.of(settings.eventLoop()).socket())
+        SocketTransport.client(settings.eventLoop())
             .disableResolver()
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,

@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -147,7 +148,16 @@ public enum SocketTransport {
     return new ServerBootstrap()
         .group(loop)
         .channel(of(loop).serverSocket)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, accepts);
+        .option(ChannelOption.RECVBUF_ALLOCATOR, accepts)
+        .childOption(ChannelOption.ALLOCATOR, SocketBuffers.INSTANCE);
+  }
+
+  /** Prepares an outbound socket that runs on {@code loop}. */
+  public static Bootstrap client(EventLoop loop) {
+    return new Bootstrap()
+        .group(loop)
+        .channel(of(loop).socket)
+        .option(ChannelOption.ALLOCATOR, SocketBuffers.INSTANCE);
   }
 
   public Class<? extends ServerChannel> serverSocket() {

@@ -5,7 +5,6 @@ import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.epmd.EpmdException.Kind;
 import dev.starling.erldist.internal.PatientTimeout;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
@@ -107,9 +106,7 @@ public final class EpmdClient {
       return;
     }
     ChannelFuture connected =
-        new Bootstrap()
-            .group(loop)
-            .channel(SocketTransport.of(loop).socket())
+        SocketTransport.client(loop)
             .option(ChannelOption.TCP_NODELAY, true)
             // The timer below covers both connecting and waiting for the response.
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)

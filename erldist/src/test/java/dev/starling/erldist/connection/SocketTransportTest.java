@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -114,6 +115,37 @@ class SocketTransportTest {
 
       // Netty's own loop runs at least 64 tasks in a row.
       assertTrue(doneBefore.get(30, TimeUnit.SECONDS) < 32, doneBefore.get() + " tasks");
+    } finally {
+      group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    }
+  }
+
+  @Test
+  void inboundAndOutboundSocketsRoundUpSmallBuffers() throws Exception {
+    EventLoopGroup group = transport.newNodeLoop();
+    try {
+      CompletableFuture<Channel> inbound = new CompletableFuture<>();
+      Channel server =
+          SocketTransport.server(group.next())
+              .childHandler(
+                  new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel accepted) {
+                      inbound.complete(accepted);
+                    }
+                  })
+              .bind(InetAddress.getLoopbackAddress(), 0)
+              .sync()
+              .channel();
+      Channel outbound =
+          SocketTransport.client(group.next())
+              .handler(new ChannelInboundHandlerAdapter())
+              .connect(server.localAddress())
+              .sync()
+              .channel();
+
+      assertSame(SocketBuffers.INSTANCE, outbound.alloc());
+      assertSame(SocketBuffers.INSTANCE, inbound.get(30, TimeUnit.SECONDS).alloc());
     } finally {
       group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
     }
