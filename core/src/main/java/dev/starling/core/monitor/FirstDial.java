@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
  */
 final class FirstDial {
   /** Number of untried candidates that are dialed without a delay. */
-  static final int AT_ONCE = 4;
+  static final int AT_ONCE = 2;
 
   /** Maximum delay of a first dial, so that dials to dead hosts cannot block it for long. */
   static final long MAX_DELAY_NANOS = 1_000_000_000;
