@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * Allocates the buffers of sockets, and rounds small ones up to three sizes. Thread-safe.
+ * Allocates socket buffers, and rounds each small one up to one of three sizes. Thread-safe.
  *
  * <p>Netty's pool has 16 size classes, and reserves at least 128 kB for each class that an event
  * loop uses. With fewer sizes, a node reserves less memory.

@@ -152,7 +152,7 @@ public enum SocketTransport {
         .childOption(ChannelOption.ALLOCATOR, SocketBuffers.INSTANCE);
   }
 
-  /** Prepares an outbound socket that runs on {@code loop}. */
+  /** Returns a bootstrap for an outbound connection on {@code loop}. */
   public static Bootstrap client(EventLoop loop) {
     return new Bootstrap()
         .group(loop)

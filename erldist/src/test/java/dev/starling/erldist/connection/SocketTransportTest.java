@@ -11,6 +11,7 @@ import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -60,6 +62,17 @@ class SocketTransportTest {
     return TupleTerm.of(IntegerTerm.of(6), sender, Atom.EMPTY, Atom.of("there"));
   }
 
+  private static ServerBootstrap server(EventLoopGroup group, Consumer<Channel> onAccepted) {
+    return SocketTransport.server(group.next())
+        .childHandler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel accepted) {
+                onAccepted.accept(accepted);
+              }
+            });
+  }
+
   @Test
   void eventLoopReportsItsTransport() {
     try (TestNode node = TestNode.startOn(transport, US)) {
@@ -75,12 +88,7 @@ class SocketTransportTest {
       AtomicInteger done = new AtomicInteger();
       CompletableFuture<Integer> doneBefore = new CompletableFuture<>();
       Channel server =
-          SocketTransport.server(group.next())
-              .childHandler(
-                  new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel accepted) {}
-                  })
+          server(group, accepted -> {})
               .handler(
                   new ChannelInboundHandlerAdapter() {
                     @Override
@@ -126,14 +134,7 @@ class SocketTransportTest {
     try {
       CompletableFuture<Channel> inbound = new CompletableFuture<>();
       Channel server =
-          SocketTransport.server(group.next())
-              .childHandler(
-                  new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel accepted) {
-                      inbound.complete(accepted);
-                    }
-                  })
+          server(group, inbound::complete)
               .bind(InetAddress.getLoopbackAddress(), 0)
               .sync()
               .channel();
