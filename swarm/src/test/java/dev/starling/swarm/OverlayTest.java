@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
@@ -17,6 +18,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +160,47 @@ class OverlayTest {
       }
       assertTrue(missing.await(20, TimeUnit.SECONDS), missing.getCount() + " are missing");
     }
+  }
+
+  /** The new node needs a snapshot, because the log of deltas has dropped the first writes. */
+  @Test
+  void aNewNodeCatchesUpWithAWriterThatNeverPauses() throws Exception {
+    String padding = "x".repeat(32_768);
+    long writesBeyondLog = OverlayConfig.DEFAULT.maxRecordBytes() / padding.length() + 1;
+    Map<String, Value.Dictionary> expected = new HashMap<>();
+    try (Swarm a = start("a");
+        Swarm b = start("b")) {
+      CountDownLatch hasLastEntry = new CountDownLatch(1);
+      b.overlay()
+          .subscribe(
+              change -> {
+                if (change.id().equals("last")) {
+                  hasLastEntry.countDown();
+                }
+              });
+      expected.put("from b", value("b"));
+      await(b.overlay().updateEntity("from b", value("b")));
+
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+      for (long i = 0; !hasEntity(a, "from b") || !hasEntity(b, "e0"); i++) {
+        assertTrue(System.nanoTime() - deadline < 0, "no data arrived during the writes");
+        if (i == writesBeyondLog) {
+          var unused = b.connect("a@127.0.0.1");
+        }
+        String id = "e" + i % 100;
+        expected.put(id, value(i + padding));
+        await(a.overlay().updateEntity(id, expected.get(id)));
+      }
+      expected.put("last", value("a"));
+      await(a.overlay().updateEntity("last", value("a")));
+
+      assertTrue(hasLastEntry.await(20, TimeUnit.SECONDS));
+      assertEquals(expected, b.overlay().snapshot().entities());
+    }
+  }
+
+  private static boolean hasEntity(Swarm swarm, String id) {
+    return swarm.overlay().snapshot().entity(id) != null;
   }
 
   @Test
