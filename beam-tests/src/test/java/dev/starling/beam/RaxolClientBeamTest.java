@@ -1,11 +1,13 @@
 package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,10 +103,11 @@ class RaxolClientBeamTest {
   @Test
   void tacticalOverlay() throws Exception {
     Value position = Value.list(Value.of(1.0), Value.of(2.0), Value.of(0.0));
-    jvm.overlay()
-        .updateEntity("truck-7", Value.map(Map.of("position", position)))
-        .toCompletableFuture()
-        .get(10, TimeUnit.SECONDS);
+    // The event follows the write, and must be over before Elixir subscribes.
+    CountDownLatch reported = new CountDownLatch(1);
+    jvm.overlay().subscribe(change -> reported.countDown());
+    var unused = jvm.overlay().updateEntity("truck-7", Value.map(Map.of("position", position)));
+    assertTrue(reported.await(10, TimeUnit.SECONDS));
     elixir.eval("o = Raxol.Swarm.TacticalOverlay");
     check(":ok", "call.(o, {:subscribe, self()})");
     elixir.eval("unit = %{position: {10.0, 20.0, 0.0}, heading: 45.0, status: :active}");
