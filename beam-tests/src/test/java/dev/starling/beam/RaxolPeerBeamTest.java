@@ -9,7 +9,10 @@ import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,12 +51,17 @@ class RaxolPeerBeamTest {
   }
 
   private Elixir raxol(String name) throws IOException {
+    Elixir elixir = unconnectedRaxol(name);
+    elixir.eval("true = Node.connect(:\"a@127.0.0.1\")");
+    return elixir;
+  }
+
+  private Elixir unconnectedRaxol(String name) throws IOException {
     Elixir elixir = Elixir.start(name + "@127.0.0.1", COOKIE, epmd);
     try (var overlay = RaxolPeerBeamTest.class.getResourceAsStream("/raxol_overlay.exs")) {
       elixir.eval(new String(overlay.readAllBytes(), StandardCharsets.UTF_8));
     }
     elixir.eval("alias Raxol.Swarm.TacticalOverlay, as: Overlay; Overlay.start()");
-    elixir.eval("true = Node.connect(:\"a@127.0.0.1\")");
     return elixir;
   }
 
@@ -204,5 +212,103 @@ class RaxolPeerBeamTest {
     x.eval("true = Node.connect(:\"a@127.0.0.1\")");
     y.eval("true = Node.connect(:\"a@127.0.0.1\")");
     awaitView("{%{\"truck\" => %{\"speed\" => 2}}, [], %{}}");
+  }
+
+  @Test
+  void aChangeThatIsUndoneAtOnceStaysUndone() {
+    cast(x, "{:update_entity, :unit, %{speed: 1}}");
+    cast(x, "{:add_waypoint, %{id: \"wp\"}}");
+    awaitView("{%{unit: %{speed: 1}}, [%{id: \"wp\"}], %{}}");
+    Await.until("b has both", SOON, () -> b.overlay().snapshot().size() == 2);
+
+    // Repeated, because a node may finish one write before it handles the next change.
+    x.eval(
+        """
+        alias Raxol.Swarm.TacticalOverlay, as: Overlay
+        for speed <- 2..20 do
+          Overlay.cast({:update_entity, :unit, %{speed: speed}})
+          Overlay.cast({:update_entity, :unit, %{speed: 1}})
+        end
+        Overlay.cast({:remove_waypoint, "wp"})
+        Overlay.cast({:add_waypoint, %{id: "wp"}})
+        Overlay.cast({:update_entity, :last, %{}})
+        """);
+
+    Await.until("b has the last write", SOON, () -> b.overlay().snapshot().entity("last") != null);
+    assertEquals(Value.of(1), speedOf(b.overlay().snapshot().entity("unit")));
+    assertEquals(Set.of("wp"), b.overlay().snapshot().waypoints().keySet());
+    awaitView("{%{last: %{}, unit: %{speed: 1}}, [%{id: \"wp\"}], %{}}");
+  }
+
+  @Test
+  void aWriteRightAfterTheStateWasReadIsShared() throws Exception {
+    try (Elixir z = raxolWithOutdatedAnswer()) {
+      z.eval("send(Raxol.Swarm.TacticalOverlay, :answer)");
+
+      awaitView("{%{unit: %{speed: 2}}, [], %{}}");
+    }
+  }
+
+  @Test
+  void anOutdatedStateDoesNotReplaceWhatAnotherNodeHasSharedSince() throws Exception {
+    List<Value> speeds = new CopyOnWriteArrayList<>();
+    a.overlay().subscribe(change -> speeds.add(speedOf(change.after())));
+    try (Elixir z = raxolWithOutdatedAnswer()) {
+      // What b would write if it had shared the data of z until now.
+      Map<Value, Value> fields =
+          Map.of(
+              Value.atom("id"), Value.atom("unit"),
+              Value.atom("node"), Value.atom("z@127.0.0.1"),
+              Value.atom("speed"), Value.of(2));
+      b.overlay().updateEntity("unit", new Value.Dictionary(fields)).toCompletableFuture().join();
+      Await.until("a has the write", SOON, () -> speeds.contains(Value.of(2)));
+
+      z.eval("send(Raxol.Swarm.TacticalOverlay, :answer)");
+      Await.until(
+          "a is a peer of z",
+          SOON,
+          () -> !z.eval(":sys.get_state(Raxol.Swarm.TacticalOverlay).peers").equals("[]"));
+      cast(z, "{:update_entity, :unit, %{speed: 3}}");
+
+      Await.until("a has the next write", SOON, () -> speeds.contains(Value.of(3)));
+      assertEquals(List.of(Value.of(2), Value.of(3)), speeds);
+    }
+  }
+
+  private static Value speedOf(Value.Dictionary entity) {
+    return entity.entries().get(Value.atom("speed"));
+  }
+
+  /**
+   * Starts a node whose unit has the speed 1 when its state is first read, and 2 right afterwards.
+   * Returns at that point. A proxy holds the answer back until it receives {@code :answer}.
+   */
+  private Elixir raxolWithOutdatedAnswer() throws IOException {
+    Elixir z = unconnectedRaxol("z");
+    z.eval(
+        """
+        alias Raxol.Swarm.TacticalOverlay, as: Overlay
+        overlay = Process.whereis(Overlay)
+        Overlay.cast({:update_entity, :unit, %{speed: 1}})
+        Process.unregister(Overlay)
+        proxy = fn ->
+          receive do
+            {:system, from, :get_state} ->
+              outdated = :sys.get_state(overlay)
+              GenServer.cast(overlay, {:update_entity, :unit, %{speed: 2}})
+              send(overlay, :send_changes)
+              :persistent_term.put(:was_read, true)
+              receive do: (:answer -> GenServer.reply(from, outdated))
+          end
+          Enum.each(Stream.repeatedly(fn -> receive do: (any -> any) end), &send(overlay, &1))
+        end
+        Process.register(spawn(proxy), Overlay)
+        true = Node.connect(:"a@127.0.0.1")
+        """);
+    Await.until(
+        "the state was read",
+        SOON,
+        () -> z.eval(":persistent_term.get(:was_read, false)").equals("true"));
+    return z;
   }
 }

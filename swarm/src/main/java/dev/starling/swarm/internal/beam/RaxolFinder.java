@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
 import dev.starling.erldist.node.ErlNode;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Finds the connected BEAM nodes with a Raxol overlay, also after a restart of the overlay. Only
@@ -94,11 +96,25 @@ final class RaxolFinder {
     pauses.remove(beam);
   }
 
-  /** Reads the whole state of an overlay. Only OTP's module {@code sys} returns it with stamps. */
+  /**
+   * Attaches the overlay of a node, if it has one. Its changes reach this node only from then on,
+   * so its state is read a second time for those in between.
+   */
   private void find(String beam) {
     if (sync.isAttached(beam)) {
       return;
     }
+    OverlaySnapshot before = swarm.overlay().snapshot();
+    readState(
+        beam,
+        first -> {
+          sync.attach(beam, first, before);
+          readState(beam, second -> sync.mergeRegisters(beam, second));
+        });
+  }
+
+  /** Reads the whole state of an overlay. Only OTP's module {@code sys} returns it with stamps. */
+  private void readState(String beam, Consumer<RaxolState> action) {
     List<Term> arguments = List.of(Atom.of(RaxolOverlays.MODULE), IntegerTerm.of(TIMEOUT_MILLIS));
     node.rpc(beam, "sys", "get_state", arguments, TIMEOUT)
         .whenComplete(
@@ -106,7 +122,7 @@ final class RaxolFinder {
               RaxolState state = failure == null ? RaxolState.read(term) : null;
               if (state != null) {
                 boolean mayWrite = swarm.permissions().allow(beam, Right.WRITE);
-                sync.later(() -> sync.attach(beam, mayWrite ? state : state.emptied()));
+                sync.later(() -> action.accept(mayWrite ? state : state.emptied()));
               }
             });
   }

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
@@ -62,7 +63,7 @@ final class RaxolSync implements ProcessHandler {
   RaxolSync(ErlNode node, LocalSwarm swarm) {
     this.swarm = swarm;
     this.serial = new BoundedExecutor(swarm.executor(), 1);
-    this.writer = new RaxolWriter(swarm.overlay());
+    this.writer = new RaxolWriter(swarm.overlay(), key -> later(() -> overwritten(key)));
     this.finder = new RaxolFinder(node, swarm, this);
     Atom self = Atom.of(swarm.self());
     this.overlays = new RaxolOverlays(node.spawn(this).permanent(), self);
@@ -97,8 +98,12 @@ final class RaxolSync implements ProcessHandler {
     return overlays.contains(beam);
   }
 
-  /** An overlay was found. Both sides get what they lack. */
-  synchronized void attach(String beam, RaxolState theirs) {
+  /**
+   * An overlay was found. Both sides get what they lack.
+   *
+   * @param before the shared state before the overlay was asked for its state
+   */
+  synchronized void attach(String beam, RaxolState theirs, OverlaySnapshot before) {
     if (overlays.add(beam, theirs)) {
       LOG.log(Level.INFO, "sharing data with the Raxol overlay of {0}", beam);
       followIfNeeded();
@@ -108,8 +113,10 @@ final class RaxolSync implements ProcessHandler {
       // may be lower than the last one.
       registers.retain(theirs.keys());
     }
-    theirs.entities().forEach((id, term) -> compare(beam, OverlayKind.ENTITY, id, term));
-    theirs.annotations().forEach((id, term) -> compare(beam, OverlayKind.ANNOTATION, id, term));
+    theirs.entities().forEach((id, term) -> compare(beam, OverlayKind.ENTITY, id, term, before));
+    theirs
+        .annotations()
+        .forEach((id, term) -> compare(beam, OverlayKind.ANNOTATION, id, term, before));
     theirs.waypoints().forEach(waypoint -> compareWaypoint(beam, waypoint));
     overlays.introduce(beam, theirs.peers());
     fill(beam, theirs);
@@ -122,14 +129,15 @@ final class RaxolSync implements ProcessHandler {
         .overlay()
         .snapshot()
         .forEach(
-            (key, value) -> {
+            (key, stored) -> {
+              Value.Dictionary value = writer.current(key);
               if (key.kind() == OverlayKind.WAYPOINT) {
                 if (exportWaypoint(key, value)) {
                   sent.add(key.id());
                 }
                 return;
               }
-              Register changed = registers.change(key, value);
+              Register changed = value == null ? null : registers.change(key, value);
               if (changed != null) {
                 overlays.forward(beam, operation(key, changed));
               }
@@ -199,12 +207,17 @@ final class RaxolSync implements ProcessHandler {
     }
     RaxolState whole = RaxolState.read(content);
     if (whole != null) {
-      whole.entities().forEach((id, term) -> merge(beam.name(), OverlayKind.ENTITY, id, term));
-      whole
-          .annotations()
-          .forEach((id, term) -> merge(beam.name(), OverlayKind.ANNOTATION, id, term));
+      mergeRegisters(beam.name(), whole);
     } else if (content instanceof ListTerm operations) {
       operations.elements().forEach(operation -> apply(beam.name(), operation));
+    }
+  }
+
+  /** Takes over the newer entities and annotations of an attached overlay. */
+  synchronized void mergeRegisters(String beam, RaxolState theirs) {
+    if (overlays.contains(beam)) {
+      theirs.entities().forEach((id, term) -> merge(beam, OverlayKind.ENTITY, id, term));
+      theirs.annotations().forEach((id, term) -> merge(beam, OverlayKind.ANNOTATION, id, term));
     }
   }
 
@@ -225,7 +238,7 @@ final class RaxolSync implements ProcessHandler {
           && tuple.get(0).equals(REMOVE_WAYPOINT)
           && waypoints.remove(key.id(), waypoint)) {
         overlays.forward(beam, operation);
-        var unused = swarm.overlay().removeWaypoint(key.id());
+        writer.removeWaypoint(key);
       }
     }
   }
@@ -273,13 +286,18 @@ final class RaxolSync implements ProcessHandler {
   /**
    * Same as {@link #merge}, but an entry that has changed here since it was last shared keeps the
    * value of this side, unless that came from a Raxol node: the overlay then has a newer one, which
-   * no node has shared yet.
+   * no node has shared yet. But if that value arrived after {@code before}, the state of the
+   * overlay may be the older one. The entry then waits until the state is read again.
    */
-  private void compare(String beam, OverlayKind kind, Term id, Term term) {
+  private void compare(String beam, OverlayKind kind, Term id, Term term, OverlaySnapshot before) {
     OverlayKey key = RaxolState.key(kind, id);
     Register register = Register.read(term);
-    Value.Dictionary ours = swarm.overlay().snapshot().get(kind, key.id());
-    if (register != null && ours != null && !isOfRaxol(ours) && registers.differs(key, ours)) {
+    Value.Dictionary ours = writer.current(key);
+    boolean isOfRaxol = ours != null && isOfRaxol(ours);
+    if (isOfRaxol && !Objects.equals(ours, before.get(kind, key.id()))) {
+      return;
+    }
+    if (register != null && ours != null && !isOfRaxol && registers.differs(key, ours)) {
       var unused = registers.merge(key, register);
     } else {
       merge(beam, kind, id, term);
@@ -304,7 +322,7 @@ final class RaxolSync implements ProcessHandler {
     }
     MapTerm known = waypoints.get(key.id());
     boolean wasShared = known != null && known.equals(waypoint);
-    if (swarm.overlay().snapshot().waypoint(key.id()) != null) {
+    if (writer.current(key) != null) {
       waypoints.put(key.id(), waypoint);
     } else if (wasShared) {
       export(key); // It was removed here in the meantime.
@@ -326,9 +344,15 @@ final class RaxolSync implements ProcessHandler {
     }
   }
 
+  private synchronized void overwritten(OverlayKey key) {
+    if (overlays.count() > 0) {
+      export(key);
+    }
+  }
+
   /** Sends the current value of an entry to all Raxol nodes, unless they have it. */
   private void export(OverlayKey key) {
-    Value.Dictionary value = swarm.overlay().snapshot().get(key.kind(), key.id());
+    Value.Dictionary value = writer.current(key);
     if (key.kind() == OverlayKind.WAYPOINT) {
       var unused = exportWaypoint(key, value);
       return;

@@ -9,12 +9,47 @@ import dev.starling.swarm.Overlay;
 import dev.starling.swarm.internal.ValueCodec;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes records of Raxol nodes to the shared state. */
-record RaxolWriter(Overlay overlay) {
+final class RaxolWriter {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.raxol");
+
+  private final Overlay overlay;
+  private final Consumer<OverlayKey> overwritten;
+
+  /** The last write of each entry, while it may be missing from the snapshot. */
+  private final Map<OverlayKey, Pending> pending = new ConcurrentHashMap<>();
+
+  /** A write, or a removal if the value is null. */
+  private record Pending(CompletionStage<?> written, Value.@Nullable Dictionary value) {}
+
+  /**
+   * @param overwritten receives entries that somebody else changed while a pending write hid that
+   *     from {@link #current}
+   */
+  RaxolWriter(Overlay overlay, Consumer<OverlayKey> overwritten) {
+    this.overlay = overlay;
+    this.overwritten = overwritten;
+  }
+
+  /**
+   * Returns the value that an entry has after all writes so far; null if there is none. Writes are
+   * asynchronous, so a snapshot alone could be older than what Raxol nodes have sent.
+   */
+  Value.@Nullable Dictionary current(OverlayKey key) {
+    Pending last = pending.get(key);
+    return last != null ? last.value : stored(key);
+  }
+
+  private Value.@Nullable Dictionary stored(OverlayKey key) {
+    return overlay.snapshot().get(key.kind(), key.id());
+  }
 
   /** Writes a record unless the shared state has it. Logs if it cannot be shared. */
   void write(OverlayKey key, Term record) {
@@ -22,7 +57,7 @@ record RaxolWriter(Overlay overlay) {
       return;
     }
     Term shared = RaxolRecords.shared(record);
-    Value.Dictionary current = overlay.snapshot().get(key.kind(), key.id());
+    Value.Dictionary current = current(key);
     if (current != null && shared.equals(RaxolRecords.of(key, current))) {
       return;
     }
@@ -36,10 +71,27 @@ record RaxolWriter(Overlay overlay) {
             case WAYPOINT -> overlay.addWaypoint(value);
             case ANNOTATION -> overlay.addAnnotation(key.id(), value);
           };
-      var unused = written.whenComplete((done, refused) -> noteRefusal(key, refused));
+      track(key, new Pending(written, value));
     } catch (IllegalArgumentException e) {
       noteRefusal(key, e);
     }
+  }
+
+  void removeWaypoint(OverlayKey key) {
+    track(key, new Pending(overlay.removeWaypoint(key.id()), null));
+  }
+
+  private void track(OverlayKey key, Pending write) {
+    pending.put(key, write);
+    var unused =
+        write.written.whenComplete(
+            (done, refused) -> {
+              boolean wasLast = pending.remove(key, write);
+              if (wasLast && refused == null && !Objects.equals(write.value, stored(key))) {
+                overwritten.accept(key);
+              }
+              noteRefusal(key, refused);
+            });
   }
 
   private static void noteRefusal(OverlayKey key, @Nullable Throwable refused) {
