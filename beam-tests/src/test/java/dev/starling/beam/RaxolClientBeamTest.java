@@ -103,10 +103,14 @@ class RaxolClientBeamTest {
   @Test
   void tacticalOverlay() throws Exception {
     Value position = Value.list(Value.of(1.0), Value.of(2.0), Value.of(0.0));
-    // The event follows the write, and must be over before Elixir subscribes.
+    // The node emits the event after the write completes. Wait for it, so that Elixir's
+    // subscription does not receive it.
     CountDownLatch reported = new CountDownLatch(1);
     jvm.overlay().subscribe(change -> reported.countDown());
-    var unused = jvm.overlay().updateEntity("truck-7", Value.map(Map.of("position", position)));
+    jvm.overlay()
+        .updateEntity("truck-7", Value.map(Map.of("position", position)))
+        .toCompletableFuture()
+        .get(10, TimeUnit.SECONDS);
     assertTrue(reported.await(10, TimeUnit.SECONDS));
     elixir.eval("o = Raxol.Swarm.TacticalOverlay");
     check(":ok", "call.(o, {:subscribe, self()})");

@@ -100,9 +100,7 @@ class RaxolPeerBeamTest {
     Await.until(
         "b has the new truck",
         SOON,
-        () ->
-            Value.of(3)
-                .equals(b.overlay().snapshot().entity("truck").entries().get(Value.atom("speed"))));
+        () -> Value.of(3).equals(speedOf(b.overlay().snapshot().entity("truck"))));
     b.overlay().updateEntity("truck", speed(4)).toCompletableFuture().join();
     awaitView("{%{:unit => %{speed: 2}, \"truck\" => %{\"speed\" => 4}}, [], %{}}");
     cast(x, "{:update_entity, \"truck\", %{speed: 5}}");
@@ -254,7 +252,7 @@ class RaxolPeerBeamTest {
     List<Value> speeds = new CopyOnWriteArrayList<>();
     a.overlay().subscribe(change -> speeds.add(speedOf(change.after())));
     try (Elixir z = raxolWithOutdatedAnswer()) {
-      // What b would write if it had shared the data of z until now.
+      // Simulates a takeover: b was sharing the data of z, and has received its second write.
       Map<Value, Value> fields =
           Map.of(
               Value.atom("id"), Value.atom("unit"),

@@ -162,7 +162,7 @@ class OverlayTest {
     }
   }
 
-  /** The new node needs a snapshot, because the log of deltas has dropped the first writes. */
+  /** The new node needs a snapshot, because the delta log has dropped the first writes. */
   @Test
   void aNewNodeCatchesUpWithAWriterThatNeverPauses() throws Exception {
     String padding = "x".repeat(32_768);

@@ -26,7 +26,7 @@ class FastWriterTest {
 
   private static final int MILLIS_PER_MESSAGE = 5;
 
-  /** What all nodes must have in the end. */
+  /** The expected text of each id after the replicas converge. */
   private final Map<String, String> expected = new HashMap<>();
 
   private OverlayBench bench;
@@ -52,7 +52,9 @@ class FastWriterTest {
     expected.forEach((id, text) -> assertEquals(text, bench.text("c", id), id));
   }
 
-  /** Each millisecond, each writer sets its clock entry, and writes or removes a large value. */
+  /**
+   * Every millisecond, each writer stores the current time, and writes or removes a large value.
+   */
   private void writeFor(int durationMillis) {
     for (int end = millis + durationMillis; millis < end; millis++) {
       for (String writer : WRITERS) {
@@ -74,7 +76,7 @@ class FastWriterTest {
     expected.put(id, text);
   }
 
-  /** Returns the clock entry of each writer as each node has it. */
+  /** Returns the latest time that each node has received from each writer. */
   private Map<String, String> clocks() {
     Map<String, String> clocks = new HashMap<>();
     for (String node : NODES) {

@@ -97,8 +97,8 @@ final class RaxolFinder {
   }
 
   /**
-   * Attaches the overlay of a node, if it has one. Its changes reach this node only from then on,
-   * so its state is read a second time for those in between.
+   * Attaches the overlay of a node, if it has one. The overlay sends its changes to this node only
+   * after that. A second read of its state fetches the writes that it made since the first read.
    */
   private void find(String beam) {
     if (sync.isAttached(beam)) {

@@ -99,9 +99,9 @@ final class RaxolSync implements ProcessHandler {
   }
 
   /**
-   * An overlay was found. Both sides get what they lack.
+   * Starts to share data with an overlay, and copies missing entries in both directions.
    *
-   * @param before the shared state before the overlay was asked for its state
+   * @param before a snapshot of the shared state, taken before this node requested {@code theirs}
    */
   synchronized void attach(String beam, RaxolState theirs, OverlaySnapshot before) {
     if (overlays.add(beam, theirs)) {
@@ -213,7 +213,7 @@ final class RaxolSync implements ProcessHandler {
     }
   }
 
-  /** Takes over the newer entities and annotations of an attached overlay. */
+  /** Merges the entities and annotations of an overlay. Does nothing if it is not attached. */
   synchronized void mergeRegisters(String beam, RaxolState theirs) {
     if (overlays.contains(beam)) {
       theirs.entities().forEach((id, term) -> merge(beam, OverlayKind.ENTITY, id, term));
@@ -286,8 +286,9 @@ final class RaxolSync implements ProcessHandler {
   /**
    * Same as {@link #merge}, but an entry that has changed here since it was last shared keeps the
    * value of this side, unless that came from a Raxol node: the overlay then has a newer one, which
-   * no node has shared yet. But if that value arrived after {@code before}, the state of the
-   * overlay may be the older one. The entry then waits until the state is read again.
+   * no node has shared yet. If a value from a Raxol node arrived after {@code before} was taken,
+   * the register may be stale. This method then skips the entry, and the second read of the state
+   * merges it.
    */
   private void compare(String beam, OverlayKind kind, Term id, Term term, OverlaySnapshot before) {
     OverlayKey key = RaxolState.key(kind, id);

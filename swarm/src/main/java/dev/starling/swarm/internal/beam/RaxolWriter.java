@@ -23,15 +23,15 @@ final class RaxolWriter {
   private final Overlay overlay;
   private final Consumer<OverlayKey> overwritten;
 
-  /** The last write of each entry, while it may be missing from the snapshot. */
+  /** The latest incomplete write for each key. The snapshot may not contain it yet. */
   private final Map<OverlayKey, Pending> pending = new ConcurrentHashMap<>();
 
   /** A write, or a removal if the value is null. */
   private record Pending(CompletionStage<?> written, Value.@Nullable Dictionary value) {}
 
   /**
-   * @param overwritten receives entries that somebody else changed while a pending write hid that
-   *     from {@link #current}
+   * @param overwritten is called with the key if a write completes and another writer has already
+   *     replaced its value. {@link #current} did not return that newer value until then
    */
   RaxolWriter(Overlay overlay, Consumer<OverlayKey> overwritten) {
     this.overlay = overlay;
