@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.CertificateException;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds TLS to the sockets of an endpoint. Certificates are signed and verified on a thread of their
- * own, because that takes milliseconds. Its queue has at most one task for each handshake.
+ * own, because that takes milliseconds. The limit for concurrent handshakes also limits its queue.
  */
 final class TlsHandlers {
   /** The time that a peer has to answer, if it may turn out not to use TLS at all. */
@@ -47,7 +48,7 @@ final class TlsHandlers {
 
   /** Starts TLS on a socket that this node has opened. */
   void dial(Channel opened, Handshake handshake) {
-    SslHandler handler = handler(identity.dial(), thread);
+    SslHandler handler = handler(identity.dial(), opened);
     if (plainAllowed) {
       handler.setHandshakeTimeoutMillis(PROBE_MILLIS);
     }
@@ -117,21 +118,54 @@ final class TlsHandlers {
   }
 
   /** The timeout of the whole handshake limits that of TLS. */
-  private static SslHandler handler(SSLEngine engine, Executor thread) {
-    SslHandler handler = new Tls(engine, thread);
+  private SslHandler handler(SSLEngine engine, Channel channel) {
+    SslHandler handler = new Tls(engine, work -> submit(new HandshakeTask(channel, work)));
     handler.setHandshakeTimeoutMillis(0);
     return handler;
   }
 
   /**
-   * Drops errors that are found after the connection has closed. No handler is left for them, and
-   * Netty would log each with its stack trace.
+   * Queues a task, and drops those of closed connections. Anybody can start and abandon handshakes
+   * faster than the thread completes them.
    */
+  private void submit(HandshakeTask task) {
+    thread
+        .getQueue()
+        .removeIf(queued -> queued instanceof HandshakeTask other && !other.channel.isOpen());
+    thread.execute(task);
+  }
+
+  private record HandshakeTask(Channel channel, Runnable work) implements Runnable {
+    @Override
+    public void run() {
+      if (channel.isOpen()) {
+        work.run();
+      }
+    }
+  }
+
   private static final class Tls extends SslHandler {
     Tls(SSLEngine engine, Executor thread) {
       super(engine, false, thread);
     }
 
+    /**
+     * Closes at once during the handshake. Netty would keep the socket open for seconds to send an
+     * alert, and no limit counts such sockets.
+     */
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise closed) throws Exception {
+      if (handshakeFuture().isDone()) {
+        super.close(context, closed);
+      } else {
+        var unused = context.close(closed);
+      }
+    }
+
+    /**
+     * Drops errors that are found after the connection has closed. No handler is left for them, and
+     * Netty would log each with its stack trace.
+     */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) throws Exception {
       if (!context.isRemoved()) {
@@ -152,7 +186,7 @@ final class TlsHandlers {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
       if (in.getUnsignedByte(in.readerIndex()) == Handshake.TLS_RECORD) {
         handshake.useTls();
-        context.pipeline().replace(this, null, handler(identity.accept(), thread));
+        context.pipeline().replace(this, null, handler(identity.accept(), context.channel()));
       } else {
         context.pipeline().remove(this);
       }

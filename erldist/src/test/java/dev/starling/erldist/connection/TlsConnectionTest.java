@@ -14,21 +14,27 @@ import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -172,11 +178,7 @@ class TlsConnectionTest {
   /** Sends damaged and truncated TLS handshakes, and none that is valid. */
   @Test
   void damagedHandshakesDoNotAffectOthers() throws Exception {
-    ByteBuffer hello = ByteBuffer.allocate(64 << 10);
-    SSLEngine client = files(A).dial();
-    client.wrap(ByteBuffer.allocate(0), hello);
-    byte[] valid = Arrays.copyOf(hello.array(), hello.position());
-    assertEquals(Handshake.TLS_RECORD, valid[0]);
+    byte[] valid = clientHello();
     Random random = new Random(20261218);
     // The log comes last, because Netty warns at its start on a machine without a network card.
     try (TestNode a = TestNode.start(A, tls(A));
@@ -200,6 +202,89 @@ class TlsConnectionTest {
       a.handler.awaitEvents("connected " + B);
       assertEquals(List.of(), netty.lines());
     }
+  }
+
+  /** Anybody can start handshakes faster than a node can sign its answers. */
+  @Test
+  void dropsTheWaitingWorkOfAbandonedHandshakes() throws Exception {
+    byte[] hello = clientHello();
+    List<Socket> sockets = new ArrayList<>();
+    StalledIdentity identity = new StalledIdentity(files(A));
+    UnaryOperator<DistEndpointBuilder> options =
+        builder -> builder.tls(identity).tickTime(Duration.ofSeconds(2)).maxHandshakes(1);
+    try (TestNode a = TestNode.start(A, options);
+        TestNode b = TestNode.start(B, tls(B))) {
+      try {
+        Await.result(identity.stalled);
+        // Each handshake displaces the previous one.
+        for (int i = 0; i < UNANSWERED; i++) {
+          Socket socket = new Socket(HOST, a.endpoint.port());
+          sockets.add(socket);
+          socket.getOutputStream().write(hello);
+          Await.until("the handshake starts", () -> identity.engines.size() == sockets.size());
+        }
+        Await.until("at most the last engine is left", () -> identity.enginesInMemory() <= 1);
+      } finally {
+        identity.resumed.complete(null);
+        for (Socket socket : sockets) {
+          socket.close();
+        }
+      }
+      assertTrue(b.connect(a).peer().encrypted());
+    }
+  }
+
+  /** Blocks the thread for TLS until {@link #resumed} completes. */
+  private static final class StalledIdentity implements TlsIdentity {
+    final CompletableFuture<Void> stalled = new CompletableFuture<>();
+    final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    final List<WeakReference<SSLEngine>> engines = new CopyOnWriteArrayList<>();
+    private final TlsIdentity files;
+
+    StalledIdentity(TlsIdentity files) {
+      this.files = files;
+    }
+
+    long enginesInMemory() {
+      System.gc();
+      return engines.stream().filter(engine -> !engine.refersTo(null)).count();
+    }
+
+    @Override
+    public void refresh() {
+      stalled.complete(null);
+      resumed.join();
+    }
+
+    @Override
+    public SSLEngine accept() {
+      SSLEngine engine = files.accept();
+      engines.add(new WeakReference<>(engine));
+      return engine;
+    }
+
+    @Override
+    public SSLEngine dial() {
+      return files.dial();
+    }
+
+    @Override
+    public void verify(NodeName peer, SSLSession session) throws CertificateException {
+      files.verify(peer, session);
+    }
+
+    @Override
+    public boolean isRevoked(SSLSession session) {
+      return files.isRevoked(session);
+    }
+  }
+
+  /** Returns the first message of a valid TLS handshake. */
+  private static byte[] clientHello() throws IOException {
+    ByteBuffer hello = ByteBuffer.allocate(64 << 10);
+    files(A).dial().wrap(ByteBuffer.allocate(0), hello);
+    assertEquals(Handshake.TLS_RECORD, hello.get(0));
+    return Arrays.copyOf(hello.array(), hello.position());
   }
 
   @Test
