@@ -25,6 +25,7 @@ module dev.starling.erldist {
   exports dev.starling.erldist.connection;
   exports dev.starling.erldist.epmd;
   exports dev.starling.erldist.internal to
+      dev.starling.server,
       dev.starling.swarm;
   exports dev.starling.erldist.node;
   exports dev.starling.erldist.term;

@@ -1,10 +1,10 @@
 package dev.starling.server.http;
 
 import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
@@ -20,6 +20,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,11 +40,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** How long a client can read the response to a malformed request before the connection ends. */
   private static final int LINGER_SECONDS = 2;
 
-  private final Channel channel;
+  private final SocketChannel channel;
   private final Consumer<Exchange> workers;
 
   /** Whether the connection remains open after this response. */
   private volatile boolean keepAlive;
+
+  private volatile boolean busy;
 
   // Used on the event loop only.
   private @Nullable RequestBody body;
@@ -56,7 +59,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /**
    * @param workers handle requests; called on the event loop
    */
-  HttpConnection(Channel channel, Consumer<Exchange> workers) {
+  HttpConnection(SocketChannel channel, Consumer<Exchange> workers) {
     this.channel = channel;
     this.workers = workers;
   }
@@ -82,6 +85,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       // Only a part of the message has arrived.
       channel.read();
     }
+  }
+
+  /** Returns whether a worker handles a request. A response that only waits to be read is done. */
+  boolean isBusy() {
+    return busy;
+  }
+
+  InetAddress host() {
+    return channel.remoteAddress().getAddress();
+  }
+
+  /** Runs {@code action} on the event loop when this connection has ended. */
+  void whenClosed(Runnable action) {
+    var unused = channel.closeFuture().addListener(closed -> action.run());
   }
 
   boolean isSecure() {
@@ -111,6 +128,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     ignoredBytes = 0;
     RequestBody next = new RequestBody(this::receive);
     body = next;
+    busy = true;
     workers.accept(new Exchange(this, request, next));
   }
 
@@ -201,6 +219,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Sends the end of a response that {@link #begin} began; otherwise like {@link #send}. */
   ChannelFuture end(HttpObject last) {
+    busy = false;
     return channel.writeAndFlush(last).addListener(this::ended);
   }
 
@@ -220,6 +239,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Closes the connection. */
   ChannelFuture close() {
     return channel.close();
+  }
+
+  /** Closes the socket at once. Bypasses TLS, which would wait until its last message is sent. */
+  void abort() {
+    var unused = channel.pipeline().firstContext().close();
   }
 
   private void disconnect() {

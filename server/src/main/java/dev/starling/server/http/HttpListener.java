@@ -49,10 +49,12 @@ final class HttpListener implements AutoCloseable {
       @Nullable HttpsFiles tls,
       Duration idleTimeout,
       Consumer<Exchange> workers) {
+    OpenConnections open = new OpenConnections();
     ChannelInitializer<SocketChannel> connections =
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(SocketChannel client) {
+            HttpConnection connection = new HttpConnection(client, workers);
             if (tls != null) {
               // Clients that use plain HTTP receive an error that says so.
               client.pipeline().addLast(new OptionalSslHandler(tls.context()));
@@ -67,7 +69,8 @@ final class HttpListener implements AutoCloseable {
                             .setMaxHeaderSize(MAX_HEAD_BYTES)),
                     new HttpServerExpectContinueHandler(),
                     new FlowControlHandler(),
-                    new HttpConnection(client, workers));
+                    connection);
+            open.add(connection);
           }
         };
     this.channel =
