@@ -23,6 +23,14 @@ final class Beam implements AutoCloseable {
           + " io:format(\"~n\\x{1}starling\\x{1}~s ~0tp~n\", [Tag, V]), F(Bs2) end end,"
           + " io:setopts([{encoding, unicode}]), F([]).";
 
+  /**
+   * Loads the code for TLS. Erlang would load it during the first handshake, which can then exceed
+   * its limit of 7 s on a busy machine.
+   */
+  private static final String LOAD_TLS =
+      "[begin application:load(App), {ok, Modules} = application:get_key(App, modules),"
+          + " code:ensure_modules_loaded(Modules) end || App <- [crypto, public_key, ssl]], ok";
+
   private final Evaluator evaluator;
 
   private Beam(ProcessBuilder builder) throws IOException {
@@ -44,7 +52,11 @@ final class Beam implements AutoCloseable {
     command.addAll(more);
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("ERL_EPMD_PORT", Integer.toString(epmdPort));
-    return evaluating(builder);
+    Beam beam = evaluating(builder);
+    if (more.contains("inet_tls")) {
+      beam.eval(LOAD_TLS);
+    }
+    return beam;
   }
 
   /**
