@@ -10,11 +10,15 @@ import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -124,6 +128,34 @@ class TlsBeamTest {
       beam2.eval("pg:start_link()");
       Await.until(
           "pg replicates", BOUND, () -> beam2.eval("length(pg:get_members(workers))").equals("1"));
+    }
+  }
+
+  /** Each abandoned handshake takes 8 kB for as long as the node keeps it. */
+  @Test
+  void survivesAFloodOfHandshakesWithoutCertificates() throws Exception {
+    String target = "flooded@127.0.0.1";
+    int handshakes = Boolean.getBoolean("starling.long") ? 100_000 : 10_000;
+    ByteBuffer hello = ByteBuffer.allocate(64 << 10);
+    SSLEngine client = SSLContext.getDefault().createSSLEngine();
+    client.setUseClientMode(true);
+    client.wrap(ByteBuffer.allocate(0), hello);
+    try (StarlingProcess jvm =
+            StarlingProcess.start(target, COOKIE, epmd.port(), certificates.starlingOptions());
+        Beam beam = Beam.start(ERL, COOKIE, epmd.port(), certificates.erlArguments())) {
+      int port = EpmdEntry.lookUp(epmd.port(), "flooded");
+      for (int i = 0; i < handshakes; i++) {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+          socket.setSoLinger(true, 0); // Frees the local port at once.
+          socket.getOutputStream().write(hello.array(), 0, hello.position());
+        }
+      }
+      ProcessFigures after = ProcessFigures.of(jvm.process());
+      Results.record("%,d abandoned TLS handshakes".formatted(handshakes), after.toString());
+
+      assertTrue(after.heapBytes() < 32 << 20, after.toString());
+      String ping = "net_adm:ping('" + target + "')";
+      Await.until("a node connects", BOUND, () -> beam.eval(ping).equals("pong"));
     }
   }
 

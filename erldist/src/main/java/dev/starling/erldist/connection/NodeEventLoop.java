@@ -7,13 +7,18 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event loop that reads its sockets regularly while tasks keep arriving. Netty's own loop runs
- * tasks for up to a second, and checks its deadline only every 64 tasks. A thread that keeps
- * submitting tasks would therefore delay all incoming messages.
+ * An event loop that divides its time between sockets and tasks, so that neither starves.
+ *
+ * <p>Netty's own loop runs tasks for up to a second, and checks its deadline only every 64 tasks. A
+ * thread that keeps submitting tasks would therefore delay all incoming messages. This loop returns
+ * to its sockets after 2 ms. If the sockets took longer than that, tasks get the same time, because
+ * busy sockets would otherwise delay timers and let the queue grow without a limit.
  */
 final class NodeEventLoop extends SingleThreadIoEventLoop {
-  /** After running tasks for this long, the loop reads its sockets before it starts another one. */
-  private static final long MAX_TASKS_NANOS = 2_000_000;
+  private static final long MIN_TURN_NANOS = 2_000_000;
+
+  /** How long the last turn of the sockets kept tasks waiting. */
+  private long socketNanos;
 
   private boolean limited;
   private long deadlineNanos;
@@ -22,11 +27,23 @@ final class NodeEventLoop extends SingleThreadIoEventLoop {
     super(group, executor, handlers);
   }
 
+  @Override
+  protected int runIo() {
+    if (!hasTasks()) {
+      socketNanos = 0; // The loop may sleep now, which does not count as work.
+      return super.runIo();
+    }
+    long start = System.nanoTime();
+    int handled = super.runIo();
+    socketNanos = System.nanoTime() - start;
+    return handled;
+  }
+
   /** Limits the time for tasks between socket reads. Shutdown uses the overload without a limit. */
   @Override
   protected boolean runAllTasks(long timeoutNanos) {
     limited = true;
-    deadlineNanos = System.nanoTime() + MAX_TASKS_NANOS;
+    deadlineNanos = System.nanoTime() + Math.max(MIN_TURN_NANOS, socketNanos);
     try {
       return super.runAllTasks(timeoutNanos);
     } finally {

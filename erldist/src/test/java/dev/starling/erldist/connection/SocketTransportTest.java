@@ -111,7 +111,7 @@ class SocketTransportTest {
       for (int i = 0; i < tasks; i++) {
         group.execute(
             () -> {
-              LockSupport.parkNanos(1_000_000); // Stands for a millisecond of work.
+              workFor(1);
               done.incrementAndGet();
             });
       }
@@ -126,6 +126,53 @@ class SocketTransportTest {
     } finally {
       group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
     }
+  }
+
+  @Test
+  void tasksDoNotPileUpWhileSocketsKeepTheLoopOfANodeBusy() throws Exception {
+    int reads = 30;
+    int tasksPerRead = 5;
+    AtomicInteger waiting = new AtomicInteger();
+    ChannelInboundHandlerAdapter slowEcho =
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void channelRead(ChannelHandlerContext context, Object bytes) {
+            var unused = context.writeAndFlush(bytes);
+            workFor(50);
+            for (int i = 0; i < tasksPerRead; i++) {
+              waiting.incrementAndGet();
+              context.executor().execute(this::task);
+            }
+          }
+
+          private void task() {
+            workFor(1);
+            waiting.decrementAndGet();
+          }
+        };
+    EventLoopGroup group = transport.newNodeLoop();
+    try (Socket client = new Socket()) {
+      client.connect(
+          server(group, accepted -> accepted.pipeline().addLast(slowEcho))
+              .bind(InetAddress.getLoopbackAddress(), 0)
+              .sync()
+              .channel()
+              .localAddress());
+      for (int i = 0; i < reads; i++) {
+        client.getOutputStream().write(i);
+        assertEquals(i, client.getInputStream().read());
+      }
+
+      // With only 2 ms for tasks after each read, more than half of them would still wait.
+      assertTrue(waiting.get() < reads * tasksPerRead / 4, waiting + " tasks wait");
+    } finally {
+      group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    }
+  }
+
+  /** Stands for work that blocks the event loop. */
+  private static void workFor(int millis) {
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   @Test
