@@ -68,6 +68,7 @@ final class HttpListener implements AutoCloseable {
                             .setMaxInitialLineLength(MAX_HEAD_BYTES)
                             .setMaxHeaderSize(MAX_HEAD_BYTES)),
                     new HttpServerExpectContinueHandler(),
+                    new PipelineLimit(),
                     new FlowControlHandler(),
                     connection);
             open.add(connection);
