@@ -150,10 +150,12 @@ class TlsBeamTest {
           socket.getOutputStream().write(hello.array(), 0, hello.position());
         }
       }
-      ProcessFigures after = ProcessFigures.of(jvm.process());
-      Results.record("%,d abandoned TLS handshakes".formatted(handshakes), after.toString());
 
-      assertTrue(after.heapBytes() < 32 << 20, after.toString());
+      // The node creates garbage until it has accepted the last waiting connection.
+      Await.until(
+          "the heap is small",
+          BOUND,
+          () -> ProcessFigures.of(jvm.process()).heapBytes() < 32 << 20);
       String ping = "net_adm:ping('" + target + "')";
       Await.until("a node connects", BOUND, () -> beam.eval(ping).equals("pong"));
     }
