@@ -229,13 +229,14 @@ class RaxolPeerBeamTest {
         end
         Overlay.cast({:remove_waypoint, "wp"})
         Overlay.cast({:add_waypoint, %{id: "wp"}})
-        Overlay.cast({:update_entity, :last, %{}})
+        Overlay.cast({:update_entity, "last", %{}})
         """);
 
     Await.until("b has the last write", SOON, () -> b.overlay().snapshot().entity("last") != null);
     assertEquals(Value.of(1), speedOf(b.overlay().snapshot().entity("unit")));
     assertEquals(Set.of("wp"), b.overlay().snapshot().waypoints().keySet());
-    awaitView("{%{last: %{}, unit: %{speed: 1}}, [%{id: \"wp\"}], %{}}");
+    // One id is text, because OTP 26 and later print atom keys in no fixed order.
+    awaitView("{%{:unit => %{speed: 1}, \"last\" => %{}}, [%{id: \"wp\"}], %{}}");
   }
 
   @Test
