@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeEventLoop extends SingleThreadIoEventLoop {
   private static final long MIN_TURN_NANOS = 2_000_000;
 
-  /** How long the last turn of the sockets kept tasks waiting. */
+  /** Duration of the last I/O phase; 0 if no task was waiting when it began. */
   private long socketNanos;
 
   private boolean limited;

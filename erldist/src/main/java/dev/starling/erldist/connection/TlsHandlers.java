@@ -150,8 +150,8 @@ final class TlsHandlers {
     }
 
     /**
-     * Closes at once during the handshake. Netty would keep the socket open for seconds to send an
-     * alert, and no limit counts such sockets.
+     * Closes the socket immediately if the handshake is incomplete. Netty would keep the socket
+     * open for seconds to send an alert, and no limit counts such sockets.
      */
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise closed) throws Exception {

@@ -204,7 +204,7 @@ class TlsConnectionTest {
     }
   }
 
-  /** Anybody can start handshakes faster than a node can sign its answers. */
+  /** An unauthenticated client can start TLS handshakes faster than a node completes them. */
   @Test
   void dropsTheWaitingWorkOfAbandonedHandshakes() throws Exception {
     byte[] hello = clientHello();

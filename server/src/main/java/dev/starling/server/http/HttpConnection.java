@@ -87,7 +87,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Returns whether a worker handles a request. A response that only waits to be read is done. */
+  /** Returns whether a request is in progress. False once the whole response is queued. */
   boolean isBusy() {
     return busy;
   }
@@ -241,7 +241,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     return channel.close();
   }
 
-  /** Closes the socket at once. Bypasses TLS, which would wait until its last message is sent. */
+  /** Closes the socket immediately, without waiting to send the TLS close_notify alert. */
   void abort() {
     var unused = channel.pipeline().firstContext().close();
   }
