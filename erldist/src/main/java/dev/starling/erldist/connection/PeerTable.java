@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.internal.Eviction;
+import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;

@@ -1,6 +1,8 @@
 package dev.starling.server.http;
 
+import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.connection.NettyDefaults;
+import dev.starling.erldist.internal.LogLimiter;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -49,7 +51,9 @@ final class HttpListener implements AutoCloseable {
       @Nullable HttpsFiles tls,
       Duration idleTimeout,
       Consumer<Exchange> workers) {
-    OpenConnections open = new OpenConnections();
+    LogLimiter log =
+        new LogLimiter(BackgroundLogger.of(HttpListener.class.getName()), System::nanoTime);
+    OpenConnections open = new OpenConnections(log);
     ChannelInitializer<SocketChannel> connections =
         new ChannelInitializer<>() {
           @Override
@@ -68,7 +72,7 @@ final class HttpListener implements AutoCloseable {
                             .setMaxInitialLineLength(MAX_HEAD_BYTES)
                             .setMaxHeaderSize(MAX_HEAD_BYTES)),
                     new HttpServerExpectContinueHandler(),
-                    new PipelineLimit(),
+                    new PipelineLimit(connection, log),
                     new FlowControlHandler(),
                     connection);
             open.add(connection);

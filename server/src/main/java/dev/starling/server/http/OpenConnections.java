@@ -1,6 +1,8 @@
 package dev.starling.server.http;
 
 import dev.starling.erldist.internal.Eviction;
+import dev.starling.erldist.internal.LogLimiter;
+import java.lang.System.Logger.Level;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -11,8 +13,18 @@ import java.util.Set;
 final class OpenConnections {
   static final int MAX = 512;
 
+  private enum LogKind {
+    TOO_MANY_CONNECTIONS
+  }
+
+  private final LogLimiter log;
+
   /** Oldest first. */
   private final Set<HttpConnection> open = new LinkedHashSet<>();
+
+  OpenConnections(LogLimiter log) {
+    this.log = log;
+  }
 
   /**
    * Adds a new connection. Above the limit, closes the oldest idle one of the host that has the
@@ -26,6 +38,14 @@ final class OpenConnections {
       idle.removeIf(HttpConnection::isBusy);
       HttpConnection oldest = Eviction.oldestFromBusiestHost(idle, HttpConnection::host);
       if (oldest != null) {
+        log.log(
+            LogKind.TOO_MANY_CONNECTIONS,
+            Level.WARNING,
+            "closed an idle HTTP connection from "
+                + oldest.host().getHostAddress()
+                + ": at most "
+                + MAX
+                + " connections can be open");
         oldest.abort();
       }
     }

@@ -1,11 +1,13 @@
 package dev.starling.server.http;
 
+import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.util.ReferenceCountUtil;
+import java.lang.System.Logger.Level;
 
 /**
  * Closes a connection whose client sends too many requests without waiting for responses. One read
@@ -14,15 +16,34 @@ import io.netty.util.ReferenceCountUtil;
 final class PipelineLimit extends ChannelDuplexHandler {
   static final int MAX_UNANSWERED = 32;
 
+  private enum LogKind {
+    TOO_MANY_REQUESTS
+  }
+
+  private final HttpConnection connection;
+  private final LogLimiter log;
   private int unanswered;
 
   /** Messages can still arrive while the connection closes. */
   private boolean exceeded;
 
+  PipelineLimit(HttpConnection connection, LogLimiter log) {
+    this.connection = connection;
+    this.log = log;
+  }
+
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof HttpRequest && ++unanswered > MAX_UNANSWERED && !exceeded) {
       exceeded = true;
+      log.log(
+          LogKind.TOO_MANY_REQUESTS,
+          Level.WARNING,
+          "closed an HTTP connection from "
+              + connection.host().getHostAddress()
+              + ": at most "
+              + MAX_UNANSWERED
+              + " requests can wait for a response");
       var unused = context.close();
     }
     if (exceeded) {

@@ -28,8 +28,9 @@ class OpenConnectionsTest {
   }
 
   @Test
-  void newConnectionsReplaceTheOldestIdleOnesOfTheBusiestHost() throws IOException {
-    try (Api api = Api.started(null, Duration.ofHours(1))) {
+  void newConnectionsReplaceTheOldestIdleOnesOfTheBusiestHost() throws Exception {
+    try (Api api = Api.started(null, Duration.ofHours(1));
+        ListenerLog log = new ListenerLog()) {
       Socket ofOtherHost = connect(api, "127.0.0.2");
       Socket stream = connect(api, "127.0.0.1");
       assertEquals(OK, get(stream, "/api/v1/events"));
@@ -48,6 +49,8 @@ class OpenConnectionsTest {
       assertEquals(OK, get(oldestKept, "/health/live"));
       assertEquals(OK, get(ofOtherHost, "/health/live"));
       assertEquals(1, api.openStreams());
+      log.await(
+          "closed an idle HTTP connection from 127.0.0.1: at most 512 connections can be open");
     }
   }
 

@@ -17,9 +17,12 @@ class PipelineLimitTest {
   }
 
   @Test
-  void closesTheConnectionAboveTheLimit() throws IOException {
-    try (Api api = Api.started()) {
+  void closesTheConnectionAboveTheLimit() throws Exception {
+    try (Api api = Api.started();
+        ListenerLog log = new ListenerLog()) {
       assertEquals(0, responses(api, PipelineLimit.MAX_UNANSWERED + 1));
+      log.await(
+          "closed an HTTP connection from 127.0.0.1: at most 32 requests can wait for a response");
     }
   }
 

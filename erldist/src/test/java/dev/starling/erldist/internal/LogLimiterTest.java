@@ -1,7 +1,8 @@
-package dev.starling.erldist.connection;
+package dev.starling.erldist.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.erldist.connection.ConnectFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ResourceBundle;

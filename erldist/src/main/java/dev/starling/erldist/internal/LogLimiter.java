@@ -1,4 +1,4 @@
-package dev.starling.erldist.connection;
+package dev.starling.erldist.internal;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 /**
  * Writes at most one log line of each kind per interval, so that a peer cannot flood the log. The
  * next line of a kind reports how many were suppressed. Kinds are enum constants, so their number
- * is bounded.
+ * is bounded. Not thread-safe.
  */
-final class LogLimiter {
+public final class LogLimiter {
   static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private final System.Logger logger;
@@ -27,12 +27,13 @@ final class LogLimiter {
     }
   }
 
-  LogLimiter(System.Logger logger, LongSupplier nanoTime) {
+  public LogLimiter(System.Logger logger, LongSupplier nanoTime) {
     this.logger = logger;
     this.nanoTime = nanoTime;
   }
 
-  void log(Enum<?> kind, Level level, String message) {
+  /** Writes the line, or counts it if a line of this kind was written in the last interval. */
+  public void log(Enum<?> kind, Level level, String message) {
     if (!logger.isLoggable(level)) {
       return;
     }
