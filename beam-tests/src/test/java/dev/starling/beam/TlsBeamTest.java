@@ -156,6 +156,9 @@ class TlsBeamTest {
           "the heap is small",
           BOUND,
           () -> ProcessFigures.of(jvm.process()).heapBytes() < 32 << 20);
+      Results.record(
+          "%,d abandoned TLS handshakes".formatted(handshakes),
+          ProcessFigures.of(jvm.process()).toString());
       String ping = "net_adm:ping('" + target + "')";
       Await.until("a node connects", BOUND, () -> beam.eval(ping).equals("pong"));
     }
