@@ -17,6 +17,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -66,9 +68,11 @@ class DemoTest {
     }
   }
 
-  @Test
-  void electsAnotherCommanderAfterAFailure() throws Exception {
-    Process demo = start("--for", "8s", "--kill-commander-after", "2s", "--json");
+  /** In the second case, the time is over before the nodes have found each other. */
+  @ParameterizedTest
+  @CsvSource({"8s, 2s", "1ms, 1ms"})
+  void electsAnotherCommanderAfterAFailure(String length, String killAfter) throws Exception {
+    Process demo = start("--for", length, "--kill-commander-after", killAfter, "--json");
     String last = "";
     try (BufferedReader out = reader(demo)) {
       for (String line = out.readLine(); line != null; line = out.readLine()) {
@@ -110,7 +114,6 @@ class DemoTest {
   }
 
   private Process start(String... options) throws IOException {
-
     ProcessBuilder builder =
         new ProcessBuilder(JavaCommand.demo(options))
             .redirectError(ProcessBuilder.Redirect.INHERIT);

@@ -51,6 +51,12 @@ final class DemoCommand extends AppCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (length != null && killAfter != null && killAfter.compareTo(length) > 0) {
+      throw usageError(
+          new IllegalArgumentException(
+              "kill-commander-after: '%s' is not usable; accepted: a duration up to --for, which is %s"
+                  .formatted(DurationText.format(killAfter), DurationText.format(length))));
+    }
     Demo demo =
         json ? Demo.asJson(out(), err(), length, killAfter) : Demo.asText(out(), length, killAfter);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted(demo), "interrupted"));

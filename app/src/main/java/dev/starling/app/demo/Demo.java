@@ -188,7 +188,7 @@ public final class Demo {
           int entities = Agreement.expectedEntities(jvmNodes);
           report.note("every JVM node shows all %d entities".formatted(entities));
         }
-      } while (!isOver(beginNanos, length));
+      } while (!isOver(beginNanos, timeLimit()));
     }
     if (problems.isEmpty()) {
       agreement = Agreement.of(running(), Agreement.expectedEntities(jvmNodes));
@@ -203,6 +203,12 @@ public final class Demo {
         problems.add("the demo ended before the commander was killed");
       }
     }
+  }
+
+  /** Returns the run time. The demo runs longer if the nodes are not ready for the kill yet. */
+  private @Nullable Duration timeLimit() {
+    boolean isKillPending = killAfter != null && killed == null;
+    return length != null && isKillPending ? length.plus(START_TIMEOUT) : length;
   }
 
   private List<JvmNode> running() {

@@ -52,6 +52,13 @@ class UsageErrorsTest {
         Run.of("node", option, value));
   }
 
+  @Test
+  void theDemoCannotKillTheCommanderAfterItsEnd() {
+    assertUsageError(
+        "starling demo: --kill-commander-after: '6s' is not usable; accepted: a duration up to --for, which is 5s",
+        Run.of("demo", "--for", "5s", "--kill-commander-after", "6s"));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
