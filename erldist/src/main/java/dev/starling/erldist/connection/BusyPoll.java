@@ -16,6 +16,10 @@ import java.util.function.LongSupplier;
  * spends almost no CPU time on polling, even if each of them is followed by quick answers. On a
  * busy machine, a {@link PollingPause} suspends the polling.
  *
+ * <p>The loop yields between polls, because the next event may come from a thread that waits for
+ * this processor. But a yield delays an event that arrives meanwhile. So while only sockets end the
+ * waits, and do so quickly, the loop yields only once in the first {@link #QUICK_NANOS} of a wait.
+ *
  * <p>Each event loop needs an instance of its own.
  */
 final class BusyPoll implements SelectStrategy {
@@ -27,7 +31,13 @@ final class BusyPoll implements SelectStrategy {
 
   static final int MAX_SLEEPS = 64;
 
+  /** More than the round trip to a peer on the same host that polls, too. */
+  static final long QUICK_NANOS = 50_000;
+
+  static final int ENOUGH_QUICK_ANSWERS = 16;
+
   private final LongSupplier nanoClock;
+  private final Runnable yielder;
   private final PollingPause pause;
   private boolean spinning;
   private long spinningSinceNanos;
@@ -35,12 +45,17 @@ final class BusyPoll implements SelectStrategy {
   private int sleeps;
   private int hitsInARow;
 
+  /** Number of consecutive waits that ended quickly and without {@link #ranOtherTask}. */
+  private int quickAnswers;
+
+  @SuppressWarnings("ThreadPriorityCheck") // Yielding only affects how fast events are found.
   BusyPoll() {
-    this(System::nanoTime);
+    this(System::nanoTime, Thread::yield);
   }
 
-  BusyPoll(LongSupplier nanoClock) {
+  BusyPoll(LongSupplier nanoClock, Runnable yielder) {
     this.nanoClock = nanoClock;
+    this.yielder = yielder;
     this.pause = new PollingPause(nanoClock.getAsLong());
   }
 
@@ -54,6 +69,7 @@ final class BusyPoll implements SelectStrategy {
     if (ready > 0 || hasTasks) {
       if (spinning) {
         spinning = false;
+        quickAnswers = hasTasks ? 0 : Math.min(quickAnswers + 1, ENOUGH_QUICK_ANSWERS);
         hitsInARow++;
         if (hitsInARow >= MAX_SLEEPS) {
           sleepsAfterMiss = 1;
@@ -64,7 +80,11 @@ final class BusyPoll implements SelectStrategy {
     return spin(nanoClock.getAsLong());
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // Yielding only affects how fast events are found.
+  /** The loop has run a task that no socket event caused, so another thread may be active. */
+  void ranOtherTask() {
+    quickAnswers = 0;
+  }
+
   private int spin(long nowNanos) {
     if (!pause.isOver(nowNanos)) {
       spinning = false;
@@ -76,12 +96,16 @@ final class BusyPoll implements SelectStrategy {
     } else if (nowNanos - spinningSinceNanos >= SPIN_NANOS) {
       spinning = false;
       hitsInARow = 0;
+      quickAnswers = 0;
       sleeps = sleepsAfterMiss;
       sleepsAfterMiss = Math.min(2 * sleepsAfterMiss, MAX_SLEEPS);
       return SelectStrategy.SELECT;
+    } else if (nowNanos - spinningSinceNanos >= QUICK_NANOS) {
+      quickAnswers = 0;
+    } else if (quickAnswers == ENOUGH_QUICK_ANSWERS) {
+      return SelectStrategy.CONTINUE;
     }
-    // The event may have to come from a thread that waits for this processor.
-    Thread.yield();
+    yielder.run();
     pause.yielded(nowNanos, nanoClock.getAsLong());
     return SelectStrategy.CONTINUE;
   }

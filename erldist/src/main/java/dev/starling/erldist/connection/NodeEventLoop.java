@@ -17,25 +17,28 @@ import org.jspecify.annotations.Nullable;
 final class NodeEventLoop extends SingleThreadIoEventLoop {
   private static final long MIN_TURN_NANOS = 2_000_000;
 
+  private final BusyPoll polling;
+
   /** Duration of the last I/O phase; 0 if no task was waiting when it began. */
   private long socketNanos;
 
+  private boolean hadSocketEvents;
   private boolean limited;
   private long deadlineNanos;
 
-  NodeEventLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers) {
+  NodeEventLoop(
+      IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers, BusyPoll polling) {
     super(group, executor, handlers);
+    this.polling = polling;
   }
 
   @Override
   protected int runIo() {
-    if (!hasTasks()) {
-      socketNanos = 0; // The loop may sleep now, which does not count as work.
-      return super.runIo();
-    }
-    long start = System.nanoTime();
+    boolean maySleep = !hasTasks(); // Sleeping does not count as work.
+    long start = maySleep ? 0 : System.nanoTime();
     int handled = super.runIo();
-    socketNanos = System.nanoTime() - start;
+    socketNanos = maySleep ? 0 : System.nanoTime() - start;
+    hadSocketEvents = handled > 0;
     return handled;
   }
 
@@ -45,7 +48,11 @@ final class NodeEventLoop extends SingleThreadIoEventLoop {
     limited = true;
     deadlineNanos = System.nanoTime() + Math.max(MIN_TURN_NANOS, socketNanos);
     try {
-      return super.runAllTasks(timeoutNanos);
+      boolean ran = super.runAllTasks(timeoutNanos);
+      if (ran && !hadSocketEvents) {
+        polling.ranOtherTask();
+      }
+      return ran;
     } finally {
       limited = false;
     }

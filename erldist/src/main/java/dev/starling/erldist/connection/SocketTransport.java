@@ -9,6 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SelectStrategy;
 import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
@@ -103,29 +104,30 @@ public enum SocketTransport {
    * Uses busy polling only with several processors. On a single one, the polling thread would keep
    * other threads from producing the events it waits for.
    */
-  private static SelectStrategyFactory selectStrategy() {
+  private static SelectStrategy selectStrategy(BusyPoll polling) {
     return Runtime.getRuntime().availableProcessors() > 1
-        ? BusyPoll::new
-        : DefaultSelectStrategyFactory.INSTANCE;
+        ? polling
+        : DefaultSelectStrategyFactory.INSTANCE.newSelectStrategy();
   }
 
   /** Returns the factory for event loops of this transport. */
   public IoHandlerFactory handlerFactory() {
-    return handlerFactory(selectStrategy());
+    return handlerFactory(() -> selectStrategy(new BusyPoll()));
   }
 
   abstract IoHandlerFactory handlerFactory(SelectStrategyFactory strategy);
 
   /** Returns a group with the one event loop of a node. The caller has to shut it down. */
   public MultiThreadIoEventLoopGroup newNodeLoop() {
-    TakingTurns turns = new TakingTurns(selectStrategy().newSelectStrategy());
+    BusyPoll polling = new BusyPoll();
+    TakingTurns turns = new TakingTurns(selectStrategy(polling));
     MultiThreadIoEventLoopGroup group =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("erl-node"), handlerFactory(() -> turns)) {
           @Override
           protected IoEventLoop newChild(
               Executor executor, IoHandlerFactory handlers, Object... arguments) {
-            return new NodeEventLoop(this, executor, handlers);
+            return new NodeEventLoop(this, executor, handlers, polling);
           }
         };
     group.terminationFuture().addListener(ended -> turns.close());

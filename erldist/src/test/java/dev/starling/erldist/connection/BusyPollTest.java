@@ -4,13 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.netty.channel.SelectStrategy;
+import io.netty.channel.nio.NioIoHandler;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class BusyPollTest {
   private long nowNanos;
   private long nanosPerReading = 1_000;
-  private final BusyPoll busyPoll = new BusyPoll(() -> nowNanos += nanosPerReading);
+  private int yields;
+  private final BusyPoll busyPoll = new BusyPoll(() -> nowNanos += nanosPerReading, () -> yields++);
   private int ready;
 
   private int next(boolean hasTasks) throws Exception {
@@ -71,6 +74,62 @@ class BusyPollTest {
 
     nowNanos += Duration.ofSeconds(1).toNanos();
     assertEquals(SelectStrategy.CONTINUE, next(false));
+  }
+
+  @Test
+  void yieldsOnlyOnceInEachWaitWhileSocketsAnswerQuickly() throws Exception {
+    for (int i = 0; i < BusyPoll.ENOUGH_QUICK_ANSWERS; i++) {
+      assertEquals(5, yieldsUntilAnswerAfter(5));
+    }
+    assertEquals(1, yieldsUntilAnswerAfter(5));
+    assertEquals(1, yieldsUntilAnswerAfter(5));
+  }
+
+  @Test
+  void yieldsAfterEachPollAgainWhenAnAnswerIsLate() throws Exception {
+    receiveQuickAnswers();
+    nanosPerReading = BusyPoll.QUICK_NANOS / 2;
+    assertEquals(3, yieldsUntilAnswerAfter(3));
+
+    nanosPerReading = 1_000;
+    assertEquals(5, yieldsUntilAnswerAfter(5));
+  }
+
+  @Test
+  void yieldsAfterEachPollAgainWhenAnotherThreadSubmitsATask() throws Exception {
+    receiveQuickAnswers();
+    NodeEventLoop loop =
+        new NodeEventLoop(
+            null, task -> new Thread(task).start(), NioIoHandler.newFactory(), busyPoll);
+    loop.submit(() -> {}).sync();
+    loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+    assertEquals(5, yieldsUntilAnswerAfter(5));
+  }
+
+  @Test
+  void yieldsAfterEachPollAgainWhenATaskEndsAWait() throws Exception {
+    receiveQuickAnswers();
+    next(false);
+    next(true);
+    assertEquals(5, yieldsUntilAnswerAfter(5));
+  }
+
+  private void receiveQuickAnswers() throws Exception {
+    for (int i = 0; i < BusyPoll.ENOUGH_QUICK_ANSWERS; i++) {
+      yieldsUntilAnswerAfter(1);
+    }
+  }
+
+  /** Returns the number of yields in a wait that a socket ends after this many empty polls. */
+  private int yieldsUntilAnswerAfter(int polls) throws Exception {
+    yields = 0;
+    for (int i = 0; i < polls; i++) {
+      assertEquals(SelectStrategy.CONTINUE, next(false));
+    }
+    ready = 1;
+    assertEquals(1, next(false));
+    ready = 0;
+    return yields;
   }
 
   @Test
