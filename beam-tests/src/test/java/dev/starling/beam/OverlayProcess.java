@@ -171,15 +171,22 @@ final class OverlayProcess implements AutoCloseable {
       process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
       process.getOutputStream().flush();
     } catch (IOException e) {
-      throw new AssertionError(name + " has ended; output:\n" + output.text(), e);
+      throw failure(line, e);
     }
+  }
+
+  /** Includes the exit status, because a process that a signal kills prints nothing. */
+  private AssertionError failure(String command, Exception cause) {
+    String state = process.isAlive() ? "still running" : "exit status " + process.exitValue();
+    return new AssertionError(
+        name + ", " + command + "; " + state + "; output:\n" + output.text(), cause);
   }
 
   private <T> T result(String command, CompletableFuture<T> answer) {
     try {
       return answer.get(BOUND.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new AssertionError(name + ", " + command + "; output:\n" + output.text(), e);
+      throw failure(command, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError(e);
