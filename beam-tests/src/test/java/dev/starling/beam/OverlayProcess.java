@@ -175,7 +175,7 @@ final class OverlayProcess implements AutoCloseable {
     }
   }
 
-  /** Includes the exit status, because a process that a signal kills prints nothing. */
+  /** Describes a failed command. Adds the exit status, because a killed process prints nothing. */
   private AssertionError failure(String command, Exception cause) {
     String state = process.isAlive() ? "still running" : "exit status " + process.exitValue();
     return new AssertionError(
