@@ -24,7 +24,7 @@ public record OverlayKey(OverlayKind kind, String id) implements Comparable<Over
   /** Includes everything that an entry takes beside its value. */
   @Override
   public long heapBytes() {
-    long idBytes = ValueMemory.bytes(id);
+    long idBytes = ValueSize.heapBytes(id);
     return ENTRY_BYTES + idBytes + (SharedKey.isShared(this) ? INDEX_BYTES + idBytes : 0);
   }
 

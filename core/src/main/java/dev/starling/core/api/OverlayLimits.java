@@ -1,7 +1,6 @@
 package dev.starling.core.api;
 
 import dev.starling.core.api.OverlayException.Reason;
-import java.util.List;
 
 /**
  * Limits on the ids and values of the shared state. All nodes must have the same limits, since they
@@ -47,8 +46,13 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
    *     with {@link Reason#BAD_VALUE} if it contains text that is not valid Unicode
    */
   public void checkValue(Value value) {
-    long bytes = size(value, 0, maxDepth);
-    remember(value, bytes);
+    ValueSize size = ValueSize.of(value);
+    int deepest = Math.min(maxDepth, ValueSize.MAX_DEPTH);
+    if (size.depth > deepest) {
+      throw new OverlayException(
+          Reason.TOO_LARGE, "a value is nested at most " + deepest + " deep, this one is deeper");
+    }
+    long bytes = wireBytes(size);
     if (bytes > maxValueBytes) {
       throw new OverlayException(
           Reason.TOO_LARGE,
@@ -58,77 +62,29 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
 
   /** Returns the approximate size of a value in the external term format, in bytes. */
   public static long size(Value value) {
-    if (value instanceof Value.Dictionary map && map.sorted().wireBytes > 0) {
-      return map.sorted().wireBytes;
-    }
-    long bytes = size(value, 0, Integer.MAX_VALUE);
-    remember(value, bytes);
-    return bytes;
+    return wireBytes(ValueSize.of(value));
   }
 
-  private static void remember(Value value, long bytes) {
-    if (value instanceof Value.Dictionary map && bytes <= Integer.MAX_VALUE) {
-      map.sorted().wireBytes = (int) bytes;
-    }
-  }
-
-  private static long size(Value value, int depth, int maxDepth) {
-    if (depth > maxDepth) {
-      throw new OverlayException(
-          Reason.TOO_LARGE, "a value is nested at most " + maxDepth + " deep, this one is deeper");
-    }
-    if (value instanceof Value.Text text) {
-      return 5L + checkedUtf8(text.value());
-    } else if (value instanceof Value.Symbol symbol) {
-      return 3L + checkedUtf8(symbol.name());
-    } else if (value instanceof Value.Bytes bytes) {
-      return 16L + bytes.length();
-    } else if (value instanceof Value.Int integer) {
-      return 7L + integer.value().bitLength() / 8;
-    } else if (value instanceof Value.Real) {
-      return 9;
-    } else if (value instanceof Value.Sequence list) {
-      return 6 + sizeOfAll(list.elements(), depth + 1, maxDepth);
-    } else if (value instanceof Value.Tuple tuple) {
-      return 5 + sizeOfAll(tuple.elements(), depth + 1, maxDepth);
-    } else if (value instanceof Value.Dictionary map) {
-      long bytes = 5;
-      SortedEntries entries = map.sorted();
-      for (int i = 0; i < entries.size(); i++) {
-        bytes += size(entries.keyAt(i), depth + 1, maxDepth);
-        bytes += size(entries.valueAt(i), depth + 1, maxDepth);
-      }
-      return bytes;
-    }
-    return 7;
-  }
-
-  private static long sizeOfAll(List<Value> values, int depth, int maxDepth) {
-    long bytes = 0;
-    for (Value value : values) {
-      bytes += size(value, depth, maxDepth);
-    }
-    return bytes;
-  }
-
-  private static int checkedUtf8(String text) {
-    int bytes = utf8Length(text);
-    if (bytes < 0) {
+  private static long wireBytes(ValueSize size) {
+    if (size.invalidText) {
       throw new OverlayException(
           Reason.BAD_VALUE, "text is Unicode; a value has half of a surrogate pair");
     }
-    return bytes;
+    return size.wireBytes;
   }
 
   /** Returns the length in bytes of UTF-8; -1 if the text is not valid Unicode. */
   static int utf8Length(String text) {
     int bytes = 0;
-    for (int i = 0; i < text.length(); i++) {
+    int length = text.length();
+    for (int i = 0; i < length; i++) {
       char c = text.charAt(i);
-      if (!Character.isSurrogate(c)) {
-        bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
+      if (c < 0x80) {
+        bytes++;
+      } else if (!Character.isSurrogate(c)) {
+        bytes += c < 0x800 ? 2 : 3;
       } else if (Character.isHighSurrogate(c)
-          && i + 1 < text.length()
+          && i + 1 < length
           && Character.isLowSurrogate(text.charAt(i + 1))) {
         bytes += 4;
         i++;

@@ -2,13 +2,11 @@ package dev.starling.core.api;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,21 +15,14 @@ import org.jspecify.annotations.Nullable;
  * code, which makes each look-up linear.
  */
 final class SortedEntries extends AbstractMap<Value, Value> implements Comparable<SortedEntries> {
-  private static final int FEW_KEYS = 16;
-
-  private final Value[] keys;
+  private final MapKeys keySet;
   private final Value[] values;
 
-  /** Indices into {@link #keys}, sorted by key. */
-  private final int[] byKey;
-
-  /**
-   * Sizes in bytes, 0 until they are known. Each write is measured several times on its way through
-   * a node. Threads may race, since all compute the same numbers.
-   */
-  int wireBytes;
-
-  int heapBytes;
+  // The ValueSize of this map. Each write needs it several times on its way through a node.
+  final int wireBytes;
+  final int heapBytes;
+  final short depth;
+  final boolean invalidText;
 
   /**
    * Creates a map of {@code keys[i]} to {@code values[i]}. Keeps both arrays, so the caller must
@@ -40,43 +31,13 @@ final class SortedEntries extends AbstractMap<Value, Value> implements Comparabl
    * @throws IllegalArgumentException if there is a duplicate key
    */
   SortedEntries(Value[] keys, Value[] values) {
-    this.keys = keys;
+    this.keySet = MapKeys.of(keys);
     this.values = values;
-    this.byKey = keys.length <= FEW_KEYS ? sortFew(keys) : sortMany(keys);
-    for (int i = 1; i < byKey.length; i++) {
-      if (ValueOrder.compare(keys[byKey[i - 1]], keys[byKey[i]]) == 0) {
-        throw new IllegalArgumentException("a map has a key twice: " + abridged(keys[byKey[i]]));
-      }
-    }
-  }
-
-  /** Sorts by insertion, which takes one pass if the keys arrive in order. */
-  private static int[] sortFew(Value[] keys) {
-    int[] order = new int[keys.length];
-    for (int next = 0; next < keys.length; next++) {
-      int at = next;
-      for (; at > 0 && ValueOrder.compare(keys[order[at - 1]], keys[next]) > 0; at--) {
-        order[at] = order[at - 1];
-      }
-      order[at] = next;
-    }
-    return order;
-  }
-
-  private static int[] sortMany(Value[] keys) {
-    return IntStream.range(0, keys.length)
-        .boxed()
-        .sorted(Comparator.comparing(index -> keys[index], ValueOrder::compare))
-        .mapToInt(Integer::intValue)
-        .toArray();
-  }
-
-  Value keyAt(int index) {
-    return keys[index];
-  }
-
-  Value valueAt(int index) {
-    return values[index];
+    ValueSize size = keySet.sizeWithoutValues.plus(values);
+    this.wireBytes = (int) Math.min(size.wireBytes, Integer.MAX_VALUE);
+    this.heapBytes = (int) Math.min(size.heapBytes, Integer.MAX_VALUE);
+    this.depth = (short) Math.min(size.depth, Short.MAX_VALUE);
+    this.invalidText = size.invalidText;
   }
 
   static SortedEntries copyOf(Map<Value, Value> entries) {
@@ -87,63 +48,50 @@ final class SortedEntries extends AbstractMap<Value, Value> implements Comparabl
     Value[] values = new Value[keys.length];
     int next = 0;
     for (Entry<Value, Value> entry : entries.entrySet()) {
-      keys[next] = Objects.requireNonNull(entry.getKey(), "a key is null");
-      values[next++] = Objects.requireNonNull(entry.getValue(), "a value is null");
+      keys[next] = entry.getKey();
+      values[next++] = entry.getValue();
     }
     return new SortedEntries(keys, values);
   }
 
-  private static String abridged(Value key) {
-    String text = key.toString();
-    return text.length() <= 100 ? text : text.substring(0, 100) + "…";
-  }
-
-  private int indexOf(@Nullable Object key) {
-    if (!(key instanceof Value wanted)) {
-      return -1;
-    }
-    int low = 0;
-    int high = byKey.length - 1;
-    while (low <= high) {
-      int middle = (low + high) >>> 1;
-      int order = ValueOrder.compare(keys[byKey[middle]], wanted);
-      if (order == 0) {
-        return byKey[middle];
-      }
-      if (order < 0) {
-        low = middle + 1;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return -1;
-  }
-
   @Override
   public @Nullable Value get(@Nullable Object key) {
-    int index = indexOf(key);
+    int index = keySet.indexOf(key);
     return index < 0 ? null : values[index];
   }
 
   @Override
   public boolean containsKey(@Nullable Object key) {
-    return indexOf(key) >= 0;
+    return keySet.indexOf(key) >= 0;
   }
 
   @Override
   public int size() {
-    return keys.length;
+    return values.length;
+  }
+
+  @Override
+  public Set<Value> keySet() {
+    return keySet;
+  }
+
+  @Override
+  public void forEach(BiConsumer<? super Value, ? super Value> action) {
+    for (int i = 0; i < values.length; i++) {
+      action.accept(keySet.keys[i], values[i]);
+    }
   }
 
   /** Compares by size, then by the sorted keys, then by their values. */
   @Override
   public int compareTo(SortedEntries that) {
-    int order = Integer.compare(keys.length, that.keys.length);
-    for (int i = 0; order == 0 && i < keys.length; i++) {
-      order = ValueOrder.compare(keys[byKey[i]], that.keys[that.byKey[i]]);
+    int order = Integer.compare(values.length, that.values.length);
+    for (int i = 0; order == 0 && i < values.length; i++) {
+      order =
+          ValueOrder.compare(keySet.keys[keySet.byKey[i]], that.keySet.keys[that.keySet.byKey[i]]);
     }
-    for (int i = 0; order == 0 && i < keys.length; i++) {
-      order = ValueOrder.compare(values[byKey[i]], that.values[that.byKey[i]]);
+    for (int i = 0; order == 0 && i < values.length; i++) {
+      order = ValueOrder.compare(values[keySet.byKey[i]], that.values[that.keySet.byKey[i]]);
     }
     return order;
   }
@@ -164,7 +112,7 @@ final class SortedEntries extends AbstractMap<Value, Value> implements Comparabl
     return new AbstractSet<>() {
       @Override
       public int size() {
-        return keys.length;
+        return values.length;
       }
 
       @Override
@@ -181,15 +129,15 @@ final class SortedEntries extends AbstractMap<Value, Value> implements Comparabl
 
           @Override
           public boolean hasNext() {
-            return next < keys.length;
+            return next < values.length;
           }
 
           @Override
           public Entry<Value, Value> next() {
-            if (next >= keys.length) {
+            if (next >= values.length) {
               throw new NoSuchElementException();
             }
-            Entry<Value, Value> entry = Map.entry(keys[next], values[next]);
+            Entry<Value, Value> entry = Map.entry(keySet.keys[next], values[next]);
             next++;
             return entry;
           }

@@ -128,7 +128,8 @@ public sealed interface Value extends ValueReader {
           "a map has a value for each key, got " + keys.size() + " and " + values.size());
     }
     return new Dictionary(
-        new SortedEntries(keys.toArray(new Value[0]), values.toArray(new Value[0])));
+        new SortedEntries(
+            keys.toArray(new Value[keys.size()]), values.toArray(new Value[values.size()])));
   }
 
   /** The absence of a value; the atom {@code nil} in Erlang, null in JSON. */
@@ -226,7 +227,7 @@ public sealed interface Value extends ValueReader {
 
     @Override
     public long heapBytes() {
-      return ValueMemory.bytes(this);
+      return sorted().heapBytes;
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Replica;
 import java.lang.ref.Reference;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
@@ -42,10 +43,11 @@ class EntryMemoryTest {
   /** The sizes in {@code docs/limits.md}. */
   @Test
   void entriesTakeAsMuchMemoryAsDocumented() {
-    check(500, i -> mapKey(i), i -> entry(Value.of(i)));
-    check(850, i -> mapKey(i), i -> entry(Value.from(new Price("EUR", i))));
-    check(800, i -> mapKey(i), i -> new SharedEntry(Value.of(i), 1_000_000).toStored());
+    check(400, 550, i -> mapKey(i), i -> entry(Value.of(i)));
+    check(550, 850, i -> mapKey(i), i -> entry(Value.from(new Price("EUR", i))));
+    check(600, 700, i -> mapKey(i), i -> new SharedEntry(Value.of(i), 1_000_000).toStored());
     check(
+        500,
         800,
         i -> new OverlayKey(OverlayKind.ENTITY, "unit_" + i),
         i ->
@@ -56,6 +58,26 @@ class EntryMemoryTest {
                     "status", Value.atom("active"),
                     "name", Value.of("unit " + i))));
   }
+
+  /** The estimate must protect the heap even if no two maps can share their field names. */
+  @Test
+  void theEstimateHoldsForUniqueNames() {
+    for (int fields : new int[] {1, 4}) {
+      Size size = measure(i -> mapKey(i), i -> withUniqueNames(i, fields));
+      assertEquals(size.measured, size.estimated, ERROR * size.measured);
+    }
+  }
+
+  private static Value.Dictionary withUniqueNames(int entry, int fields) {
+    Map<String, Value> values = new HashMap<>();
+    for (int i = 0; i < fields; i++) {
+      values.put(entry + "." + i, Value.of(entry));
+    }
+    return entry(Value.map(values));
+  }
+
+  /** Bytes for each entry. */
+  private record Size(double measured, double estimated) {}
 
   record Price(String currency, long cents) {}
 
@@ -68,12 +90,18 @@ class EntryMemoryTest {
   }
 
   private static void check(
-      int documented, IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value) {
+      int onHeap, int counted, IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value) {
+    Size size = measure(key, value);
+    assertEquals(onHeap, size.measured, ERROR * size.measured);
+    assertEquals(counted, size.estimated, ERROR * size.estimated);
+  }
+
+  private static Size measure(IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value) {
     SharedIndex index = new SharedIndex();
     TacticalOverlay overlay = start(index);
     for (int i = 0; i < ENTRIES; i++) {
       OverlayKey place = key.apply(i);
-      // As received from another node, which shares nothing with other values.
+      // As received from another node, which shares only field names with other values.
       Value received = ValueCodec.fromExactTerm(ValueCodec.toExactTerm(value.apply(i)));
       overlay.put(
           new Now(i, 1_800_000_000_000L),
@@ -89,8 +117,7 @@ class EntryMemoryTest {
     index = null;
     overlay = null;
     double measured = (double) (with - usedBytes()) / ENTRIES;
-    assertEquals(measured, estimated, ERROR * measured);
-    assertEquals(documented, measured, ERROR * measured);
+    return new Size(measured, estimated);
   }
 
   private static TacticalOverlay start(SharedIndex index) {
