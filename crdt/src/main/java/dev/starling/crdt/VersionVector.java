@@ -79,12 +79,12 @@ public final class VersionVector {
     }
     Replica[] known = Arrays.copyOf(given, size);
     Arrays.sort(known);
-    VersionVector result =
-        new VersionVector(
-            known,
-            Arrays.stream(known)
-                .mapToLong(replica -> counters.getOrDefault(replica, 0L))
-                .toArray());
+    long[] sorted = new long[size];
+    Arrays.setAll(sorted, i -> counters.getOrDefault(known[i], 0L));
+    VersionVector result = new VersionVector(known, sorted);
+    if (retired.isEmpty()) {
+      return result;
+    }
     Replica[] last =
         retired.entrySet().stream()
             .map(entry -> Replica.of(entry.getKey(), entry.getValue()))

@@ -12,7 +12,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +83,7 @@ final class DeltaLog {
    * For each replica, the deltas that contained its changes first, by the counter of the last of
    * these changes. The log has no gaps after the first one.
    */
-  private final Map<Replica, TreeMap<Long, Kept>> byReplica = new HashMap<>();
+  private final Map<Replica, CounterIndex<Kept>> byReplica = new HashMap<>();
 
   /** Caches the latest batches, so that members that lack the same changes can share them. */
   private final Deque<Combined> shared = new ArrayDeque<>();
@@ -115,7 +114,9 @@ final class DeltaLog {
     heapBytes += entry.heapBytes;
     for (Delta.Span span : delta.spans()) {
       if (span.upTo() > before.get(span.replica())) {
-        byReplica.computeIfAbsent(span.replica(), r -> new TreeMap<>()).put(span.upTo(), entry);
+        byReplica
+            .computeIfAbsent(span.replica(), r -> new CounterIndex<>())
+            .add(span.upTo(), entry);
       }
     }
     while (kept.size() > maxRecords || heapBytes > maxBytes) {
@@ -129,9 +130,12 @@ final class DeltaLog {
     oldest.next = null;
     heapBytes -= oldest.heapBytes;
     for (Delta.Span span : oldest.delta.spans()) {
-      TreeMap<Long, Kept> ofReplica = byReplica.get(span.replica());
-      if (ofReplica != null && ofReplica.remove(span.upTo(), oldest) && ofReplica.isEmpty()) {
-        byReplica.remove(span.replica());
+      CounterIndex<Kept> ofReplica = byReplica.get(span.replica());
+      if (ofReplica != null) {
+        ofReplica.removeIfOldest(oldest);
+        if (ofReplica.isEmpty()) {
+          byReplica.remove(span.replica());
+        }
       }
     }
   }
@@ -225,14 +229,14 @@ final class DeltaLog {
 
   /** Returns the first delta with that change, or null if it is no longer in the log. */
   private @Nullable Kept find(Replica replica, long counter) {
-    TreeMap<Long, Kept> ofReplica = byReplica.get(replica);
-    Map.Entry<Long, Kept> entry = ofReplica == null ? null : ofReplica.ceilingEntry(counter);
+    CounterIndex<Kept> ofReplica = byReplica.get(replica);
+    Kept entry = ofReplica == null ? null : ofReplica.ceiling(counter);
     if (entry == null) {
       return null;
     }
-    for (Delta.Span span : entry.getValue().delta.spans()) {
+    for (Delta.Span span : entry.delta.spans()) {
       if (span.replica().equals(replica) && span.after() < counter && counter <= span.upTo()) {
-        return entry.getValue();
+        return entry;
       }
     }
     return null;

@@ -6,7 +6,6 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.crdt.Delta;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -174,9 +173,7 @@ final class DeltaSender {
     }
     peer.expect(delta, replica.vector());
     peer.sentNanos = now.nanos();
-    List<OverlayMessage.RemainingLife> lives = new ArrayList<>(0);
-    delta.entries().forEach(entry -> lives.addAll(replica.expiry.lives(now, entry.writes())));
-    sendLives(peer.node, lives);
+    sendLives(peer.node, replica.expiry.lives(now, delta));
     effects.send(peer.node, new OverlayMessage.Changes(++peer.number, batch.more(), delta));
     return true;
   }

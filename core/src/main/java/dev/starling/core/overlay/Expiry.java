@@ -7,6 +7,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Delta;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
@@ -201,6 +202,15 @@ final class Expiry {
       if (deadline != null && deadline.stamp == write.stamp() && !deadline.estimated) {
         lives.add(life(now, deadline));
       }
+    }
+    return lives;
+  }
+
+  /** Returns the same for all writes of a delta. */
+  List<RemainingLife> lives(Now now, Delta<OverlayKey, Value.Dictionary> delta) {
+    List<RemainingLife> lives = new ArrayList<>();
+    if (!deadlines.isEmpty()) {
+      delta.entries().forEach(entry -> lives.addAll(lives(now, entry.writes())));
     }
     return lives;
   }

@@ -27,6 +27,9 @@ final class Fanout {
   /** The sorted names of all members, including this node. */
   private final List<String> ring = new ArrayList<>();
 
+  /** The same without this node. Null until it is needed. */
+  private @Nullable List<String> others;
+
   private @Nullable ForwardingTree tree;
 
   /** Null until a change has to be forwarded along the current tree. */
@@ -53,11 +56,13 @@ final class Fanout {
     int index = indexOf(peer);
     if (index < 0) {
       ring.add(-index - 1, peer);
+      others = null;
     }
   }
 
   void remove(String peer) {
     ring.remove(peer);
+    others = null;
   }
 
   /** Returns the members to which this node sends the changes of {@code origin}. */
@@ -120,8 +125,10 @@ final class Fanout {
   }
 
   private List<String> others() {
-    List<String> others = new ArrayList<>(ring);
-    others.remove(self);
+    if (others == null) {
+      others = new ArrayList<>(ring);
+      others.remove(self);
+    }
     return others;
   }
 

@@ -4,6 +4,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -15,6 +16,21 @@ final class HashRoom {
 
   HashRoom(CausalStore<OverlayKey, Value.Dictionary> store) {
     this.store = store;
+  }
+
+  /**
+   * Returns true if all keys fit. This is much faster than calling {@link #has} for each one, but
+   * it may return false although they fit, because it counts similar hash codes together.
+   */
+  static boolean surelyHas(Collection<OverlayKey> keys, CausalStore<OverlayKey, ?> store) {
+    int[] similar = new int[keys.size()];
+    for (OverlayKey key : keys) {
+      int atMost = ++similar[Math.floorMod(key.hashCode(), similar.length)];
+      if (store.keysWithSameHash(key) + atMost > OverlayLimits.MAX_KEYS_OF_A_HASH) {
+        return false;
+      }
+    }
+    return true;
   }
 
   boolean has(OverlayKey key) {

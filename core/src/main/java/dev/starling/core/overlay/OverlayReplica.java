@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -185,9 +184,8 @@ final class OverlayReplica {
         (key, value) -> {
           Change<OverlayKey, Value.Dictionary> change = change(key, value);
           if (change != null) {
-            Delta<OverlayKey, Value.Dictionary> delta = Delta.of(change);
-            deltas.add(delta);
-            staged = staged.apply(delta);
+            deltas.add(Delta.of(change));
+            staged = staged.apply(change);
           }
         });
     if (!unlimited) {
@@ -217,11 +215,9 @@ final class OverlayReplica {
     List<Delta<OverlayKey, Value.Dictionary>> deltas = waiting.remove();
     CausalStore<OverlayKey, Value.Dictionary> before = store;
     CausalStore<OverlayKey, Value.Dictionary> after = waiting.isEmpty() ? staged : before;
-    VersionVector vector = before.vector();
     for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
-      records.add(vector, delta);
+      records.add(before.vector(), delta);
       past.changed(delta);
-      vector = Objects.requireNonNull(delta.vectorAfter(vector), "staged in order");
       after = waiting.isEmpty() ? after : after.apply(delta);
     }
     setStore(after);

@@ -49,20 +49,32 @@ final class StoreLimits {
    */
   void check(
       Map<OverlayKey, Value.Dictionary> values, CausalStore<OverlayKey, Value.Dictionary> store) {
+    List<OverlayKey> keys = new ArrayList<>(values.size());
+    values.forEach(
+        (key, value) -> {
+          OverlayLimits.checkId(key.id());
+          limits.checkValue(value);
+          keys.add(key);
+        });
+    if (store.size() + keys.size() > limits.maxKeys() || !HashRoom.surelyHas(keys, store)) {
+      checkNewKeys(keys, store);
+    }
+  }
+
+  private void checkNewKeys(
+      List<OverlayKey> keys, CausalStore<OverlayKey, Value.Dictionary> store) {
     HashRoom room = new HashRoom(store);
     int size = store.size();
-    for (Map.Entry<OverlayKey, Value.Dictionary> entry : values.entrySet()) {
-      OverlayLimits.checkId(entry.getKey().id());
-      limits.checkValue(entry.getValue());
-      if (!room.has(entry.getKey())) {
+    for (OverlayKey key : keys) {
+      if (!room.has(key)) {
         throw new OverlayException(
             Reason.BAD_ID,
             "at most "
                 + OverlayLimits.MAX_KEYS_OF_A_HASH
                 + " ids may have the same hash code, and there are as many like "
-                + entry.getKey().id());
+                + key.id());
       }
-      size += store.get(entry.getKey()) == null ? 1 : 0;
+      size += store.get(key) == null ? 1 : 0;
     }
     if (size > limits.maxKeys() && size > store.size()) {
       throw new OverlayException(
@@ -115,6 +127,11 @@ final class StoreLimits {
   /** Returns a received delta without new keys that exceed the limit in {@link HashRoom}. */
   Delta<OverlayKey, Value.Dictionary> withoutCrowd(
       Delta<OverlayKey, Value.Dictionary> delta, CausalStore<OverlayKey, Value.Dictionary> store) {
+    List<OverlayKey> keys = new ArrayList<>(delta.entries().size());
+    delta.entries().forEach(entry -> keys.add(entry.key()));
+    if (HashRoom.surelyHas(keys, store)) {
+      return delta;
+    }
     HashRoom room = new HashRoom(store);
     List<Delta.Entry<OverlayKey, Value.Dictionary>> entries = new ArrayList<>();
     for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {

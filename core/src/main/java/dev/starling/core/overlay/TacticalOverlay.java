@@ -15,6 +15,7 @@ import dev.starling.core.port.Timed;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -133,7 +134,7 @@ public final class TacticalOverlay implements Timed {
    */
   public void put(
       Now now, OverlayKind kind, String id, Value.Dictionary value, WriteCallback outcome) {
-    putAll(now, Map.of(new OverlayKey(kind, id), value), outcome);
+    putAll(now, Collections.singletonMap(new OverlayKey(kind, id), value), outcome);
   }
 
   /**
