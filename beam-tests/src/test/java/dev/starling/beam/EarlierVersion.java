@@ -34,7 +34,7 @@ final class EarlierVersion {
   }
 
   /**
-   * Such a node does not announce {@code EXPIRY} and {@code COMPACT}, and neither sends nor accepts
+   * Such a node does not announce {@code EXPIRY} and {@code PACKED}, and neither sends nor accepts
    * their messages.
    */
   private static Path withoutLatestFeatures(Path directory) throws IOException {
@@ -45,7 +45,7 @@ final class EarlierVersion {
             directory,
             "message/Feature.java",
             "Arrays.stream(values())",
-            "Arrays.stream(values()).filter(feature -> feature != EXPIRY && feature != COMPACT)"));
+            "Arrays.stream(values()).filter(feature -> feature != EXPIRY && feature != PACKED)"));
     arguments.add(
         changed(
             directory,
@@ -59,7 +59,7 @@ final class EarlierVersion {
             "check.stamp(\"stamp\", life.stamp());",
             "check.range(\"unknown\", 0, 1, 1);",
             "check.delta(delta);",
-            "check.range(\"compact\", compact ? 0 : 1, 1, 1);"));
+            "check.range(\"packed\", packed ? 0 : 1, 1, 1);"));
     assertEquals(
         0,
         ToolProvider.getSystemJavaCompiler()

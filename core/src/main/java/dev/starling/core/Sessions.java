@@ -65,8 +65,8 @@ final class Sessions {
 
     /** Returns the shortest form of a message that the peer can read. */
     Message shortened(Message message) {
-      return message instanceof OverlayMessage.Changes changes && supports(Feature.COMPACT)
-          ? changes.compacted()
+      return message instanceof OverlayMessage.Changes changes && supports(Feature.PACKED)
+          ? changes.toPacked()
           : message;
     }
   }

@@ -67,7 +67,7 @@ class SwarmCoreTest {
                     "feature",
                     "overlay",
                     "expiry",
-                    "compact",
+                    "packed",
                     "summaries",
                     "comms",
                     "batches",

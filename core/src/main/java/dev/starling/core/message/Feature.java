@@ -15,8 +15,8 @@ public enum Feature {
   OVERLAY,
   /** Knows that entries of the shared state expire. Others keep them until they are removed. */
   EXPIRY,
-  /** Reads {@linkplain OverlayMessage.Changes#compact compact} changes. */
-  COMPACT,
+  /** Reads {@linkplain OverlayMessage.Changes#packed packed} changes. */
+  PACKED,
   /** Reads {@linkplain OverlayMessage.Summary summaries} of version vectors. */
   SUMMARIES,
   /** Receives and relays messages of users. */

@@ -131,19 +131,19 @@ public sealed interface OverlayMessage extends Message {
    * @param number number of this message on this connection; the receiver answers with {@link Ack}
    *     or {@link Nack}
    * @param more whether the sender has more changes for the receiver
-   * @param compact whether the names of fields are sent once, and not with each value; only for
-   *     receivers with {@link Feature#COMPACT}
+   * @param packed whether the delta may be sent as one binary instead of terms; only for receivers
+   *     with {@link Feature#PACKED}
    */
   record Changes(
-      long number, boolean more, Delta<OverlayKey, Value.Dictionary> delta, boolean compact)
+      long number, boolean more, Delta<OverlayKey, Value.Dictionary> delta, boolean packed)
       implements OverlayMessage {
     public Changes(long number, boolean more, Delta<OverlayKey, Value.Dictionary> delta) {
       this(number, more, delta, false);
     }
 
-    /** Returns the shortest form for a receiver with {@link Feature#COMPACT}. */
-    public Changes compacted() {
-      return delta.entries().size() > 1 ? new Changes(number, more, delta, true) : this;
+    /** Returns the shortest form for a receiver with {@link Feature#PACKED}. */
+    public Changes toPacked() {
+      return new Changes(number, more, delta, true);
     }
 
     @Override

@@ -38,7 +38,7 @@ final class MessageEncoder {
 
   private TupleTerm encodeChanges(Changes changes) {
     for (Converted each : deltas) {
-      if (each.changes.delta() == changes.delta() && each.changes.compact() == changes.compact()) {
+      if (each.changes.delta() == changes.delta() && each.changes.packed() == changes.packed()) {
         FieldWriter progress = new FieldWriter();
         OverlayCodec.putProgress(changes, progress);
         return MessageCodec.withFields(each.term, progress.toMap());

@@ -48,7 +48,7 @@ final class OverlayCodec {
    * Maximum number of replicas in the list of a received message, which usually has a few hundred.
    * Stored messages may have more: what this node has written, it must be able to read.
    */
-  private static final int MAX_REPLICAS = 10_000;
+  static final int MAX_REPLICAS = 10_000;
 
   static final List<MessageType<?>> TYPES =
       List.of(
@@ -87,16 +87,8 @@ final class OverlayCodec {
               OverlayMessage.Changes.class,
               "overlay_changes",
               Lane.STATE,
-              (changes, out) -> {
-                putProgress(changes, out);
-                new Writer(out, changes.compact()).putDelta(changes.delta());
-              },
-              in ->
-                  new OverlayMessage.Changes(
-                      in.integer("seq"),
-                      in.bool("more"),
-                      new Reader(in).delta(),
-                      in.get("fields") != null)),
+              OverlayCodec::putChanges,
+              OverlayCodec::readChanges),
           MessageType.of(
               OverlayMessage.Ack.class,
               "overlay_ack",
@@ -139,7 +131,7 @@ final class OverlayCodec {
                 out.put("from", Integer.toUnsignedLong(range.from()));
                 out.put("next", Integer.toUnsignedLong(range.next()));
                 putVector(out, range.vector());
-                new Writer(out, false).putRange(range);
+                new Writer(out).putRange(range);
               },
               in -> new Reader(in).range()),
           MessageType.of(
@@ -150,6 +142,25 @@ final class OverlayCodec {
               in -> new OverlayMessage.RemainingLives(readLives(in))));
 
   private OverlayCodec() {}
+
+  private static void putChanges(OverlayMessage.Changes changes, FieldWriter out) {
+    putProgress(changes, out);
+    Term packed = changes.packed() ? PackedWriter.pack(changes.delta()) : null;
+    if (packed == null) {
+      new Writer(out).putDelta(changes.delta());
+    } else {
+      out.put("packed", packed);
+    }
+  }
+
+  private static OverlayMessage.Changes readChanges(FieldReader in) throws FieldException {
+    Term packed = in.get("packed");
+    return new OverlayMessage.Changes(
+        in.integer("seq"),
+        in.bool("more"),
+        packed == null ? new Reader(in).delta() : PackedReader.unpack(packed, in.refusals),
+        packed != null);
+  }
 
   /** Writes the fields that differ between the receivers of one delta. */
   static void putProgress(OverlayMessage.Changes changes, FieldWriter out) {
@@ -250,16 +261,9 @@ final class OverlayCodec {
   private static final class Writer {
     private final FieldWriter out;
     private final Map<Replica, Integer> replicas = new LinkedHashMap<>();
-    private final @Nullable FieldNames names;
 
-    /**
-     * Creates a writer.
-     *
-     * @param compact whether values refer to a list of the names of their fields
-     */
-    Writer(FieldWriter out, boolean compact) {
+    Writer(FieldWriter out) {
       this.out = out;
-      this.names = compact ? new FieldNames() : null;
     }
 
     void putDelta(Delta<OverlayKey, Value.Dictionary> delta) {
@@ -285,9 +289,6 @@ final class OverlayCodec {
       }
       out.put("spans", new ListTerm(spans));
       out.put("entries", new ListTerm(entries));
-      if (names != null) {
-        out.put("fields", names.toTerm());
-      }
       putReplicas();
     }
 
@@ -328,7 +329,7 @@ final class OverlayCodec {
           index(write.dot().replica()),
           IntegerTerm.of(write.dot().counter()),
           IntegerTerm.of(write.stamp()),
-          names == null ? ValueCodec.toExactTerm(write.value()) : names.remove(write.value()));
+          ValueCodec.toExactTerm(write.value()));
     }
 
     private static Term kind(OverlayKey key) {
@@ -345,11 +346,9 @@ final class OverlayCodec {
     private final FieldReader in;
     private final WriteValidation refusals;
     private final List<Replica> replicas = new ArrayList<>();
-    private final @Nullable FieldNames names;
 
     Reader(FieldReader in) throws FieldException {
       this.in = in;
-      this.names = in.get("fields") == null ? null : new FieldNames(in.list("fields"));
       this.refusals = in.refusals;
       List<Term> listed = in.list("replicas");
       if (listed.size() > MAX_REPLICAS && !refusals.isStored()) {
@@ -434,8 +433,7 @@ final class OverlayCodec {
         Dot dot = new Dot(replica(write.get(0)), FieldReader.integer("counter", write.get(1)));
         long stamp = FieldReader.integer("stamp", write.get(2));
 
-        Value.Dictionary value =
-            key == null ? null : refusals.value(key.id(), stamp, write.get(3), names);
+        Value.Dictionary value = key == null ? null : refusals.value(key.id(), stamp, write.get(3));
         if (key != null && value != null) {
           writes.add(new Write<>(dot, stamp, key, value));
         }

@@ -179,10 +179,6 @@ public final class ValueCodec {
             + " is not a value; accepted: atoms, numbers, binaries, lists, tuples and maps");
   }
 
-  static List<Value> fromExactTerms(List<Term> terms) {
-    return fromTerms(terms, true);
-  }
-
   static List<Value> fromTerms(List<Term> terms) {
     return fromTerms(terms, false);
   }

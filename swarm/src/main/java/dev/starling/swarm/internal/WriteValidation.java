@@ -67,15 +67,19 @@ final class WriteValidation {
     return null;
   }
 
-  /**
-   * Reads a value. Returns null if it is invalid.
-   *
-   * @param names null unless the message lists the keys of its maps separately
-   */
-  Value.@Nullable Dictionary value(String id, long stamp, Term term, @Nullable FieldNames names)
-      throws FieldException {
+  /** Reads a value. Returns null if it is invalid. */
+  Value.@Nullable Dictionary value(String id, long stamp, Term term) {
     try {
-      Value read = names == null ? ValueCodec.fromExactTerm(term) : names.restore(term);
+      return value(id, stamp, ValueCodec.fromExactTerm(term));
+    } catch (IllegalArgumentException e) {
+      add("the value of " + id + ": " + e.getMessage());
+      return null;
+    }
+  }
+
+  /** Checks a value and its timestamp. Returns null if one of them is invalid. */
+  Value.@Nullable Dictionary value(String id, long stamp, Value read) {
+    try {
       if (stamp < 0 || stamp > HybridClock.MAX_STAMP) {
         add("the stamp of " + id + " is " + stamp + ", plausible is 0 to " + HybridClock.MAX_STAMP);
       } else if (read instanceof Value.Dictionary value) {

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal;
 import static dev.starling.swarm.internal.MessageCodecTest.assertMalformed;
 import static dev.starling.swarm.internal.MessageCodecTest.envelope;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,7 +53,9 @@ class OverlayCodecTest {
   private static Delta.Entry<OverlayKey, Value.Dictionary> moved(String id, long counter) {
     OverlayKey key = new OverlayKey(OverlayKind.ENTITY, id);
     Value.Dictionary value =
-        Value.map(Map.of("heading", Value.of((double) counter), "status", Value.of("active")));
+        Value.map(
+            List.of(Value.of("heading"), Value.of("status")),
+            List.of(Value.of((double) counter), Value.of("active")));
     return new Delta.Entry<>(
         key, List.of(), List.of(new Write<>(new Dot(A, counter), STAMP, key, value)));
   }
@@ -78,7 +81,7 @@ class OverlayCodecTest {
                               List.of(new Dot(A, 2)),
                               List.of()))))),
           Map.entry(
-              "overlay_changes_compact",
+              "overlay_changes_packed",
               new OverlayMessage.Changes(
                   4,
                   false,
@@ -132,6 +135,7 @@ class OverlayCodecTest {
       assertEquals(new MessageCodec.Known(message), MessageCodec.decode(term));
       entries.add(entries(term));
     }
+    assertInstanceOf(BinaryTerm.class, entries.get(0));
     assertSame(entries.get(0), entries.get(1));
   }
 
@@ -154,7 +158,8 @@ class OverlayCodecTest {
   }
 
   private static Term entries(TupleTerm message) {
-    return ((MapTerm) message.get(3)).get("entries");
+    MapTerm fields = (MapTerm) message.get(3);
+    return fields.get(fields.get("packed") == null ? "entries" : "packed");
   }
 
   @Test
@@ -171,9 +176,7 @@ class OverlayCodecTest {
     assertChange(
         "replica is no binary of at most 255", changes, "replicas", tuple(new byte[256], 1));
     assertChange("kind is none of", changes, "entries", entry("dragon", "x"));
-    Map<String, Object> compact = fields("overlay_changes_compact");
-    compact.put("kind", "overlay_changes");
-    assertChange("fields is no list", compact, "fields", tuple());
+    assertChange("packed is not a binary", changes, "packed", tuple());
     assertChange("counter", fields("overlay_state"), "vector", tuple(new byte[] {97}, 1, -1));
     assertMalformed(
         "next is not a 32-bit hash",
