@@ -12,6 +12,7 @@ import dev.starling.crdt.Delta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Decides which changes the store accepts.
@@ -53,7 +54,8 @@ final class StoreLimits {
     values.forEach(
         (key, value) -> {
           OverlayLimits.checkId(key.id());
-          limits.checkValue(value);
+          // Null would remove the entry.
+          limits.checkValue(Objects.requireNonNull(value, "a value must not be null"));
           keys.add(key);
         });
     if (store.size() + keys.size() > limits.maxKeys() || !HashRoom.surelyHas(keys, store)) {
