@@ -43,7 +43,8 @@ final class MapKeys extends AbstractSet<Value> {
   }
 
   /**
-   * Returns these keys. May keep the array, so the caller must not change it.
+   * Returns a cached or new instance for these keys. May keep the array, so the caller must not
+   * change it.
    *
    * @throws IllegalArgumentException if there is a duplicate key
    */
@@ -60,7 +61,9 @@ final class MapKeys extends AbstractSet<Value> {
     return shared;
   }
 
-  /** Only a few short names have a slot, which limits the memory of the cache. */
+  /**
+   * Returns the cache slot. To limit its memory, the cache accepts only small sets of short names.
+   */
   private static int slot(Value[] keys) {
     if (keys.length > FEW_KEYS) {
       return NOT_SHARED;

@@ -27,7 +27,7 @@ final class ValueSize {
 
   private static final long STRING_BYTES = 24;
 
-  /** Limits the recursion. Deeper values are refused everywhere, but they are measured first. */
+  /** Prevents a stack overflow, because a node measures a value before it checks its depth. */
   static final int MAX_DEPTH = 256;
 
   /** Approximate size in the external term format. */

@@ -27,7 +27,7 @@ final class Fanout {
   /** The sorted names of all members, including this node. */
   private final List<String> ring = new ArrayList<>();
 
-  /** The same without this node. Null until it is needed. */
+  /** Caches {@link #ring} without this node. Null after the members have changed. */
   private @Nullable List<String> others;
 
   private @Nullable ForwardingTree tree;

@@ -379,10 +379,9 @@ final class OverlayCodec {
           replaced.add(dot(FieldReader.tuple("replaced", dot, 2)));
         }
         List<Term> listed = FieldReader.list("writes", entry.get(3));
-        List<Write<OverlayKey, Value.Dictionary>> writes = writes(key, listed);
-        // If all writes of an entry are invalid, the values that they replace are kept.
-        if (key != null && (listed.isEmpty() || !writes.isEmpty())) {
-          entries.add(new Delta.Entry<>(key, replaced, writes));
+        var valid = WriteValidation.entry(key, replaced, writes(key, listed), listed.size());
+        if (valid != null) {
+          entries.add(valid);
         }
       }
       return new Delta<>(spans, entries);

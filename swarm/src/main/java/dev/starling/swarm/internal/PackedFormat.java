@@ -16,10 +16,12 @@ final class PackedFormat {
   /** Limits the time to find the field names of a map. */
   static final int MAX_NAME_LISTS = 32;
 
-  /** Limits how much a reference to field names can expand. */
+  /**
+   * Maximum length of a reusable field name. Keeps a small message from decoding to a huge value.
+   */
   static final int MAX_NAME_LENGTH = 64;
 
-  /** The position of a kind is its number on the wire. */
+  /** The format encodes a kind as its index in this list. */
   static final List<OverlayKind> KINDS =
       List.of(OverlayKind.ENTITY, OverlayKind.WAYPOINT, OverlayKind.ANNOTATION);
 

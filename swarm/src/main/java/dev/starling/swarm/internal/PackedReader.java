@@ -38,7 +38,7 @@ final class PackedReader {
   }
 
   /**
-   * Returns the delta without the writes that {@code refusals} rejects.
+   * Decodes a delta. Drops invalid writes and records them in {@code refusals}.
    *
    * @throws FieldException if the bytes do not have the format
    * @throws IllegalArgumentException if they contain an impossible value, dot or span
@@ -70,9 +70,7 @@ final class PackedReader {
     return new Delta<>(spans, entries);
   }
 
-  /**
-   * Returns null if the id or all writes are invalid. The values that they replace are kept then.
-   */
+  /** Returns null if the id or all writes are invalid. */
   private Delta.@Nullable Entry<OverlayKey, Value.Dictionary> entry() throws FieldException {
     OverlayKind kind = PackedFormat.KINDS.get(index("kind", PackedFormat.KINDS.size()));
     String id = refusals.id(BinaryTerm.wrap(bytes()));
@@ -92,9 +90,7 @@ final class PackedReader {
         writes.add(new Write<>(dot, stamp, key, value));
       }
     }
-    return key == null || (listed > 0 && writes.isEmpty())
-        ? null
-        : new Delta.Entry<>(key, replaced, writes);
+    return WriteValidation.entry(key, replaced, writes, listed);
   }
 
   private Dot dot() throws FieldException {

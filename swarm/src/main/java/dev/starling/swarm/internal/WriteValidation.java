@@ -1,12 +1,17 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
+import dev.starling.crdt.Write;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.internal.FieldReader.FieldException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,5 +97,21 @@ final class WriteValidation {
       add("the value of " + id + ": " + e.getMessage());
     }
     return null;
+  }
+
+  /**
+   * Builds an entry of a delta from its valid writes. Returns null if the key or all writes were
+   * invalid, so that the store keeps the values that they would replace.
+   *
+   * @param sent the number of writes in the message, including invalid ones
+   */
+  static Delta.@Nullable Entry<OverlayKey, Value.Dictionary> entry(
+      @Nullable OverlayKey key,
+      List<Dot> replaced,
+      List<Write<OverlayKey, Value.Dictionary>> valid,
+      int sent) {
+    return key == null || (sent > 0 && valid.isEmpty())
+        ? null
+        : new Delta.Entry<>(key, replaced, valid);
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
@@ -94,6 +95,7 @@ class EntryMemoryTest {
     Size size = measure(key, value);
     assertEquals(onHeap, size.measured, ERROR * size.measured);
     assertEquals(counted, size.estimated, ERROR * size.estimated);
+    assertTrue(size.estimated >= (1 - ERROR) * size.measured, "the estimate is too low: " + size);
   }
 
   private static Size measure(IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value) {

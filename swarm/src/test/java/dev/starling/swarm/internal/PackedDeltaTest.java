@@ -124,7 +124,7 @@ class PackedDeltaTest {
         roundTrip(new Changes(1, false, delta, true)));
   }
 
-  /** The larger deltas have more lists of names than a sender remembers. */
+  /** The larger deltas exceed {@link PackedFormat#MAX_NAME_LISTS}. */
   @Test
   void randomDeltasArriveUnchanged() {
     for (int entries = 0; entries < 200; entries++) {
