@@ -1,5 +1,16 @@
 package dev.starling.erldist.codec;
 
+import static dev.starling.erldist.codec.TermOutput.atom;
+import static dev.starling.erldist.codec.TermOutput.binary;
+import static dev.starling.erldist.codec.TermOutput.finish;
+import static dev.starling.erldist.codec.TermOutput.i32;
+import static dev.starling.erldist.codec.TermOutput.i64;
+import static dev.starling.erldist.codec.TermOutput.makeRoom;
+import static dev.starling.erldist.codec.TermOutput.tagged16;
+import static dev.starling.erldist.codec.TermOutput.tagged32;
+import static dev.starling.erldist.codec.TermOutput.tagged8;
+import static dev.starling.erldist.codec.TermOutput.u8;
+
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.BitString;
@@ -39,7 +50,7 @@ public final class TermEncoder {
         }
       };
 
-  private final TermOutput window = new TermOutput();
+  private final byte[] window = new byte[TermOutput.WINDOW_BYTES];
 
   private TermEncoder() {}
 
@@ -70,7 +81,7 @@ public final class TermEncoder {
 
   /** Same as {@link #append}, but writes the version byte 131 first. */
   public void appendExternal(Term term, ByteBuf out) {
-    append(term, out, window.u8(0, Tag.VERSION));
+    append(term, out, u8(window, 0, Tag.VERSION));
   }
 
   private void append(Term term, ByteBuf out, int at) {
@@ -78,11 +89,12 @@ public final class TermEncoder {
     boolean done = false;
     try {
       // Nearly all messages are tuples. A direct call lets the JIT compiler inline write().
-      window.finish(
+      finish(
+          window,
           out,
           term instanceof TupleTerm tuple
-              ? writeTuple(tuple, out, at, 0)
-              : write(term, out, at, 0));
+              ? writeTuple(window, tuple, out, at, 0)
+              : write(window, term, out, at, 0));
       done = true;
     } finally {
       if (!done) {
@@ -95,151 +107,152 @@ public final class TermEncoder {
    * Writes a term at a position of the output, and returns the next position. The most frequent
    * terms come first, so that the JIT compiler can inline them into the loops over elements.
    */
-  private int write(Term term, ByteBuf out, int position, int depth) {
-    int at = window.makeRoom(out, position);
+  private static int write(byte[] window, Term term, ByteBuf out, int position, int depth) {
+    int at = makeRoom(window, out, position);
     if (term instanceof Atom atom) {
-      return window.atom(at, atom);
+      return atom(window, at, atom);
     } else if (term instanceof IntegerTerm integer) {
-      return writeInteger(integer, out, at);
+      return writeInteger(window, integer, out, at);
     } else if (term instanceof BinaryTerm binary) {
-      return window.binary(out, window.tagged32(at, Tag.BINARY, binary.length()), binary);
+      return binary(window, out, tagged32(window, at, Tag.BINARY, binary.length()), binary);
     } else if (term instanceof FloatTerm number) {
-      return window.i64(window.u8(at, Tag.NEW_FLOAT), Double.doubleToRawLongBits(number.value()));
+      return i64(window, u8(window, at, Tag.NEW_FLOAT), Double.doubleToRawLongBits(number.value()));
     } else if (term instanceof TupleTerm tuple) {
-      return writeTuple(tuple, out, at, depth);
+      return writeTuple(window, tuple, out, at, depth);
     } else if (term instanceof MapTerm map) {
-      return writeMap(map, out, at, depth);
+      return writeMap(window, map, out, at, depth);
     } else if (term instanceof ListTerm list) {
-      return writeList(list, out, at, depth);
+      return writeList(window, list, out, at, depth);
     } else if (term instanceof ImproperList list) {
-      return writeImproperList(list, out, at, depth);
+      return writeImproperList(window, list, out, at, depth);
     }
-    return writeRare(term, out, at);
+    return writeRare(window, term, out, at);
   }
 
-  private int writeRare(Term term, ByteBuf out, int start) {
+  private static int writeRare(byte[] window, Term term, ByteBuf out, int start) {
     if (term instanceof Pid pid) {
-      int at = window.atom(window.u8(start, Tag.NEW_PID), pid.node());
-      at = window.i32(at, (int) pid.id());
-      at = window.i32(at, (int) pid.serial());
-      return window.i32(at, (int) pid.creation());
+      int at = atom(window, u8(window, start, Tag.NEW_PID), pid.node());
+      at = i32(window, at, (int) pid.id());
+      at = i32(window, at, (int) pid.serial());
+      return i32(window, at, (int) pid.creation());
     } else if (term instanceof Reference reference) {
-      return writeReference(reference, start);
+      return writeReference(window, reference, start);
     } else if (term instanceof PortId port) {
-      return writePort(port, start);
+      return writePort(window, port, start);
     } else if (term instanceof BitString bits) {
-      int at = window.tagged32(start, Tag.BIT_BINARY, bits.bytes().length());
-      return window.binary(out, window.u8(at, bits.lastBits()), bits.bytes());
+      int at = tagged32(window, start, Tag.BIT_BINARY, bits.bytes().length());
+      return binary(window, out, u8(window, at, bits.lastBits()), bits.bytes());
     } else if (term instanceof ExportFun export) {
-      int at = window.atom(window.u8(start, Tag.EXPORT), export.module());
-      return window.tagged8(window.atom(at, export.function()), Tag.SMALL_INTEGER, export.arity());
+      int at = atom(window, u8(window, start, Tag.EXPORT), export.module());
+      return tagged8(
+          window, atom(window, at, export.function()), Tag.SMALL_INTEGER, export.arity());
     }
-    return window.binary(out, start, ((OpaqueFun) term).encoded());
+    return binary(window, out, start, ((OpaqueFun) term).encoded());
   }
 
-  private int writeInteger(IntegerTerm integer, ByteBuf out, int at) {
-    BigInteger big = integer.big();
-    if (big != null) {
-      return writeBig(big, out, at);
+  private static int writeInteger(byte[] window, IntegerTerm integer, ByteBuf out, int at) {
+    if (!integer.isLong()) {
+      return writeBig(window, integer.bigValue(), out, at);
     }
     long value = integer.small();
     if (integer.isByte()) {
-      return window.tagged8(at, Tag.SMALL_INTEGER, (int) value);
+      return tagged8(window, at, Tag.SMALL_INTEGER, (int) value);
     }
     return value == (int) value
-        ? window.tagged32(at, Tag.INTEGER, (int) value)
-        : writeLong(value, at);
+        ? tagged32(window, at, Tag.INTEGER, (int) value)
+        : writeLong(window, value, at);
   }
 
-  private int writeLong(long value, int start) {
+  private static int writeLong(byte[] window, long value, int start) {
     // Math.abs(Long.MIN_VALUE) is negative, but correct as an unsigned number.
     long magnitude = Math.abs(value);
     int zeroBytes = Long.numberOfLeadingZeros(magnitude) / Byte.SIZE;
-    int at = window.tagged8(start, Tag.SMALL_BIG, Long.BYTES - zeroBytes);
-    at = window.u8(at, value < 0 ? 1 : 0);
-    return window.i64(at, Long.reverseBytes(magnitude)) - zeroBytes;
+    int at = tagged8(window, start, Tag.SMALL_BIG, Long.BYTES - zeroBytes);
+    at = u8(window, at, value < 0 ? 1 : 0);
+    return i64(window, at, Long.reverseBytes(magnitude)) - zeroBytes;
   }
 
-  private int writeBig(BigInteger value, ByteBuf out, int start) {
+  private static int writeBig(byte[] window, BigInteger value, ByteBuf out, int start) {
     byte[] bytes = value.abs().toByteArray();
     int leading = bytes[0] == 0 ? 1 : 0;
     int length = bytes.length - leading;
     int at =
         length <= 0xff
-            ? window.tagged8(start, Tag.SMALL_BIG, length)
-            : window.tagged32(start, Tag.LARGE_BIG, length);
-    at = window.u8(at, value.signum() < 0 ? 1 : 0);
+            ? tagged8(window, start, Tag.SMALL_BIG, length)
+            : tagged32(window, start, Tag.LARGE_BIG, length);
+    at = u8(window, at, value.signum() < 0 ? 1 : 0);
     for (int i = bytes.length - 1; i >= leading; i--) {
-      at = window.u8(window.makeRoom(out, at), bytes[i]);
+      at = u8(window, makeRoom(window, out, at), bytes[i]);
     }
     return at;
   }
 
-  private int writeTuple(TupleTerm tuple, ByteBuf out, int start, int depth) {
+  private static int writeTuple(byte[] window, TupleTerm tuple, ByteBuf out, int start, int depth) {
     int arity = tuple.arity();
     checkDepth(depth, arity);
     int at =
         arity <= 0xff
-            ? window.tagged8(start, Tag.SMALL_TUPLE, arity)
-            : window.tagged32(start, Tag.LARGE_TUPLE, arity);
+            ? tagged8(window, start, Tag.SMALL_TUPLE, arity)
+            : tagged32(window, start, Tag.LARGE_TUPLE, arity);
     for (int i = 0; i < arity; i++) {
-      at = write(tuple.get(i), out, at, depth + 1);
+      at = write(window, tuple.get(i), out, at, depth + 1);
     }
     return at;
   }
 
-  private int writeList(ListTerm list, ByteBuf out, int start, int depth) {
+  private static int writeList(byte[] window, ListTerm list, ByteBuf out, int start, int depth) {
     int size = list.size();
     if (size == 0) {
-      return window.u8(start, Tag.NIL);
+      return u8(window, start, Tag.NIL);
     }
     if (size <= MAX_STRING_LENGTH && list.isBytes()) {
       byte[] bytes = new byte[size];
       list.copyBytes(bytes, 0);
-      return window.binary(out, window.tagged16(start, Tag.STRING, size), BinaryTerm.wrap(bytes));
+      return binary(window, out, tagged16(window, start, Tag.STRING, size), BinaryTerm.wrap(bytes));
     }
     checkDepth(depth, size);
-    int at = window.tagged32(start, Tag.LIST, size);
+    int at = tagged32(window, start, Tag.LIST, size);
     for (int i = 0; i < size; i++) {
-      at = write(list.get(i), out, at, depth + 1);
+      at = write(window, list.get(i), out, at, depth + 1);
     }
-    return window.u8(window.makeRoom(out, at), Tag.NIL);
+    return u8(window, makeRoom(window, out, at), Tag.NIL);
   }
 
-  private int writeImproperList(ImproperList list, ByteBuf out, int start, int depth) {
+  private static int writeImproperList(
+      byte[] window, ImproperList list, ByteBuf out, int start, int depth) {
     checkDepth(depth, list.size());
-    int at = window.tagged32(start, Tag.LIST, list.size());
+    int at = tagged32(window, start, Tag.LIST, list.size());
     for (int i = 0; i < list.size(); i++) {
-      at = write(list.get(i), out, at, depth + 1);
+      at = write(window, list.get(i), out, at, depth + 1);
     }
-    return write(list.tail(), out, at, depth + 1);
+    return write(window, list.tail(), out, at, depth + 1);
   }
 
-  private int writeMap(MapTerm map, ByteBuf out, int start, int depth) {
+  private static int writeMap(byte[] window, MapTerm map, ByteBuf out, int start, int depth) {
     int size = map.size();
     checkDepth(depth, size);
-    int at = window.tagged32(start, Tag.MAP, size);
+    int at = tagged32(window, start, Tag.MAP, size);
     for (int i = 0; i < size; i++) {
-      at = write(map.keyAt(i), out, at, depth + 1);
-      at = write(map.valueAt(i), out, at, depth + 1);
+      at = write(window, map.keyAt(i), out, at, depth + 1);
+      at = write(window, map.valueAt(i), out, at, depth + 1);
     }
     return at;
   }
 
-  private int writePort(PortId port, int start) {
+  private static int writePort(byte[] window, PortId port, int start) {
     // Like OTP, uses the 64-bit form only if the id needs it.
     boolean small = port.id() >= 0 && port.id() <= MAX_NEW_PORT_ID;
-    int at = window.atom(window.u8(start, small ? Tag.NEW_PORT : Tag.V4_PORT), port.node());
-    at = small ? window.i32(at, (int) port.id()) : window.i64(at, port.id());
-    return window.i32(at, (int) port.creation());
+    int at = atom(window, u8(window, start, small ? Tag.NEW_PORT : Tag.V4_PORT), port.node());
+    at = small ? i32(window, at, (int) port.id()) : i64(window, at, port.id());
+    return i32(window, at, (int) port.creation());
   }
 
-  private int writeReference(Reference reference, int start) {
-    int at = window.tagged16(start, Tag.NEWER_REFERENCE, reference.wordCount());
-    at = window.atom(at, reference.node());
-    at = window.i32(at, (int) reference.creation());
+  private static int writeReference(byte[] window, Reference reference, int start) {
+    int at = tagged16(window, start, Tag.NEWER_REFERENCE, reference.wordCount());
+    at = atom(window, at, reference.node());
+    at = i32(window, at, (int) reference.creation());
     for (int i = 0; i < reference.wordCount(); i++) {
-      at = window.i32(at, reference.word(i));
+      at = i32(window, at, reference.word(i));
     }
     return at;
   }

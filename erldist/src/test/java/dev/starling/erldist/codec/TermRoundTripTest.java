@@ -110,6 +110,19 @@ class TermRoundTripTest {
     }
   }
 
+  /** The encoder writes more bytes than these terms have, and overwrites the excess later. */
+  @Test
+  void shortTermsAreExactAtEachPositionOfTheWindow() throws Exception {
+    List<Term> terms =
+        List.of(IntegerTerm.of(-1), IntegerTerm.of(1L << 32), BinaryTerm.EMPTY, Atom.EMPTY);
+    for (Term last : terms) {
+      for (int before = 6_000; before < 8_200; before++) {
+        Term term = TupleTerm.of(BinaryTerm.wrap(new byte[before]), last, last);
+        assertArrayEquals(SpecificationEncoder.current(term), Buffers.DIRECT.encode(term));
+      }
+    }
+  }
+
   /**
    * Tests lengths around the limits of each form, and around the size of the window for direct
    * memory.
