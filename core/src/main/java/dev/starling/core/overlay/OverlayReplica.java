@@ -248,11 +248,8 @@ final class OverlayReplica {
     }
     limits.checkReceived(before, after);
     readClock(now);
-    for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {
-      for (Write<OverlayKey, Value.Dictionary> write : entry.writes()) {
-        observe(write);
-      }
-    }
+    // A loop here would make the JIT compiler optimize this large method early and repeatedly.
+    delta.entries().forEach(entry -> entry.writes().forEach(this::observe));
     if (!after.vector().equals(before.vector())) {
       boolean large = DeltaLog.size(taken) > MAX_RECORD_BYTES;
       staged = waiting.isEmpty() ? after : staged.apply(taken);
