@@ -7,6 +7,7 @@ import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
+import dev.starling.erldist.bytes.BigEndian;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
@@ -156,11 +157,7 @@ final class PackedReader {
   }
 
   private double real() throws FieldException {
-    long bits = 0;
-    for (int i = 0; i < Long.BYTES; i++) {
-      bits = (bits << Byte.SIZE) | nextByte();
-    }
-    return Double.longBitsToDouble(bits);
+    return Double.longBitsToDouble(BigEndian.getLong(in, take(Long.BYTES)));
   }
 
   private String text() throws FieldException {
@@ -172,9 +169,8 @@ final class PackedReader {
   }
 
   private byte[] bytes() throws FieldException {
-    int length = count();
-    position += length;
-    return Arrays.copyOfRange(in, position - length, position);
+    int from = take(count());
+    return Arrays.copyOfRange(in, from, position);
   }
 
   /** Reads the number of the following items. Each of them takes at least one byte. */
@@ -220,10 +216,16 @@ final class PackedReader {
   }
 
   private int nextByte() throws FieldException {
-    if (position == in.length) {
+    return in[take(1)] & 0xff;
+  }
+
+  /** Consumes bytes, and returns the index of the first one. */
+  private int take(int length) throws FieldException {
+    if (length > in.length - position) {
       throw fail("the delta is truncated");
     }
-    return in[position++] & 0xff;
+    position += length;
+    return position - length;
   }
 
   private FieldException fail(String problem) {

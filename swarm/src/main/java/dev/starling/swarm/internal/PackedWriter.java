@@ -6,6 +6,7 @@ import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
+import dev.starling.erldist.bytes.BigEndian;
 import dev.starling.erldist.term.BinaryTerm;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -122,10 +123,8 @@ final class PackedWriter {
   private void real(double value) {
     number(PackedFormat.FLOAT);
     makeRoom(Long.BYTES);
-    long bits = Double.doubleToRawLongBits(value);
-    for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-      out[position++] = (byte) (bits >>> shift);
-    }
+    BigEndian.putLong(out, position, Double.doubleToRawLongBits(value));
+    position += Long.BYTES;
   }
 
   private void elements(int tag, Collection<Value> elements) {
