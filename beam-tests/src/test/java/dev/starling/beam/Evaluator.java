@@ -38,18 +38,23 @@ final class Evaluator implements AutoCloseable {
       String answer = answers.poll(EVAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       if (answer == null) {
         throw new AssertionError(
-            "no answer to \"" + line + "\" within " + EVAL_TIMEOUT + "; output:\n" + output());
+            "no answer to \"" + line + "\" within " + EVAL_TIMEOUT + "; " + describe());
       }
       if (!answer.startsWith("ok ")) {
         throw new AssertionError("\"" + line + "\" failed: " + answer);
       }
       return answer.substring("ok ".length());
     } catch (IOException e) {
-      throw new AssertionError("the process has ended; output:\n" + output(), e);
+      throw new AssertionError("cannot send \"" + line + "\"; " + describe(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError(e);
     }
+  }
+
+  private String describe() {
+    String state = process.isAlive() ? "is running" : "ended with status " + process.exitValue();
+    return "the process " + state + "; output:\n" + output();
   }
 
   /** Sends a signal, such as {@code -STOP}. */
