@@ -123,9 +123,13 @@ record Effort(
 
   /**
    * Returns the number of samples. Measurements that take minutes get one sample. Starling's
-   * replication and its swarm of 100 nodes are exceptions, because their results vary too much.
+   * replication and its swarm of 100 nodes are exceptions, because their results vary too much. If
+   * measurements are repeated at all, both sides of a close comparison get three times as many.
    */
   int pairs(Row row, Contender contender) {
+    if (pairs > 1 && row.isCloseComparison(contender)) {
+      return 3 * pairs;
+    }
     return switch (row.kind()) {
       case REPLICATION, LARGE ->
           contender == Contender.STARLING && (row == Row.REPLICATION || row == Row.SWARM_OF_100)

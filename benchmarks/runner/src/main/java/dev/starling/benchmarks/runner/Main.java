@@ -51,7 +51,9 @@ final class Main implements Callable<Integer> {
       names = "--pairs",
       defaultValue = "5",
       paramLabel = "N",
-      description = "Processes, or pairs of them, for each figure (default: ${DEFAULT-VALUE}).")
+      description =
+          "Processes, or pairs of them, for each figure (default: ${DEFAULT-VALUE})."
+              + " Above 1, ratios that are close to their goal get three times as many.")
   private int pairs;
 
   @Option(
@@ -177,7 +179,8 @@ final class Main implements Callable<Integer> {
         skipped.add("skipped: " + row + ", " + contender.title() + ", which is not installed");
       }
     }
-    for (int pair = 1; pair <= effort.pairs(); pair++) {
+    int rounds = running.stream().mapToInt(each -> effort.pairs(row, each)).max().orElse(0);
+    for (int pair = 1; pair <= rounds; pair++) {
       for (Contender contender : running) {
         int repetitions = effort.pairs(row, contender);
         if (pair > repetitions) {

@@ -135,6 +135,19 @@ enum Row {
     return this == ONE_WAY_CRITICAL || this == PING_PONG_CRITICAL;
   }
 
+  /**
+   * Returns whether the contender is part of a ratio that is so close to its goal that changes in
+   * the speed of the machine can decide the result.
+   */
+  boolean isCloseComparison(Contender contender) {
+    boolean ours = contender == Contender.STARLING;
+    return switch (this) {
+      case TUPLE_ENCODE, TUPLE_DECODE -> ours || contender == Contender.JINTERFACE;
+      case ONE_WAY, PING_PONG -> ours || contender == Contender.BARE;
+      default -> false;
+    };
+  }
+
   boolean suits(Contender contender) {
     if (contender == Contender.STARLING_C1) {
       // These rows measure JVMs that have just started, while the JIT compilers are busy.

@@ -14,6 +14,20 @@ class EffortTest {
   }
 
   @Test
+  void bothSidesOfACloseComparisonGetMoreSamples() {
+    assertEquals(9, effort.pairs(Row.TUPLE_DECODE, Contender.STARLING));
+    assertEquals(9, effort.pairs(Row.TUPLE_DECODE, Contender.JINTERFACE));
+    assertEquals(9, effort.pairs(Row.PING_PONG, Contender.STARLING));
+    assertEquals(9, effort.pairs(Row.PING_PONG, Contender.BARE));
+    assertEquals(3, effort.pairs(Row.PING_PONG, Contender.JINTERFACE));
+  }
+
+  @Test
+  void theShortRunRepeatsNothing() {
+    assertEquals(1, Effort.brief().pairs(Row.PING_PONG, Contender.STARLING));
+  }
+
+  @Test
   void otherSlowMeasurementsRunOnce() {
     assertEquals(1, effort.pairs(Row.REPLICATION, Contender.PEKKO));
     assertEquals(1, effort.pairs(Row.REPLICATION, Contender.STARLING_C1));
