@@ -16,10 +16,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The command {@code benchmarks/run}. */
 @Command(
@@ -69,7 +72,7 @@ final class Main implements Callable<Integer> {
       names = "--short",
       description =
           "For daily use: one pair with less work, without the three slowest rows and"
-              + " starling-c1, in about 15 minutes; no table written.")
+              + " starling-c1 unless you name them, in about 15 minutes; no table written.")
   private boolean brief;
 
   @Option(
@@ -88,6 +91,8 @@ final class Main implements Callable<Integer> {
 
   @Option(names = "--root", hidden = true, required = true)
   private Path root = Path.of(".");
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Measurements measurements = new Measurements();
   private final List<String> skipped = new ArrayList<>();
@@ -110,9 +115,7 @@ final class Main implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Path java = java();
-    if (pairs < 1 || pairs > 100) {
-      throw usage("--pairs is 1 to 100, got " + pairs);
-    }
+    Effort effort = effort();
     if (retryMinutes < 0 || retryMinutes > 1_000) {
       throw usage("--retry-minutes is 0 to 1000, got " + retryMinutes);
     }
@@ -121,16 +124,11 @@ final class Main implements Callable<Integer> {
     // Read now, because this run changes the documentation.
     String commit = Machine.commit(root);
     Commands commands = new Commands(benchmarks, java);
-    Effort effort = quick ? Effort.quick() : brief ? Effort.brief() : Effort.full(pairs);
-    if (brief) {
-      rows.removeAll(Set.of(Row.CLUSTER_OF_9, Row.SWARM_OF_300, Row.SIMULATION));
-      contenders.remove(Contender.STARLING_C1);
-    }
     Retries retries =
         new Retries(Duration.ofMinutes(quick || brief ? 0 : retryMinutes), System::nanoTime);
     History history = History.read(benchmarks.resolve("history.tsv"));
     try (Bench bench = new Bench(commands, effort, benchmarks.resolve("target"))) {
-      for (Row row : rows) {
+      for (Row row : selectedRows()) {
         measure(bench, commands, row, effort, retries);
       }
       if (bench.sharedLoopback()) {
@@ -165,6 +163,32 @@ final class Main implements Callable<Integer> {
     return failed.isEmpty() ? 0 : 1;
   }
 
+  Effort effort() {
+    if (pairs < 1 || pairs > 100) {
+      throw usage("--pairs is 1 to 100, got " + pairs);
+    }
+    if (Stream.of("--pairs", "--short", "--quick").filter(this::isGiven).count() > 1) {
+      throw usage("use only one of --pairs, --short and --quick");
+    }
+    return quick ? Effort.quick() : brief ? Effort.brief() : Effort.full(pairs);
+  }
+
+  Set<Row> selectedRows() {
+    return brief && !isGiven("--rows")
+        ? EnumSet.complementOf(EnumSet.of(Row.CLUSTER_OF_9, Row.SWARM_OF_300, Row.SIMULATION))
+        : rows;
+  }
+
+  Set<Contender> selectedContenders() {
+    return brief && !isGiven("--contenders")
+        ? EnumSet.complementOf(EnumSet.of(Contender.STARLING_C1))
+        : contenders;
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
   /**
    * Measures all contenders in turn, and repeats that for each pair. A contender that fails once is
    * tried again with the next pair.
@@ -172,7 +196,7 @@ final class Main implements Callable<Integer> {
   private void measure(Bench bench, Commands commands, Row row, Effort effort, Retries retries)
       throws InterruptedException {
     Set<Contender> running = EnumSet.noneOf(Contender.class);
-    for (Contender contender : contenders) {
+    for (Contender contender : selectedContenders()) {
       if (row.suits(contender) && commands.canRun(contender)) {
         running.add(contender);
       } else if (row.suits(contender)) {
@@ -252,7 +276,7 @@ final class Main implements Callable<Integer> {
   }
 
   private String unmeasured() {
-    return rows.stream()
+    return selectedRows().stream()
         .filter(row -> !isMeasured(row))
         .map(row -> "\n**Failed** on this machine: " + row.metrics().get(0).title() + ".\n")
         .collect(Collectors.joining());

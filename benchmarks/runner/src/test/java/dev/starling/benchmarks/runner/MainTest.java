@@ -1,0 +1,42 @@
+package dev.starling.benchmarks.runner;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+class MainTest {
+  @Test
+  void theShortRunOmitsSlowWork() {
+    Main main = parse("--short");
+    assertTrue(main.selectedRows().contains(Row.ONE_WAY));
+    assertFalse(main.selectedRows().contains(Row.SIMULATION));
+    assertFalse(main.selectedContenders().contains(Contender.STARLING_C1));
+  }
+
+  @Test
+  void theShortRunMeasuresWhatTheUserNames() {
+    Main main = parse("--short --rows cluster-of-9 --contenders starling-c1");
+    assertEquals(Set.of(Row.CLUSTER_OF_9), main.selectedRows());
+    assertEquals(Set.of(Contender.STARLING_C1), main.selectedContenders());
+  }
+
+  @Test
+  void conflictingOptionsAreRefused() {
+    for (String options : List.of("--short --pairs 3", "--quick --pairs 3", "--short --quick")) {
+      assertEquals(
+          "use only one of --pairs, --short and --quick",
+          assertThrows(ParameterException.class, parse(options)::effort).getMessage());
+    }
+  }
+
+  private static Main parse(String options) {
+    return CommandLine.populateCommand(new Main(), ("--root . " + options).split(" ", -1));
+  }
+}
