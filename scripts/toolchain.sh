@@ -43,3 +43,8 @@ need_java() {
 }
 
 need_maven() { command -v mvn >/dev/null 2>&1 || install_packages maven; }
+
+# Succeeds if Erlang and the named OTP application are installed.
+has_erlang_application() {
+  erl -noshell -eval "halt(case code:lib_dir($1) of {error, _} -> 1; _ -> 0 end)" >/dev/null 2>&1
+}
