@@ -206,7 +206,7 @@ final class Expiry {
     return lives;
   }
 
-  /** Returns the remaining time to live of each write in a delta that expires. */
+  /** Returns the remaining time to live of each expiring write in a delta. */
   List<RemainingLife> lives(Now now, Delta<OverlayKey, Value.Dictionary> delta) {
     List<RemainingLife> lives = new ArrayList<>();
     if (!deadlines.isEmpty()) {

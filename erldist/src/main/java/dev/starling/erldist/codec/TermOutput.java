@@ -57,7 +57,7 @@ final class TermOutput {
     return at + Long.BYTES;
   }
 
-  /** Writes a tag and a value from 0 to 255 with one store, which is faster than two. */
+  /** Writes a tag and a value from 0 to 255 as one short, which is faster than two bytes. */
   static int tagged8(byte[] window, int at, int tag, int value) {
     BigEndian.putShort(window, at, (short) ((tag << Byte.SIZE) | value));
     return at + Short.BYTES;
@@ -69,7 +69,7 @@ final class TermOutput {
     return next + Short.BYTES;
   }
 
-  /** Writes a tag and a value with one store, which also clears the next three bytes. */
+  /** Writes a tag and a 32-bit value as one long. This overwrites the next three bytes. */
   static int tagged32(byte[] window, int at, int tag, int value) {
     BigEndian.putLong(window, at, ((long) tag << 56) | (Integer.toUnsignedLong(value) << 24));
     return at + 1 + Integer.BYTES;

@@ -110,7 +110,7 @@ class TermRoundTripTest {
     }
   }
 
-  /** The encoder writes more bytes than these terms have, and overwrites the excess later. */
+  /** The encoder writes past the end of these terms. The extra bytes must not reach the output. */
   @Test
   void shortTermsAreExactAtEachPositionOfTheWindow() throws Exception {
     List<Term> terms =

@@ -123,8 +123,9 @@ record Effort(
 
   /**
    * Returns the number of samples. Measurements that take minutes get one sample. Starling's
-   * replication and its swarm of 100 nodes are exceptions, because their results vary too much. If
-   * measurements are repeated at all, both sides of a close comparison get three times as many.
+   * replication and its swarm of 100 nodes are exceptions, because their results vary too much.
+   * With more than one pair, {@linkplain Row#isCloseComparison close comparisons} get three times
+   * as many samples.
    */
   int pairs(Row row, Contender contender) {
     if (pairs > 1 && row.isCloseComparison(contender)) {

@@ -56,7 +56,7 @@ final class Main implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Processes, or pairs of them, for each figure (default: ${DEFAULT-VALUE})."
-              + " Above 1, ratios that are close to their goal get three times as many.")
+              + " If N is above 1, rows that are sensitive to noise get 3N samples.")
   private int pairs;
 
   @Option(

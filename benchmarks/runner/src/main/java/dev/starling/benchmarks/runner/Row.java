@@ -136,8 +136,8 @@ enum Row {
   }
 
   /**
-   * Returns whether the contender is part of a ratio that is so close to its goal that changes in
-   * the speed of the machine can decide the result.
+   * Returns true for Starling and its baseline in rows where measurement noise can decide whether
+   * Starling reaches the goal.
    */
   boolean isCloseComparison(Contender contender) {
     boolean ours = contender == Contender.STARLING;
