@@ -1,7 +1,9 @@
 package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Value;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Test;
 class RaxolPeerBeamTest {
   private static final String COOKIE = "raxol-peer-test";
   private static final Duration SOON = Duration.ofSeconds(40);
+  private static final String FIRST_SPEED = "{:update_entity, :unit, %{speed: 1}}";
+  private static final String SECOND_SPEED = "{:update_entity, :unit, %{speed: 2}}";
 
   private int epmd;
   private Swarm a;
@@ -241,7 +245,7 @@ class RaxolPeerBeamTest {
 
   @Test
   void aWriteRightAfterTheStateWasReadIsShared() throws Exception {
-    try (Elixir z = raxolWithOutdatedAnswer()) {
+    try (Elixir z = raxolWithOutdatedAnswer(FIRST_SPEED, SECOND_SPEED)) {
       z.eval("send(Raxol.Swarm.TacticalOverlay, :answer)");
 
       awaitView("{%{unit: %{speed: 2}}, [], %{}}");
@@ -249,10 +253,88 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  void waypointChangesRightAfterTheStateWasReadAreShared() throws Exception {
+    try (Elixir z =
+        raxolWithOutdatedAnswer(
+            "{:add_waypoint, %{id: :kept}}, {:add_waypoint, %{id: :old}}",
+            "{:remove_waypoint, :old}, {:add_waypoint, %{id: :new}}")) {
+      z.eval("send(Raxol.Swarm.TacticalOverlay, :answer)");
+
+      Await.until(
+          "b has both changes",
+          SOON,
+          () -> b.overlay().snapshot().waypoints().keySet().equals(Set.of("kept", "new")));
+      awaitView("{%{}, [%{id: :kept}, %{id: :new}], %{}}");
+    }
+  }
+
+  @Test
+  void aRestartedOverlayDoesNotGetAWaypointThatWasRemovedMeanwhile() {
+    cast(x, "{:add_waypoint, %{id: :old}}");
+    awaitView("{%{}, [%{id: :old}], %{}}");
+    evalOnBoth("GenServer.stop(Raxol.Swarm.TacticalOverlay)");
+    whileDisconnected(() -> a.overlay().removeWaypoint("old").toCompletableFuture().join());
+    a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
+
+    evalOnBoth("Raxol.Swarm.TacticalOverlay.start()");
+
+    awaitView("{%{\"truck\" => %{\"speed\" => 1}}, [], %{}}");
+  }
+
+  @Test
+  void anEntityThatWasRemovedDuringADisconnectIsMarkedAfterwards() {
+    a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
+    awaitView("{%{\"truck\" => %{\"speed\" => 1}}, [], %{}}");
+
+    whileDisconnected(() -> a.overlay().removeEntity("truck").toCompletableFuture().join());
+
+    awaitInViews("removed_by");
+  }
+
+  @Test
+  void entriesThatCannotBeSharedSurviveAReconnect() {
+    cast(x, "{:add_waypoint, %{id: :camp, owner: self()}}");
+    cast(x, "{:update_entity, :unit, %{owner: self()}}");
+    awaitInViews("camp");
+    awaitInViews("unit");
+    y.eval("GenServer.stop(Raxol.Swarm.TacticalOverlay)"); // It could restore what x loses.
+
+    whileDisconnected(
+        () -> a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join());
+
+    Await.until("x is attached again", SOON, () -> view(x).contains("truck"));
+    String view = view(x);
+    assertTrue(view.contains("camp"), view);
+    assertFalse(view.contains("removed_by"), view);
+  }
+
+  private void evalOnBoth(String code) {
+    x.eval(code);
+    y.eval(code);
+  }
+
+  private void awaitInViews(String text) {
+    Await.until(
+        "both overlays show " + text, SOON, () -> view(x).contains(text) && view(y).contains(text));
+  }
+
+  /** Runs an action while a wrong cookie keeps both Raxol nodes from reconnecting to node a. */
+  private void whileDisconnected(Runnable action) {
+    evalOnBoth("Node.set_cookie(:\"a@127.0.0.1\", :wrong); Node.disconnect(:\"a@127.0.0.1\")");
+    Await.until(
+        "a has no Raxol node",
+        SOON,
+        () -> a.monitor().all().stream().filter(NodeHealth::connected).count() == 1);
+    action.run();
+    evalOnBoth(
+        "Node.set_cookie(:\"a@127.0.0.1\", Node.get_cookie()); Node.connect(:\"a@127.0.0.1\")");
+  }
+
+  @Test
   void anOutdatedStateDoesNotReplaceWhatAnotherNodeHasSharedSince() throws Exception {
     List<Value> speeds = new CopyOnWriteArrayList<>();
     a.overlay().subscribe(change -> speeds.add(speedOf(change.after())));
-    try (Elixir z = raxolWithOutdatedAnswer()) {
+    try (Elixir z = raxolWithOutdatedAnswer(FIRST_SPEED, SECOND_SPEED)) {
       // Simulates a takeover: b was sharing the data of z, and has received its second write.
       Map<Value, Value> fields =
           Map.of(
@@ -279,22 +361,22 @@ class RaxolPeerBeamTest {
   }
 
   /**
-   * Starts a node whose unit has the speed 1 when its state is first read, and 2 right afterwards.
-   * Returns at that point. A proxy holds the answer back until it receives {@code :answer}.
+   * Starts a node that handles some requests before its state is first read, and others right after
+   * that. Returns at that point. A proxy holds the answer back until it receives {@code :answer}.
    */
-  private Elixir raxolWithOutdatedAnswer() throws IOException {
+  private Elixir raxolWithOutdatedAnswer(String before, String after) throws IOException {
     Elixir z = unconnectedRaxol("z");
     z.eval(
         """
         alias Raxol.Swarm.TacticalOverlay, as: Overlay
         overlay = Process.whereis(Overlay)
-        Overlay.cast({:update_entity, :unit, %{speed: 1}})
+        Enum.each([%s], &Overlay.cast/1)
         Process.unregister(Overlay)
         proxy = fn ->
           receive do
             {:system, from, :get_state} ->
               outdated = :sys.get_state(overlay)
-              GenServer.cast(overlay, {:update_entity, :unit, %{speed: 2}})
+              Enum.each([%s], &GenServer.cast(overlay, &1))
               send(overlay, :send_changes)
               :persistent_term.put(:was_read, true)
               receive do: (:answer -> GenServer.reply(from, outdated))
@@ -303,7 +385,8 @@ class RaxolPeerBeamTest {
         end
         Process.register(spawn(proxy), Overlay)
         true = Node.connect(:"a@127.0.0.1")
-        """);
+        """
+            .formatted(before, after));
     Await.until(
         "the state was read",
         SOON,

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the connected BEAM nodes with a Raxol overlay, also after a restart of the overlay. Only
@@ -108,22 +109,29 @@ final class RaxolFinder {
     readState(
         beam,
         first -> {
-          sync.attach(beam, first, before);
-          readState(beam, second -> sync.mergeRegisters(beam, second));
+          if (first != null) {
+            sync.attach(beam, first, before);
+            readState(beam, second -> sync.handleSecondRead(beam, second));
+          }
         });
   }
 
-  /** Reads the whole state of an overlay. Only OTP's module {@code sys} returns it with stamps. */
-  private void readState(String beam, Consumer<RaxolState> action) {
+  /**
+   * Reads the whole state of an overlay. Only OTP's module {@code sys} returns it with stamps.
+   *
+   * @param action receives null if the node has no overlay, or does not answer
+   */
+  private void readState(String beam, Consumer<@Nullable RaxolState> action) {
     List<Term> arguments = List.of(Atom.of(RaxolOverlays.MODULE), IntegerTerm.of(TIMEOUT_MILLIS));
     node.rpc(beam, "sys", "get_state", arguments, TIMEOUT)
         .whenComplete(
             (term, failure) -> {
               RaxolState state = failure == null ? RaxolState.read(term) : null;
-              if (state != null) {
-                boolean mayWrite = swarm.permissions().allow(beam, Right.WRITE);
-                sync.later(() -> action.accept(mayWrite ? state : state.emptied()));
-              }
+              RaxolState allowed =
+                  state == null || swarm.permissions().allow(beam, Right.WRITE)
+                      ? state
+                      : state.emptied();
+              sync.later(() -> action.accept(allowed));
             });
   }
 }

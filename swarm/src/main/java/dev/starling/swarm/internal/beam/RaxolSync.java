@@ -22,10 +22,8 @@ import dev.starling.swarm.internal.beam.RaxolState.Register;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,8 +45,6 @@ final class RaxolSync implements ProcessHandler {
   private static final Value NODE = Value.atom("node");
   private static final Atom UPDATE_ENTITY = Atom.of("update_entity");
   private static final Atom ADD_ANNOTATION = Atom.of("add_annotation");
-  private static final Atom ADD_WAYPOINT = Atom.of("add_waypoint");
-  private static final Atom REMOVE_WAYPOINT = Atom.of("remove_waypoint");
 
   private final LocalSwarm swarm;
   private final Executor serial;
@@ -57,7 +53,7 @@ final class RaxolSync implements ProcessHandler {
 
   private final RaxolOverlays overlays;
   private final RaxolRegisters registers;
-  private final Map<String, MapTerm> waypoints = new HashMap<>();
+  private final RaxolWaypoints waypoints;
   private @Nullable Subscription changes;
 
   RaxolSync(ErlNode node, LocalSwarm swarm) {
@@ -68,6 +64,7 @@ final class RaxolSync implements ProcessHandler {
     Atom self = Atom.of(swarm.self());
     this.overlays = new RaxolOverlays(node.spawn(this).permanent(), self);
     this.registers = new RaxolRegisters(self);
+    this.waypoints = new RaxolWaypoints(overlays, writer);
   }
 
   /** Starts to look for overlays. */
@@ -92,6 +89,7 @@ final class RaxolSync implements ProcessHandler {
     followIfNeeded();
     registers.clear();
     waypoints.clear();
+    writer.retainRefusals(Set.of());
   }
 
   synchronized boolean isAttached(String beam) {
@@ -112,43 +110,51 @@ final class RaxolSync implements ProcessHandler {
       // An entry that no Raxol node has gets a first stamp again: the clock of a restarted node
       // may be lower than the last one.
       registers.retain(theirs.keys());
+      writer.retainRefusals(knownKeys());
     }
     theirs.entities().forEach((id, term) -> compare(beam, OverlayKind.ENTITY, id, term, before));
     theirs
         .annotations()
         .forEach((id, term) -> compare(beam, OverlayKind.ANNOTATION, id, term, before));
-    theirs.waypoints().forEach(waypoint -> compareWaypoint(beam, waypoint));
+    waypoints.handleFirstRead(beam, theirs.waypoints());
     overlays.introduce(beam, theirs.peers());
     fill(beam, theirs);
   }
 
+  /**
+   * Merges what an overlay has changed since {@link #attach}. Does nothing if it is not attached.
+   *
+   * @param theirs null if the state could not be read
+   */
+  synchronized void handleSecondRead(String beam, @Nullable RaxolState theirs) {
+    if (theirs != null && overlays.contains(beam)) {
+      mergeRegisters(beam, theirs);
+      waypoints.handleSecondRead(beam, theirs.waypoints());
+    } else {
+      waypoints.cancelSecondRead(beam);
+    }
+  }
+
   /** Sends what an overlay lacks. */
   private void fill(String beam, RaxolState theirs) {
-    Set<String> sent = new HashSet<>();
+    exportRemovals();
     swarm
         .overlay()
         .snapshot()
         .forEach(
             (key, stored) -> {
-              Value.Dictionary value = writer.current(key);
               if (key.kind() == OverlayKind.WAYPOINT) {
-                if (exportWaypoint(key, value)) {
-                  sent.add(key.id());
-                }
+                export(key);
                 return;
               }
+              Value.Dictionary value = writer.current(key);
               Register changed = value == null ? null : registers.change(key, value);
               if (changed != null) {
+                writer.forgetRefusalIfStored(key);
                 overlays.forward(beam, operation(key, changed));
               }
             });
-    Set<MapTerm> theirWaypoints = Set.copyOf(theirs.waypoints());
-    waypoints.forEach(
-        (id, waypoint) -> {
-          if (!sent.contains(id) && !theirWaypoints.contains(waypoint)) {
-            overlays.addWaypoint(beam, waypoint);
-          }
-        });
+    waypoints.fill(beam);
     List<Term> operations = new ArrayList<>();
     registers.forEach(
         (key, register) -> {
@@ -213,12 +219,9 @@ final class RaxolSync implements ProcessHandler {
     }
   }
 
-  /** Merges the entities and annotations of an overlay. Does nothing if it is not attached. */
-  synchronized void mergeRegisters(String beam, RaxolState theirs) {
-    if (overlays.contains(beam)) {
-      theirs.entities().forEach((id, term) -> merge(beam, OverlayKind.ENTITY, id, term));
-      theirs.annotations().forEach((id, term) -> merge(beam, OverlayKind.ANNOTATION, id, term));
-    }
+  private void mergeRegisters(String beam, RaxolState theirs) {
+    theirs.entities().forEach((id, term) -> merge(beam, OverlayKind.ENTITY, id, term));
+    theirs.annotations().forEach((id, term) -> merge(beam, OverlayKind.ANNOTATION, id, term));
   }
 
   private void apply(String beam, Term operation) {
@@ -231,15 +234,7 @@ final class RaxolSync implements ProcessHandler {
     } else if (operation instanceof TupleTerm tuple
         && tuple.arity() == 2
         && tuple.get(1) instanceof MapTerm waypoint) {
-      OverlayKey key = RaxolState.keyOf(waypoint);
-      if (key != null && tuple.get(0).equals(ADD_WAYPOINT)) {
-        takeOver(beam, key, waypoint);
-      } else if (key != null
-          && tuple.get(0).equals(REMOVE_WAYPOINT)
-          && waypoints.remove(key.id(), waypoint)) {
-        overlays.forward(beam, operation);
-        writer.removeWaypoint(key);
-      }
+      waypoints.apply(beam, tuple.get(0), waypoint);
     }
   }
 
@@ -277,12 +272,6 @@ final class RaxolSync implements ProcessHandler {
     }
   }
 
-  private void takeOver(String beam, OverlayKey key, MapTerm waypoint) {
-    waypoints.put(key.id(), waypoint);
-    overlays.forwardWaypoint(beam, waypoint);
-    writer.write(key, waypoint);
-  }
-
   /**
    * Same as {@link #merge}, but an entry that has changed here since it was last shared keeps the
    * value of this side, unless that came from a Raxol node: the overlay then has a newer one, which
@@ -316,22 +305,6 @@ final class RaxolSync implements ProcessHandler {
             .isEmpty();
   }
 
-  private void compareWaypoint(String beam, MapTerm waypoint) {
-    OverlayKey key = RaxolState.keyOf(waypoint);
-    if (key == null) {
-      return;
-    }
-    MapTerm known = waypoints.get(key.id());
-    boolean wasShared = known != null && known.equals(waypoint);
-    if (writer.current(key) != null) {
-      waypoints.put(key.id(), waypoint);
-    } else if (wasShared) {
-      export(key); // It was removed here in the meantime.
-    } else {
-      takeOver(beam, key, waypoint);
-    }
-  }
-
   // --- changes of the shared state
 
   private synchronized void changed(SwarmEvent event) {
@@ -341,8 +314,25 @@ final class RaxolSync implements ProcessHandler {
     if (event instanceof SwarmEvent.OverlayChanged change) {
       export(new OverlayKey(change.kind(), change.id()));
     } else {
+      exportRemovals();
       swarm.overlay().snapshot().forEach((key, value) -> export(key));
     }
+  }
+
+  /** Exports removals whose events were dropped, or happened while no overlay was attached. */
+  private void exportRemovals() {
+    for (OverlayKey key : knownKeys()) {
+      if (writer.current(key) == null) {
+        export(key);
+      }
+    }
+  }
+
+  /** Returns the keys of all entries that Raxol nodes have. */
+  private Set<OverlayKey> knownKeys() {
+    Set<OverlayKey> keys = new HashSet<>(waypoints.keys());
+    registers.forEach((key, register) -> keys.add(key));
+    return keys;
   }
 
   private synchronized void overwritten(OverlayKey key) {
@@ -354,32 +344,19 @@ final class RaxolSync implements ProcessHandler {
   /** Sends the current value of an entry to all Raxol nodes, unless they have it. */
   private void export(OverlayKey key) {
     Value.Dictionary value = writer.current(key);
+    if (value != null) {
+      writer.forgetRefusalIfStored(key);
+    } else if (writer.wasRefused(key)) {
+      return; // Nobody has removed it, so Raxol nodes keep it.
+    }
     if (key.kind() == OverlayKind.WAYPOINT) {
-      var unused = exportWaypoint(key, value);
+      waypoints.export(key, value);
       return;
     }
     Register changed = value == null ? registers.remove(key) : registers.change(key, value);
     if (changed != null) {
       overlays.sendToAll(operation(key, changed));
     }
-  }
-
-  /** Returns whether the waypoint was sent. */
-  private boolean exportWaypoint(OverlayKey key, Value.@Nullable Dictionary value) {
-    MapTerm known = waypoints.get(key.id());
-    MapTerm record = value == null ? null : RaxolRecords.of(key, value);
-    if (Objects.equals(known, record)) {
-      return false;
-    }
-    if (known != null) {
-      waypoints.remove(key.id());
-      overlays.sendToAll(TupleTerm.of(REMOVE_WAYPOINT, known));
-    }
-    if (record != null) {
-      waypoints.put(key.id(), record);
-      overlays.addWaypointToAll(record);
-    }
-    return true;
   }
 
   private static TupleTerm operation(OverlayKey key, Register register) {

@@ -11,6 +11,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -25,6 +26,9 @@ final class RaxolWriter {
 
   /** The latest incomplete write for each key. The snapshot may not contain it yet. */
   private final Map<OverlayKey, Pending> pending = new ConcurrentHashMap<>();
+
+  /** Keys that the shared state lacks because it refused their write. */
+  private final Set<OverlayKey> refusals = ConcurrentHashMap.newKeySet();
 
   /** A write, or a removal if the value is null. */
   private record Pending(CompletionStage<?> written, Value.@Nullable Dictionary value) {}
@@ -51,6 +55,23 @@ final class RaxolWriter {
     return overlay.snapshot().get(key.kind(), key.id());
   }
 
+  /** Returns whether the shared state lacks an entry because it refused the write. */
+  boolean wasRefused(OverlayKey key) {
+    return refusals.contains(key);
+  }
+
+  /** Forgets the refusal of a key if the shared state has a value for it by now. */
+  void forgetRefusalIfStored(OverlayKey key) {
+    if (!pending.containsKey(key) && refusals.contains(key) && stored(key) != null) {
+      refusals.remove(key);
+    }
+  }
+
+  /** Forgets the refusals of all other keys. */
+  void retainRefusals(Set<OverlayKey> keys) {
+    refusals.retainAll(keys);
+  }
+
   /** Writes a record unless the shared state has it. Logs if it cannot be shared. */
   void write(OverlayKey key, Term record) {
     if (RaxolRecords.isRemoved(record)) {
@@ -73,7 +94,7 @@ final class RaxolWriter {
           };
       track(key, new Pending(written, value));
     } catch (IllegalArgumentException e) {
-      noteRefusal(key, e);
+      noteRefusal(key, current, e);
     }
   }
 
@@ -83,21 +104,26 @@ final class RaxolWriter {
 
   private void track(OverlayKey key, Pending write) {
     pending.put(key, write);
+    refusals.remove(key);
     var unused =
         write.written.whenComplete(
             (done, refused) -> {
+              if (refused != null) {
+                // Must come first. Otherwise another thread could mistake the refusal for a
+                // removal.
+                noteRefusal(key, stored(key), refused);
+              }
               boolean wasLast = pending.remove(key, write);
               if (wasLast && refused == null && !Objects.equals(write.value, stored(key))) {
                 overwritten.accept(key);
               }
-              noteRefusal(key, refused);
             });
   }
 
-  private static void noteRefusal(OverlayKey key, @Nullable Throwable refused) {
-    if (refused != null) {
-      LOG.log(
-          Level.WARNING, "{0} of a Raxol node is not shared: {1}", key, Causes.describe(refused));
+  private void noteRefusal(OverlayKey key, Value.@Nullable Dictionary kept, Throwable cause) {
+    if (kept == null) {
+      refusals.add(key);
     }
+    LOG.log(Level.WARNING, "{0} of a Raxol node is not shared: {1}", key, Causes.describe(cause));
   }
 }

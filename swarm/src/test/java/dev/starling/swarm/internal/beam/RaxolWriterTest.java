@@ -1,6 +1,8 @@
 package dev.starling.swarm.internal.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
@@ -9,6 +11,8 @@ import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.MapTerm;
 import dev.starling.swarm.Overlay;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -99,5 +103,39 @@ class RaxolWriterTest {
 
     assertEquals(note(1), writer.current(KEY));
     assertEquals(List.of(), overwritten);
+  }
+
+  @Test
+  void remembersARefusalUntilTheEntryExists() {
+    write(1);
+    writes.get(0).completeExceptionally(new IllegalStateException("the store is full"));
+    writer.forgetRefusalIfStored(KEY);
+    assertTrue(writer.wasRefused(KEY));
+
+    store(2);
+    writer.forgetRefusalIfStored(KEY);
+    assertFalse(writer.wasRefused(KEY));
+  }
+
+  @Test
+  void aRefusedUpdateDoesNotHideALaterRemoval() {
+    store(1);
+    write(2);
+    writes.get(0).completeExceptionally(new IllegalStateException("the store is full"));
+
+    assertFalse(writer.wasRefused(KEY));
+  }
+
+  @Test
+  void anOutdatedSecondReadDoesNotRestoreARemovedWaypoint() {
+    RaxolWaypoints waypoints =
+        new RaxolWaypoints(new RaxolOverlays(null, Atom.of("a@host")), writer);
+    MapTerm camp = MapTerm.of(Atom.of("id"), Atom.of("camp"));
+
+    waypoints.handleFirstRead("x@host", List.of());
+    waypoints.apply("x@host", Atom.of("remove_waypoint"), camp);
+    waypoints.handleSecondRead("x@host", List.of(camp));
+
+    assertEquals(List.of(), writes);
   }
 }
