@@ -3,14 +3,13 @@ package dev.starling.server.http;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** All endpoints of the HTTP interface. */
 final class Endpoints {
   private static final String PREFIX = "/api/v1";
   private static final String PARAMETER = "{";
 
-  private final List<Endpoint> all;
+  private final List<Route> routes;
 
   Endpoints(NodeHandle node, EventsEndpoint events) {
     List<Endpoint> endpoints = new ArrayList<>();
@@ -38,42 +37,46 @@ final class Endpoints {
     endpoints.add(HealthEndpoint.live(node));
     endpoints.add(HealthEndpoint.ready(node));
     endpoints.addAll(PageEndpoint.all());
-    this.all = List.copyOf(endpoints);
+    this.routes = endpoints.stream().map(each -> new Route(each, segments(each.path()))).toList();
   }
 
   List<Endpoint> all() {
-    return all;
+    return routes.stream().map(Route::endpoint).toList();
   }
 
-  /** Returns the endpoints for a path, one for each method; none if there is no such path. */
+  /**
+   * Returns the endpoints for a path, one for each method; none if there is no such path. Ignores a
+   * trailing slash.
+   */
   List<Endpoint> at(String path) {
-    return all.stream().filter(endpoint -> matches(endpoint.path(), path)).toList();
+    boolean trailingSlash = path.length() > 1 && path.endsWith("/");
+    List<String> segments = segments(trailingSlash ? path.substring(0, path.length() - 1) : path);
+    return routes.stream().filter(route -> route.matches(segments)).map(Route::endpoint).toList();
   }
 
   /** Creates the error for a path without endpoints. */
   ApiError unknownPath() {
     String paths =
-        all.stream()
+        all().stream()
             .map(endpoint -> endpoint.method() + " " + endpoint.path())
             .collect(Collectors.joining(", "));
     return new ApiError(HttpStatus.NOT_FOUND, "There is no such path; available: " + paths);
   }
 
-  /**
-   * Returns whether a path matches {@code template}, whose segments may be parameters such as
-   * {@code {id}}.
-   */
-  private static boolean matches(String template, String requested) {
-    // A slash at the end is ignored.
-    String path = requested.length() > 1 ? requested.replaceFirst("/$", "") : requested;
-    String[] wanted = template.split("/", -1);
-    String[] given = path.split("/", -1);
-    return wanted.length == given.length
-        && IntStream.range(0, wanted.length)
-            .allMatch(
-                i ->
-                    wanted[i].startsWith(PARAMETER)
-                        ? !given[i].isEmpty()
-                        : wanted[i].equals(given[i]));
+  private static List<String> segments(String path) {
+    return List.of(path.split("/", -1));
+  }
+
+  /** An endpoint and the segments of its path, which may be parameters such as {@code {id}}. */
+  private record Route(Endpoint endpoint, List<String> template) {
+    boolean matches(List<String> segments) {
+      boolean matches = segments.size() == template.size();
+      for (int i = 0; matches && i < template.size(); i++) {
+        String wanted = template.get(i);
+        String given = segments.get(i);
+        matches = wanted.startsWith(PARAMETER) ? !given.isEmpty() : wanted.equals(given);
+      }
+      return matches;
+    }
   }
 }
