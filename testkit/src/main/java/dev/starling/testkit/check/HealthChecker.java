@@ -11,11 +11,8 @@ import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -57,57 +54,9 @@ public final class HealthChecker implements Observer {
    */
   private static final long BELIEVED_NANOS = 31_000_000_000L;
 
-  /** What the checker has recorded about one other node. */
-  private static final class Peer {
-    final String node;
-
-    /** The status according to the events; null if the node is not in the list. */
-    @Nullable NodeStatus status;
-
-    /** The earliest and the latest time from which the monitor may measure its silence. */
-    long earliestSignNanos = Long.MIN_VALUE;
-
-    long latestSignNanos = Long.MIN_VALUE;
-
-    /**
-     * When it should have become a member: a visible node when it connects, a hidden one when it
-     * sends its hello.
-     */
-    long expectedSinceNanos = Long.MAX_VALUE;
-
-    long creation;
-    long incarnation = Long.MIN_VALUE;
-
-    boolean shownAsConnected;
-    boolean shownVia;
-
-    /** The process that a path leads to, and when it last ran. */
-    @Nullable SimulatedProcess process;
-
-    long ranNanos = Long.MIN_VALUE;
-
-    /** The last snapshot entry that was checked; null after a status change or a disconnect. */
-    @Nullable NodeHealth compared;
-
-    /** The snapshot entry at the previous periodic check. */
-    @Nullable NodeHealth inspected;
-
-    Peer(String node) {
-      this.node = node;
-    }
-
-    @Override
-    public String toString() {
-      return node + "=" + status;
-    }
-  }
-
   private final World world;
   private final SimulatedProcess self;
-  private final Map<String, Peer> peers = new HashMap<>();
-
-  /** The list according to the events, sorted by name; null if it has to be built again. */
-  private @Nullable List<Peer> replay;
+  private final ObservedPeers peers = new ObservedPeers();
 
   private CoreInput input = CoreInput.TIMER;
   private boolean sawEvents;
@@ -118,6 +67,7 @@ public final class HealthChecker implements Observer {
   private long ownIncarnation = Long.MIN_VALUE;
 
   private long missedBeforeNanos;
+  private long interruptionsBefore;
 
   /** A status change whose NodeUp or NodeDown event must follow. */
   private SwarmEvent.@Nullable StatusChange unannounced;
@@ -144,8 +94,8 @@ public final class HealthChecker implements Observer {
 
   @Override
   public void connected(String node, boolean visible) {
-    peer(node).expectedSinceNanos = visible ? self.awakeNanos() : Long.MAX_VALUE;
-    NodeStatus status = peer(node).status;
+    peers.get(node).expectedSinceNanos = visible ? self.awakeNanos() : Long.MAX_VALUE;
+    NodeStatus status = peers.get(node).status;
     if (status == null || status == NodeStatus.DOWN) {
       recordSignOfLife(node);
     } else {
@@ -155,7 +105,7 @@ public final class HealthChecker implements Observer {
 
   @Override
   public void disconnected(String node) {
-    peer(node).compared = null;
+    peers.get(node).compared = null;
   }
 
   @Override
@@ -169,12 +119,12 @@ public final class HealthChecker implements Observer {
     if (message instanceof SessionMessage.Pong) {
       recordSignOfLife(from);
     } else if (message instanceof SessionMessage.Probed probed) {
-      NodeStatus status = peer(probed.target()).status;
+      NodeStatus status = peers.get(probed.target()).status;
       if (status != null && status != NodeStatus.DOWN) {
         recordSignOfLife(probed.target());
       }
     } else if (message instanceof SessionMessage.Hello) {
-      Peer peer = peer(from);
+      ObservedPeer peer = peers.get(from);
       peer.expectedSinceNanos = Math.min(peer.expectedSinceNanos, self.awakeNanos());
     }
   }
@@ -184,18 +134,18 @@ public final class HealthChecker implements Observer {
    * down, but does not have to.
    */
   private void recordTraffic(String node) {
-    Peer peer = peer(node);
+    ObservedPeer peer = peers.get(node);
     if (peer.status != NodeStatus.DOWN) {
       peer.latestSignNanos = self.awakeNanos();
     }
   }
 
   private void recordSignOfLife(String node) {
-    recordSignOfLife(peer(node), 0);
+    recordSignOfLife(peers.get(node), 0);
   }
 
   /** Records a sign of life that is at most {@code ageNanos} old. */
-  private void recordSignOfLife(Peer peer, long ageNanos) {
+  private void recordSignOfLife(ObservedPeer peer, long ageNanos) {
     peer.earliestSignNanos =
         Math.max(peer.earliestSignNanos, self.awakeOrShortlyPausedNanos() - ageNanos);
     peer.latestSignNanos = self.awakeNanos();
@@ -218,22 +168,22 @@ public final class HealthChecker implements Observer {
       check(change != null && change.to() == NodeStatus.DOWN, "%s on %s", event, change);
       checkDown(down.node(), down.reason());
     } else if (event instanceof SwarmEvent.NodeForgotten gone) {
-      Peer peer = peer(gone.node());
+      ObservedPeer peer = peers.get(gone.node());
       check(peer.status == NodeStatus.DOWN, "%s, but it was not down", event);
       peer.status = null;
       peer.incarnation = Long.MIN_VALUE;
-      replay = null;
+      peers.membersChanged();
     }
   }
 
   private void changed(SwarmEvent.StatusChange change) {
-    Peer peer = peer(change.node());
+    ObservedPeer peer = peers.get(change.node());
     NodeStatus known = peer.status;
     peer.status = change.to();
     peer.ranNanos = Long.MIN_VALUE;
     peer.compared = null;
     if (known == null) {
-      replay = null;
+      peers.membersChanged();
     }
     boolean joins = change.from() == null;
     check(joins || change.from() == known, "%s, but it was %s", change, known);
@@ -256,11 +206,11 @@ public final class HealthChecker implements Observer {
       boolean unknown = change.from() == null || change.from() == NodeStatus.DOWN;
       unannounced = unknown ? change : null;
       recordSignOfLife(node);
-      peer(node).creation = 0;
+      peers.get(node).creation = 0;
     } else if (change.from() == null) {
       check(self.connectedTo().contains(node), "%s without a connection", change);
-      recordSignOfLife(peer(node), INTERVAL_NANOS);
-      peer(node).creation = 0;
+      recordSignOfLife(peers.get(node), INTERVAL_NANOS);
+      peers.get(node).creation = 0;
       unannounced = change;
     } else if (change.from() == NodeStatus.DOWN) {
       check(input.isAnswerOf(node), "%s on %s", change, input);
@@ -268,7 +218,8 @@ public final class HealthChecker implements Observer {
     } else {
       boolean hasTraffic =
           input.kind() == CoreInput.Kind.TIMER
-              && self.awakeNanos() - peer(node).latestSignNanos < CONFIG.suspectAfter().toNanos();
+              && self.awakeNanos() - peers.get(node).latestSignNanos
+                  < CONFIG.suspectAfter().toNanos();
       check(
           input.isAnswerOf(node)
               || input.isReportAbout(node)
@@ -300,7 +251,7 @@ public final class HealthChecker implements Observer {
    * @param awake false after a suspension; reports from before it were correct then
    */
   @SuppressWarnings("ReferenceEquality") // Identical immutable objects need no comparison.
-  private void recordRelayReport(Peer peer, boolean awake) {
+  private void recordRelayReport(ObservedPeer peer, boolean awake) {
     NodeHealth before = peer.inspected;
     NodeHealth health = Objects.requireNonNull(peer.compared);
     if (health == before) {
@@ -324,21 +275,23 @@ public final class HealthChecker implements Observer {
   /**
    * Returns whether a node with a partial view shows a member as healthy because of other nodes.
    */
-  private boolean hasPath(Peer peer) {
+  private boolean hasPath(ObservedPeer peer) {
     return peer.shownVia && peer.status == NodeStatus.HEALTHY && self.core().view().isActive();
   }
 
   /** A path counts as a sign of life only while the process at its end really runs. */
-  private void recordPath(Peer peer, boolean awake) {
+  private void recordPath(ObservedPeer peer, boolean awake) {
     peer.inspected = null;
     SimulatedProcess process = peer.process;
     if (process == null || process.isDead()) {
       process = world.process(peer.node);
       peer.process = process;
     }
-    if (!awake
-        || peer.ranNanos == Long.MIN_VALUE
-        || (process != null && !process.isDead() && !process.isPaused())) {
+    boolean runs = process != null && !process.isDead() && !process.isPaused();
+    if (runs && !peer.shownAsConnected) {
+      peers.markSteady(peer);
+    }
+    if (!awake || peer.ranNanos == Long.MIN_VALUE || runs) {
       peer.ranNanos = self.awakeNanos();
     }
     check(
@@ -371,13 +324,14 @@ public final class HealthChecker implements Observer {
               input);
       case REFUSED, NAME_GONE ->
           check(
-              input.kind() == CoreInput.Kind.DIAL_FAILED && !world.isAlive(peer(node).creation),
+              input.kind() == CoreInput.Kind.DIAL_FAILED
+                  && !world.isAlive(peers.get(node).creation),
               "%s is down on %s, but it runs",
               node,
               input);
       case NEW_INCARNATION ->
           check(
-              !world.isAlive(peer(node).creation),
+              !world.isAlive(peers.get(node).creation),
               "%s is down because of a new incarnation, but its old process runs",
               node);
       case LEFT ->
@@ -394,14 +348,19 @@ public final class HealthChecker implements Observer {
     long missedNanos = world.nowNanos() - self.awakeNanos();
     boolean awake = missedNanos - missedBeforeNanos < INTERVAL_NANOS;
     missedBeforeNanos = missedNanos;
-    int connected = compareWithSnapshot();
+    if (world.interruptions() != interruptionsBefore || !self.core().view().isActive()) {
+      interruptionsBefore = world.interruptions();
+      peers.endAllSteady();
+    }
+    int connected = 0;
     long earliestNanos =
         self.awakeNanos()
             - (CONFIG.downAfter().toNanos()
                 + INTERVAL_NANOS / 2
                 + slackNanos()
                 + maxSilenceNanos());
-    for (Peer peer : replay()) {
+    for (ObservedPeer peer : compareWithSnapshot()) {
+      connected += peer.shownAsConnected ? 1 : 0;
       if (hasPath(peer)) {
         recordPath(peer, awake);
       } else {
@@ -414,6 +373,7 @@ public final class HealthChecker implements Observer {
           peer.node,
           peer.status);
     }
+    peers.recordCheck(self.awakeNanos());
     // Each member shown as connected has a connection. If the counts are equal, these are the same
     // nodes.
     if (connected != self.connectedTo().size()) {
@@ -427,7 +387,7 @@ public final class HealthChecker implements Observer {
     Set<String> members = connectedMembers();
     for (String node : self.connectedTo()) {
       long expectedNanos = self.awakeNanos() - INTERVAL_NANOS - slackNanos();
-      boolean settled = peer(node).expectedSinceNanos < expectedNanos;
+      boolean settled = peers.get(node).expectedSinceNanos < expectedNanos;
       check(!settled || members.contains(node), "%s is connected, but not in the list", node);
     }
   }
@@ -455,19 +415,16 @@ public final class HealthChecker implements Observer {
     return members;
   }
 
-  /** Returns the number of connected nodes in the list. */
+  /** Returns the members that it has compared. Skips steady ones, which are never connected. */
   @SuppressWarnings("ReferenceEquality") // Identical immutable objects need no comparison.
-  private int compareWithSnapshot() {
+  private List<ObservedPeer> compareWithSnapshot() {
     List<NodeHealth> listed = self.core().monitor().snapshot(self.now());
-    List<Peer> expected = replay();
+    List<ObservedPeer> expected = peers.members();
     check(listed.size() == expected.size(), DIFFERENT_LISTS, listed, expected);
-    int connected = 0;
-    // A cast would read each entry from memory, but most of them have not changed.
-    Object[] entries = listed.toArray();
-    for (int i = 0; i < entries.length; i++) {
-      Peer peer = expected.get(i);
-      if (peer.compared != entries[i]) {
-        NodeHealth health = listed.get(i);
+    List<ObservedPeer> selected = peers.toCheck(listed);
+    for (ObservedPeer peer : selected) {
+      NodeHealth health = listed.get(peer.index);
+      if (peer.compared != health) {
         check(
             peer.node.equals(health.node()) && peer.status == health.status(),
             DIFFERENT_LISTS,
@@ -475,12 +432,11 @@ public final class HealthChecker implements Observer {
             expected);
         checkEntry(peer, health);
       }
-      connected += peer.shownAsConnected ? 1 : 0;
     }
-    return connected;
+    return selected;
   }
 
-  private void checkEntry(Peer peer, NodeHealth health) {
+  private void checkEntry(ObservedPeer peer, NodeHealth health) {
     check(
         !health.connected() || self.connectedTo().contains(peer.node),
         "%s has no connection",
@@ -494,24 +450,9 @@ public final class HealthChecker implements Observer {
     peer.compared = health;
   }
 
-  private List<Peer> replay() {
-    if (replay == null) {
-      replay =
-          peers.values().stream()
-              .filter(peer -> peer.status != null)
-              .sorted(Comparator.comparing(peer -> peer.node))
-              .toList();
-    }
-    return replay;
-  }
-
-  private Peer peer(String node) {
-    return peers.computeIfAbsent(node, Peer::new);
-  }
-
   /** Returns the longest possible silence of a node, in nanoseconds. */
   private long silentNanosAtMost(String node) {
-    return self.awakeOrShortlyPausedNanos() - peer(node).earliestSignNanos;
+    return self.awakeOrShortlyPausedNanos() - peers.get(node).earliestSignNanos;
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency for users.

@@ -59,6 +59,7 @@ public final class World {
   private Collection<String> staticHosts = processes.keySet();
   private HealthConfig health = HealthConfig.DEFAULT;
   private long creations;
+  private long interruptions;
   private long skippedMillis;
 
   /** Creates a world without nodes. */
@@ -202,6 +203,11 @@ public final class World {
     return left.contains(node);
   }
 
+  /** Returns how often a process was suspended or has ended. */
+  public long interruptions() {
+    return interruptions;
+  }
+
   public boolean isAlive(long creation) {
     return alive.contains(creation);
   }
@@ -289,6 +295,7 @@ public final class World {
     SimulatedProcess process = processes.get(node);
     if (process != null) {
       log("stop", node);
+      interruptions++;
       process.pause();
     }
   }
@@ -320,6 +327,7 @@ public final class World {
       log("kill", node);
       alive.remove(process.creation);
       diedNanos.put(node, nowNanos());
+      interruptions++;
       process.die();
       network.closeConnectionsOf(process);
       disks.kill(node);
@@ -455,21 +463,12 @@ public final class World {
    * all connections that it needs.
    */
   public boolean isFullyConnected() {
-    return processes.keySet().stream()
-        .allMatch(a -> processes.keySet().stream().allMatch(b -> a.equals(b) || sees(a, b)));
+    return MemberEntries.outdated(this).findAny().isEmpty();
   }
 
   /** Describes each pair of nodes that prevents {@link #isFullyConnected} from being true. */
   public List<String> missingLinks() {
-    List<String> missing = new ArrayList<>();
-    for (String observer : processes.keySet()) {
-      for (String node : processes.keySet()) {
-        if (!observer.equals(node) && !sees(observer, node)) {
-          missing.add(observer + " sees " + node + " as " + health(observer, node));
-        }
-      }
-    }
-    return missing;
+    return MemberEntries.outdated(this).toList();
   }
 
   /** Returns the number of messages that all nodes have sent. */
@@ -480,10 +479,6 @@ public final class World {
   /** Returns the total size of these messages, without framing and TCP. */
   public long bytes() {
     return network.bytes();
-  }
-
-  private boolean sees(String observer, String node) {
-    return MemberEntries.isCurrent(processes.get(observer), processes.get(node));
   }
 
   private void inspectEachSecond() {
