@@ -36,14 +36,14 @@ public final class WarmUp {
     Thread runner = new Thread(() -> Main.main(node), "node");
     runner.setDaemon(true);
     runner.start();
-    if (!awaitOutput(http, "")) {
+    if (!awaitOutput(http, "topology", "")) {
       System.exit(1);
     }
     Process second = start(node("second@127.0.0.1", gossipPort, "off"));
     // Without multicast the nodes do not meet. The archive is useful even so.
-    boolean joined = awaitOutput(http, "healthy");
+    boolean joined = awaitOutput(http, "nodes", "healthy");
     second.destroyForcibly().waitFor();
-    System.exit(!joined || awaitOutput(http, "down") ? 0 : 1);
+    System.exit(!joined || awaitOutput(http, "nodes", "down") ? 0 : 1);
   }
 
   private static String[] node(String name, String gossipPort, String http) {
@@ -62,15 +62,16 @@ public final class WarmUp {
         .start();
   }
 
-  /** Lists the nodes until the output contains a text. */
-  private static boolean awaitOutput(String http, String text) throws InterruptedException {
+  /** Repeats a command until its output contains a text. */
+  private static boolean awaitOutput(String http, String command, String text)
+      throws InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Thread.sleep(PAUSE_MILLIS);
       StringWriter out = new StringWriter();
       int exitCode =
           Cli.commandLine(Map.of())
               .setOut(new PrintWriter(out))
-              .execute("nodes", "--url", "http://" + http);
+              .execute(command, "--url", "http://" + http);
       if (exitCode == 0 && out.toString().contains(text)) {
         return true;
       }

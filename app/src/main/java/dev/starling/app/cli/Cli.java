@@ -22,6 +22,8 @@ public final class Cli {
   public static CommandLine commandLine(Map<String, String> environment, String... arguments) {
     // Skips the converters for java.sql and java.time. No option needs them, and they load slowly.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+    // Otherwise picocli searches all jars for Groovy.
+    System.setProperty("picocli.disable.closures", "true");
     OptionReader options = new OptionReader(environment);
     CommandLine commandLine =
         new CommandLine(new StarlingCommand()) {
