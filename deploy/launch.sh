@@ -14,10 +14,13 @@ launch() {
   [ . -ef "$PWD" ] || cd "$PWD" 2>/dev/null || cd /
 
   case "${1:-}" in
-    node | sim) flags=("@$(dirname "${BASH_SOURCE[0]}")/node.jvmopts") ;;
+    node | sim) flags=("@${BASH_SOURCE[0]%/*}/node.jvmopts") ;;
     # Short commands do not profit from the optimizing compiler.
     *) flags=(-XX:MaxDirectMemorySize=256m -XX:+ExitOnOutOfMemoryError -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
+  # The JIT compilers allocate blocks of 32 kB. With this setting, glibc returns freed blocks to the system; otherwise a
+  # node grows by 10 to 15 MB over time. -XX:TrimNativeHeapInterval helps as much, but early updates of JDK 17 lack it.
+  [ "${1:-}" != node ] || export MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-30000}
   if [ -s "$archive" ]; then
     # Hides the messages of a JVM that cannot use the archive, for example with another garbage collector.
     flags+=("-XX:SharedArchiveFile=$archive" -Xlog:disable "-Xlog:all=error,cds*=off:stderr")
