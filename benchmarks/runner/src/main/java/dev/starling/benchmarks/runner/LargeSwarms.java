@@ -16,6 +16,9 @@ record LargeSwarms(
   private static final Duration FORMATION_TIMEOUT = Duration.ofMinutes(6);
   private static final Duration SIMULATION_TIMEOUT = Duration.ofMinutes(20);
 
+  /** Nodes with partial views need this long to replace their first links. */
+  private static final Duration VIEWS_SETTLE = Duration.ofSeconds(30);
+
   /**
    * Returns the milliseconds until 100 nodes agree, and the kilobytes per second of an idle node
    * among 10 and among 100.
@@ -24,11 +27,12 @@ record LargeSwarms(
     double amongTen;
     try (ClusterRun run = swarm(10)) {
       run.start(1);
-      amongTen = idleTraffic() / 10;
+      amongTen = idleTraffic(effort.idle().dividedBy(2)) / 10;
     }
     int nodes = effort.nodes(100);
     try (ClusterRun run = swarm(nodes)) {
-      return List.of(run.start(1), amongTen, idleTraffic() / nodes);
+      Duration settle = VIEWS_SETTLE.multipliedBy(effort.swarmPercent()).dividedBy(100);
+      return List.of(run.start(1), amongTen, idleTraffic(settle) / nodes);
     }
   }
 
@@ -51,9 +55,8 @@ record LargeSwarms(
   /**
    * Measures for a shorter time than with three nodes, because the result is an average of many.
    */
-  private double idleTraffic() throws IOException, InterruptedException {
-    // Connections that only the start has needed are closed meanwhile.
-    TimeUnit.MILLISECONDS.sleep(effort.idle().dividedBy(2).toMillis());
+  private double idleTraffic(Duration settle) throws IOException, InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(settle.toMillis());
     return network.kilobytesPerSecond(effort.idle().dividedBy(3));
   }
 

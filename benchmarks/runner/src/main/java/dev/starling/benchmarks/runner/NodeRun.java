@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +18,6 @@ final class NodeRun {
   private static final int POLL_MILLIS = 20;
   private static final int NODES = 3;
   private static final Pattern COMMANDER = Pattern.compile("\"commander\"\\s*:\\s*\"([^\"]+)");
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** Starts a process. */
   interface Starter {
@@ -70,11 +66,11 @@ final class NodeRun {
     }
   }
 
-  private static boolean isAnswering(int port) throws InterruptedException {
+  private static boolean isAnswering(int port) {
     return !get(port, "nodes").isEmpty();
   }
 
-  private static boolean isAgreed(List<Integer> ports) throws InterruptedException {
+  private static boolean isAgreed(List<Integer> ports) {
     String first = "";
     for (int port : ports) {
       Matcher commander = COMMANDER.matcher(get(port, "topology"));
@@ -86,15 +82,18 @@ final class NodeRun {
     return true;
   }
 
-  /** Returns an empty text if the node does not answer yet. */
-  private static String get(int port, String path) throws InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/" + path);
-    try {
-      // A refused request would take far more of the processor, which the node needs to start.
-      new Socket(InetAddress.getLoopbackAddress(), port).close();
-      HttpResponse<String> answer =
-          HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
-      return answer.statusCode() == 200 ? answer.body() : "";
+  /**
+   * Returns the response, or an empty text if the node is not ready. Uses a plain socket, because
+   * the JDK's HTTP client would take processor time away from the starting nodes.
+   */
+  private static String get(int port, String path) {
+    String request =
+        "GET /api/v1/" + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n";
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return response.startsWith("HTTP/1.1 200 ") ? response : "";
     } catch (IOException e) {
       return "";
     }
