@@ -269,6 +269,24 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  void aRestartRightAfterTheStateWasReadRemovesNoWaypoints() throws Exception {
+    try (Elixir z = raxolWithOutdatedAnswer("{:add_waypoint, %{id: :kept}}", "")) {
+      z.eval(
+          """
+          alias Raxol.Swarm.TacticalOverlay, as: Overlay
+          proxy = Process.whereis(Overlay)
+          Process.unregister(Overlay)
+          Overlay.start()
+          Overlay.cast({:add_waypoint, %{id: :new}})
+          send(Overlay, :send_changes)
+          send(proxy, :answer)
+          """);
+
+      awaitView("{%{}, [%{id: :kept}, %{id: :new}], %{}}");
+    }
+  }
+
+  @Test
   void aRestartedOverlayDoesNotGetAWaypointThatWasRemovedMeanwhile() {
     cast(x, "{:add_waypoint, %{id: :old}}");
     awaitView("{%{}, [%{id: :old}], %{}}");

@@ -111,7 +111,7 @@ final class RaxolFinder {
         first -> {
           if (first != null) {
             sync.attach(beam, first, before);
-            readState(beam, second -> sync.handleSecondRead(beam, second));
+            readState(beam, second -> sync.handleSecondRead(beam, first, second));
           }
         });
   }

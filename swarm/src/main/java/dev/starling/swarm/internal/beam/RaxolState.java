@@ -109,7 +109,22 @@ record RaxolState(MapTerm state) {
 
   /** Returns the waypoints that are not removed. */
   List<MapTerm> waypoints() {
-    MapTerm removed = map(map(waypointSet(), "removed"), "map");
+    return waypointsNotRemovedIn(this);
+  }
+
+  /**
+   * Returns the waypoints for which a later state has tombstones. A waypoint that is merely absent
+   * does not count, because the overlay may have restarted.
+   */
+  Set<MapTerm> waypointsRemovedIn(RaxolState later) {
+    Set<MapTerm> removed = new HashSet<>(waypoints());
+    waypointsNotRemovedIn(later).forEach(removed::remove);
+    later.waypoints().forEach(removed::remove);
+    return removed;
+  }
+
+  private List<MapTerm> waypointsNotRemovedIn(RaxolState other) {
+    MapTerm removed = map(map(other.waypointSet(), "removed"), "map");
     List<MapTerm> elements = new ArrayList<>();
     map(waypointSet(), "entries")
         .entries()

@@ -124,12 +124,12 @@ final class RaxolSync implements ProcessHandler {
   /**
    * Merges what an overlay has changed since {@link #attach}. Does nothing if it is not attached.
    *
-   * @param theirs null if the state could not be read
+   * @param second null if the state could not be read again
    */
-  synchronized void handleSecondRead(String beam, @Nullable RaxolState theirs) {
-    if (theirs != null && overlays.contains(beam)) {
-      mergeRegisters(beam, theirs);
-      waypoints.handleSecondRead(beam, theirs.waypoints());
+  synchronized void handleSecondRead(String beam, RaxolState first, @Nullable RaxolState second) {
+    if (second != null && overlays.contains(beam)) {
+      mergeRegisters(beam, second);
+      waypoints.handleSecondRead(beam, second.waypoints(), first.waypointsRemovedIn(second));
     } else {
       waypoints.cancelSecondRead(beam);
     }

@@ -72,14 +72,13 @@ final class RaxolWaypoints {
    * Applies what an overlay changed before it knew this node as a peer. Skips waypoints whose
    * changes this node has already seen, because those may be newer than the second read.
    */
-  void handleSecondRead(String beam, List<MapTerm> theirs) {
+  void handleSecondRead(String beam, List<MapTerm> theirs, Set<MapTerm> removed) {
     FirstRead first = firstReads.remove(beam);
     if (first == null) {
       return;
     }
-    Set<MapTerm> second = Set.copyOf(theirs);
-    for (MapTerm waypoint : first.waypoints) {
-      if (!second.contains(waypoint) && !first.changedSince.contains(waypoint)) {
+    for (MapTerm waypoint : removed) {
+      if (!first.changedSince.contains(waypoint)) {
         remove(beam, waypoint);
       }
     }

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.connection.Causes;
@@ -74,7 +75,7 @@ final class RaxolWriter {
 
   /** Writes a record unless the shared state has it. Logs if it cannot be shared. */
   void write(OverlayKey key, Term record) {
-    if (RaxolRecords.isRemoved(record)) {
+    if (key.kind() != OverlayKind.WAYPOINT && RaxolRecords.isRemoved(record)) {
       return;
     }
     Term shared = RaxolRecords.shared(record);
@@ -109,8 +110,7 @@ final class RaxolWriter {
         write.written.whenComplete(
             (done, refused) -> {
               if (refused != null) {
-                // Must come first. Otherwise another thread could mistake the refusal for a
-                // removal.
+                // Must come first, or another thread could mistake the refusal for a removal.
                 noteRefusal(key, stored(key), refused);
               }
               boolean wasLast = pending.remove(key, write);

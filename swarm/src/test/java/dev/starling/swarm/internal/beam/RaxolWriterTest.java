@@ -18,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -127,6 +128,15 @@ class RaxolWriterTest {
   }
 
   @Test
+  void writesAWaypointThatHasTheFieldOfRemovedEntities() {
+    writer.write(
+        new OverlayKey(OverlayKind.WAYPOINT, "camp"),
+        MapTerm.of(Atom.of("id"), Atom.of("camp"), Atom.of("removed_by"), Atom.NIL));
+
+    assertEquals(1, writes.size());
+  }
+
+  @Test
   void anOutdatedSecondReadDoesNotRestoreARemovedWaypoint() {
     RaxolWaypoints waypoints =
         new RaxolWaypoints(new RaxolOverlays(null, Atom.of("a@host")), writer);
@@ -134,7 +144,7 @@ class RaxolWriterTest {
 
     waypoints.handleFirstRead("x@host", List.of());
     waypoints.apply("x@host", Atom.of("remove_waypoint"), camp);
-    waypoints.handleSecondRead("x@host", List.of(camp));
+    waypoints.handleSecondRead("x@host", List.of(camp), Set.of());
 
     assertEquals(List.of(), writes);
   }
