@@ -393,7 +393,8 @@ class RaxolPeerBeamTest {
         proxy = fn ->
           receive do
             {:system, from, :get_state} ->
-              outdated = :sys.get_state(overlay)
+              # Keeps the raw reply, whose format differs between releases of OTP.
+              {:ok, outdated} = :gen.call(overlay, :system, :get_state)
               Enum.each([%s], &GenServer.cast(overlay, &1))
               send(overlay, :send_changes)
               :persistent_term.put(:was_read, true)
