@@ -80,8 +80,11 @@ final class Child implements AutoCloseable {
     }
   }
 
-  boolean isAlive() {
-    return process.isAlive();
+  /** Throws if the process has ended. The message includes its exit code and the end of its log. */
+  void requireAlive() throws MeasurementException {
+    if (!process.isAlive()) {
+      throw failure("ended with exit code " + process.exitValue());
+    }
   }
 
   long pid() {

@@ -99,9 +99,7 @@ final class ClusterRun implements AutoCloseable {
       for (int leader = 1; leader <= numbers; leader++) {
         double last = 0;
         for (Child member : members) {
-          if (!member.isAlive()) {
-            throw member.failure("ended");
-          }
+          member.requireAlive();
           OptionalDouble seen =
               member.firstResult(ClusterProcess.name(leader, members.size()), start);
           last = Math.max(last, seen.orElse(Double.POSITIVE_INFINITY));

@@ -132,7 +132,9 @@ record Commands(Path benchmarks, Path java) {
   List<String> node(int number, int gossipPort, int httpPort) {
     String name = "node-" + number + "@127.0.0.1";
     String starling = benchmarks.resolveSibling("starling").toString();
-    List<String> command = new ArrayList<>(List.of(starling, "node", "--name", name));
+    Path javaHome = java.resolveSibling("..").normalize();
+    List<String> command = new ArrayList<>(List.of("env", "JAVA_HOME=" + javaHome));
+    command.addAll(List.of(starling, "node", "--name", name));
     command.addAll(List.of("--cookie", "benchmark", "--http", "127.0.0.1:" + httpPort));
     command.addAll(List.of("--gossip-port", Integer.toString(gossipPort)));
     return command;

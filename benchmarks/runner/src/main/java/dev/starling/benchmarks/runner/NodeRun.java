@@ -51,6 +51,9 @@ final class NodeRun {
         nodes.add(starter.start(commands.node(i, gossipPort, ports.get(i - 1))));
       }
       while (!(count == 1 ? isAnswering(ports.get(0)) : isAgreed(ports))) {
+        for (Child node : nodes) {
+          node.requireAlive();
+        }
         if (System.nanoTime() - start > TIMEOUT.toNanos()) {
           throw nodes.get(0).failure("did not start");
         }
