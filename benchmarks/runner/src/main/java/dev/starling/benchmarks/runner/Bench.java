@@ -35,14 +35,15 @@ final class Bench implements AutoCloseable {
   /**
    * Starts a separate EPMD.
    *
-   * @param folder for logs and samples
+   * @param folder for the files of this run. Its content is deleted first, because certificates
+   *     expire, and a JVM silently ignores a class archive that belongs to other jars or another
+   *     JDK
    */
   Bench(Commands commands, Effort effort, Path folder)
       throws IOException, MeasurementException, InterruptedException {
     this.commands = commands;
     this.effort = effort;
-    this.folder = folder;
-    Files.createDirectories(folder);
+    this.folder = Folders.recreate(folder);
     this.epmdPort = freePort();
     this.epmd = start(Commands.epmd(epmdPort), "epmd");
     run(commands.beam("samples", samples().toString()), "samples").close();
@@ -151,7 +152,7 @@ final class Bench implements AutoCloseable {
 
   private void writes(Row row, Contender contender, Measurements measurements)
       throws IOException, MeasurementException, InterruptedException {
-    Path data = Files.createTempDirectory(folder, "data");
+    Path data = Folders.recreate(folder.resolve("data"));
     try (Child process = run(commands.writes(contender, data), row + "-" + contender)) {
       for (Metric metric : row.metrics()) {
         double result = Numbers.median(process.results(metric.resultName()));

@@ -71,8 +71,9 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--short",
       description =
-          "For daily use: one pair with less work, without the three slowest rows and"
-              + " starling-c1 unless you name them, in about 15 minutes; no table written.")
+          "For daily use: one pair with less work, in under 15 minutes; no table written. Unless"
+              + " you name them, omits cluster-of-9, swarm-of-300, simulation, map-access, writes,"
+              + " starling-c1, and pekko in the cluster rows.")
   private boolean brief;
 
   @Option(
@@ -127,7 +128,7 @@ final class Main implements Callable<Integer> {
     Retries retries =
         new Retries(Duration.ofMinutes(quick || brief ? 0 : retryMinutes), System::nanoTime);
     History history = History.read(benchmarks.resolve("history.tsv"));
-    try (Bench bench = new Bench(commands, effort, benchmarks.resolve("target"))) {
+    try (Bench bench = new Bench(commands, effort, benchmarks.resolve("target/last-run"))) {
       for (Row row : selectedRows()) {
         measure(bench, commands, row, effort, retries);
       }
@@ -143,7 +144,7 @@ final class Main implements Callable<Integer> {
     skipped.forEach(System.out::println);
     failed.forEach(System.out::println);
     if (!quick) {
-      history.regressions(measurements).forEach(System.out::println);
+      printRegressions(history);
     }
     if (keptTimes.isDisturbed()) {
       System.out.printf(
@@ -163,6 +164,15 @@ final class Main implements Callable<Integer> {
     return failed.isEmpty() ? 0 : 1;
   }
 
+  private void printRegressions(History history) {
+    List<String> regressions = history.regressions(measurements);
+    regressions.forEach(System.out::println);
+    if (brief && !regressions.isEmpty()) {
+      System.out.println(
+          "--short is noisy; to confirm a result, measure that row again without --short");
+    }
+  }
+
   Effort effort() {
     if (pairs < 1 || pairs > 100) {
       throw usage("--pairs is 1 to 100, got " + pairs);
@@ -175,14 +185,21 @@ final class Main implements Callable<Integer> {
 
   Set<Row> selectedRows() {
     return brief && !isGiven("--rows")
-        ? EnumSet.complementOf(EnumSet.of(Row.CLUSTER_OF_9, Row.SWARM_OF_300, Row.SIMULATION))
+        ? EnumSet.complementOf(
+            EnumSet.of(
+                Row.CLUSTER_OF_9, Row.SWARM_OF_300, Row.SIMULATION, Row.MAP_ACCESS, Row.WRITES))
         : rows;
   }
 
-  Set<Contender> selectedContenders() {
-    return brief && !isGiven("--contenders")
-        ? EnumSet.complementOf(EnumSet.of(Contender.STARLING_C1))
-        : contenders;
+  Set<Contender> selectedContenders(Row row) {
+    if (!brief || isGiven("--contenders")) {
+      return contenders;
+    }
+    EnumSet<Contender> omitted = EnumSet.of(Contender.STARLING_C1);
+    if (row.kind() == Kind.CLUSTER) {
+      omitted.add(Contender.PEKKO); // Its starts and failovers take almost two minutes.
+    }
+    return EnumSet.complementOf(omitted);
   }
 
   private boolean isGiven(String option) {
@@ -196,7 +213,7 @@ final class Main implements Callable<Integer> {
   private void measure(Bench bench, Commands commands, Row row, Effort effort, Retries retries)
       throws InterruptedException {
     Set<Contender> running = EnumSet.noneOf(Contender.class);
-    for (Contender contender : selectedContenders()) {
+    for (Contender contender : selectedContenders(row)) {
       if (row.suits(contender) && commands.canRun(contender)) {
         running.add(contender);
       } else if (row.suits(contender)) {

@@ -17,14 +17,17 @@ class MainTest {
     Main main = parse("--short");
     assertTrue(main.selectedRows().contains(Row.ONE_WAY));
     assertFalse(main.selectedRows().contains(Row.SIMULATION));
-    assertFalse(main.selectedContenders().contains(Contender.STARLING_C1));
+    assertFalse(main.selectedContenders(Row.CLUSTER).contains(Contender.STARLING_C1));
+    assertFalse(main.selectedContenders(Row.CLUSTER).contains(Contender.PEKKO));
+    assertTrue(main.selectedContenders(Row.REPLICATION).contains(Contender.PEKKO));
   }
 
   @Test
   void theShortRunMeasuresWhatTheUserNames() {
-    Main main = parse("--short --rows cluster-of-9 --contenders starling-c1");
+    Main main = parse("--short --rows cluster-of-9 --contenders starling-c1,pekko");
     assertEquals(Set.of(Row.CLUSTER_OF_9), main.selectedRows());
-    assertEquals(Set.of(Contender.STARLING_C1), main.selectedContenders());
+    assertEquals(
+        Set.of(Contender.STARLING_C1, Contender.PEKKO), main.selectedContenders(Row.CLUSTER_OF_9));
   }
 
   @Test
