@@ -46,31 +46,45 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
    *     with {@link Reason#BAD_VALUE} if it contains text that is not valid Unicode
    */
   public void checkValue(Value value) {
-    ValueSize size = ValueSize.of(value);
+    if (value instanceof Value.Dictionary map) {
+      SortedEntries size = map.sorted();
+      check(size.depth, size.wireBytes, size.invalidText);
+    } else {
+      ValueSize size = ValueSize.of(value);
+      check(size.depth, size.wireBytes, size.invalidText);
+    }
+  }
+
+  private void check(int depth, long wireBytes, boolean invalidText) {
     int deepest = Math.min(maxDepth, ValueSize.MAX_DEPTH);
-    if (size.depth > deepest) {
+    if (depth > deepest) {
       throw new OverlayException(
           Reason.TOO_LARGE, "a value is nested at most " + deepest + " deep, this one is deeper");
     }
-    long bytes = wireBytes(size);
-    if (bytes > maxValueBytes) {
+    checkText(invalidText);
+    if (wireBytes > maxValueBytes) {
       throw new OverlayException(
           Reason.TOO_LARGE,
-          "a value has at most " + maxValueBytes + " bytes on the wire, this one has " + bytes);
+          "a value has at most " + maxValueBytes + " bytes on the wire, this one has " + wireBytes);
     }
   }
 
   /** Returns the approximate size of a value in the external term format, in bytes. */
   public static long size(Value value) {
-    return wireBytes(ValueSize.of(value));
+    if (value instanceof Value.Dictionary map) {
+      checkText(map.sorted().invalidText);
+      return map.sorted().wireBytes;
+    }
+    ValueSize size = ValueSize.of(value);
+    checkText(size.invalidText);
+    return size.wireBytes;
   }
 
-  private static long wireBytes(ValueSize size) {
-    if (size.invalidText) {
+  private static void checkText(boolean invalid) {
+    if (invalid) {
       throw new OverlayException(
           Reason.BAD_VALUE, "text is Unicode; a value has half of a surrogate pair");
     }
-    return size.wireBytes;
   }
 
   /** Returns the length in bytes of UTF-8; -1 if the text is not valid Unicode. */

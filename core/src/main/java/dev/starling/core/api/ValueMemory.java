@@ -12,6 +12,6 @@ public final class ValueMemory {
    * in the number of elements.
    */
   public static long bytes(Value value) {
-    return ValueSize.of(value).heapBytes;
+    return value instanceof Value.Dictionary map ? map.heapBytes() : ValueSize.of(value).heapBytes;
   }
 }

@@ -42,14 +42,6 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     return future;
   }
 
-  /**
-   * Runs {@code action} on the thread that completes the future. The action must neither block nor
-   * throw.
-   */
-  public final void onCompletion(Runnable action) {
-    var unused = super.whenComplete((value, failure) -> action.run());
-  }
-
   void end(T value, @Nullable Throwable failure) {
     if (failure == null) {
       complete(value);

@@ -24,6 +24,9 @@ public final class Backlog {
   private final BooleanSupplier neverWaits;
   private long bytes;
 
+  /** The number of waiting threads. Notifying is expensive even if there are none. */
+  private int waiters;
+
   /**
    * Creates an empty backlog.
    *
@@ -51,23 +54,15 @@ public final class Backlog {
    * is no other. An interrupt ends the waiting, but not the call.
    */
   synchronized void enter(long valueBytes) {
-    boolean interrupted = false;
-    long startNanos = System.nanoTime();
-    while (!interrupted
-        && bytes > 0
-        && bytes + CALL_BYTES + valueBytes > maxBytes
-        && !neverWaits.getAsBoolean()
-        && System.nanoTime() - startNanos < maxWaitNanos) {
+    long callBytes = CALL_BYTES + valueBytes;
+    if (bytes + callBytes > maxBytes) {
       try {
-        wait(CHECK_MILLIS);
+        awaitAtMost(Math.max(0, maxBytes - callBytes), maxWaitNanos);
       } catch (InterruptedException e) {
-        interrupted = true;
+        Thread.currentThread().interrupt();
       }
     }
-    bytes += CALL_BYTES + valueBytes;
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    bytes += callBytes;
   }
 
   /**
@@ -76,16 +71,29 @@ public final class Backlog {
    * @return false if that was not the case in time
    */
   synchronized boolean awaitEmpty(long maxNanos) throws InterruptedException {
-    long startNanos = System.nanoTime();
-    while (bytes > 0 && !neverWaits.getAsBoolean() && System.nanoTime() - startNanos < maxNanos) {
-      wait(CHECK_MILLIS);
-    }
+    awaitAtMost(0, maxNanos);
     return bytes == 0;
+  }
+
+  private void awaitAtMost(long limitBytes, long maxNanos) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    waiters++;
+    try {
+      while (bytes > limitBytes
+          && !neverWaits.getAsBoolean()
+          && System.nanoTime() - startNanos < maxNanos) {
+        wait(CHECK_MILLIS);
+      }
+    } finally {
+      waiters--;
+    }
   }
 
   /** Removes a call. */
   synchronized void leave(long valueBytes) {
     bytes -= CALL_BYTES + valueBytes;
-    notifyAll();
+    if (waiters > 0) {
+      notifyAll();
+    }
   }
 }

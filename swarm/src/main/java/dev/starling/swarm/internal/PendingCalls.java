@@ -2,11 +2,10 @@ package dev.starling.swarm.internal;
 
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.SwarmException;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +16,13 @@ import org.jspecify.annotations.Nullable;
 public final class PendingCalls {
   private final Supplier<SwarmException> why;
   private final Executor callbacks;
-  private final Map<Long, CompletableFuture<?>> calls = new ConcurrentHashMap<>();
-  private final AtomicLong numbers = new AtomicLong();
+
+  /**
+   * The head of a circular list of the pending calls, and the lock for its links. Calls are their
+   * own nodes, so tracking one allocates nothing.
+   */
+  private final Call<?> head = new Call<>(Runnable::run);
+
   private volatile boolean ended;
 
   /**
@@ -39,10 +43,8 @@ public final class PendingCalls {
 
   /** Same as {@link #open()}, but runs functions that depend on the call on {@code attached}. */
   <T extends @Nullable Object> CompletableFuture<T> open(Executor attached) {
-    OffloadedFuture<T> call = new OffloadedFuture<>(attached);
-    Long number = numbers.incrementAndGet();
-    calls.put(number, call);
-    call.onCompletion(() -> calls.remove(number));
+    Call<T> call = new Call<>(attached);
+    call.link();
     if (ended) {
       fail(call);
     }
@@ -57,10 +59,68 @@ public final class PendingCalls {
   /** Fails all pending and future calls. */
   void end() {
     refuseNew();
-    calls.values().forEach(this::fail);
+    pending().forEach(this::fail);
+  }
+
+  /** Returns the calls that are not complete, oldest first. */
+  List<CompletableFuture<?>> pending() {
+    List<CompletableFuture<?>> all = new ArrayList<>();
+    synchronized (head) {
+      for (Call<?> call = head.next; call != head; call = call.next) {
+        all.add(call);
+      }
+    }
+    return all;
   }
 
   void fail(CompletableFuture<?> call) {
     call.completeExceptionally(why.get());
+  }
+
+  /** A future that leaves the list when it is completed. */
+  private final class Call<T extends @Nullable Object> extends OffloadedFuture<T> {
+    // Both refer to this call while it is not in the list.
+    private Call<?> previous = this;
+    private Call<?> next = this;
+
+    Call(Executor attached) {
+      super(attached);
+    }
+
+    void link() {
+      synchronized (head) {
+        previous = head.previous;
+        next = head;
+        previous.next = this;
+        head.previous = this;
+      }
+    }
+
+    private void unlink() {
+      synchronized (head) {
+        previous.next = next;
+        next.previous = previous;
+        previous = this;
+        next = this;
+      }
+    }
+
+    @Override
+    public boolean complete(T value) {
+      unlink();
+      return super.complete(value);
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+      unlink();
+      return super.completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+      unlink();
+      return super.cancel(mayInterruptIfRunning);
+    }
   }
 }
