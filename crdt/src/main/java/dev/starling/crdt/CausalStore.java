@@ -169,7 +169,12 @@ public final class CausalStore<K, V> {
     return existing.isEmpty() ? null : new Change<>(next(replica), stamp, key, null, existing);
   }
 
-  private Dot next(Replica replica) {
+  /**
+   * Returns the dot of the next change of {@code replica}.
+   *
+   * @throws IllegalArgumentException if {@code replica} is retired
+   */
+  public Dot next(Replica replica) {
     long counter = seen.get(replica);
     if (counter == VersionVector.ALL) {
       throw new IllegalArgumentException(replica + " is retired and cannot write");

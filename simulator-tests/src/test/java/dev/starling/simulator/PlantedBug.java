@@ -97,8 +97,7 @@ enum PlantedBug implements LongFunction<@Nullable String> {
           "(now, new StateJournal.Changes(deltas), waiter);",
           """
           (new StateJournal.Changes(deltas));
-          replica.commit(now);
-          synchronizer.handleWritten(now);
+          synchronizer.handleWritten(now, replica.commit(now));
           outcome.done();
           """)),
 

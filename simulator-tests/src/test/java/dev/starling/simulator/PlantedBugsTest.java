@@ -27,7 +27,7 @@ class PlantedBugsTest {
           PlantedBug.VECTOR_MERGED_TOO_EARLY,
           9,
           PlantedBug.STALE_RANGE,
-          11,
+          19,
           PlantedBug.NO_RETRANSMISSION,
           23,
           PlantedBug.RELAY_LOOP,

@@ -8,8 +8,10 @@ import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class DeltaLog {
   /** Approximate size of an entry or a dot on the wire. */
   private static final int OVERHEAD_BYTES = 32;
+
+  /** Approximate size of a span on the wire. */
+  static final int SPAN_BYTES = 32;
 
   /** Approximate heap of a delta without its entries, and of an entry without key and value. */
   private static final int OBJECTS_BYTES = 200;
@@ -210,21 +215,28 @@ final class DeltaLog {
 
   /** Combines the deltas from {@code first} on that have changes above the known counters. */
   private static Batch batchFrom(Kept first, Map<Replica, Long> known, int maxBatchBytes) {
-    if (first.next == null) {
-      return new Batch(first.delta, false, false);
-    }
-    Delta.Builder<OverlayKey, Value.Dictionary> batch = new Delta.Builder<>();
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = new ArrayList<>();
     long size = 0;
     for (Kept next = first; next != null; next = next.next) {
       if (containsMissing(next.delta, known)) {
         if (size > 0 && size + next.bytes > maxBatchBytes) {
-          return new Batch(batch.build(), true, false);
+          return new Batch(combine(deltas), true, false);
         }
         size += next.bytes;
-        batch.add(next.delta);
+        deltas.add(next.delta);
       }
     }
-    return new Batch(batch.build(), false, false);
+    return new Batch(combine(deltas), false, false);
+  }
+
+  private static Delta<OverlayKey, Value.Dictionary> combine(
+      List<Delta<OverlayKey, Value.Dictionary>> deltas) {
+    if (deltas.size() == 1) {
+      return deltas.get(0);
+    }
+    Delta.Builder<OverlayKey, Value.Dictionary> batch = new Delta.Builder<>();
+    deltas.forEach(batch::add);
+    return batch.build();
   }
 
   /** Returns the first delta with that change, or null if it is no longer in the log. */
@@ -269,12 +281,19 @@ final class DeltaLog {
 
   /** Returns the approximate size of a delta on the wire, in bytes. */
   static long size(Delta<OverlayKey, Value.Dictionary> delta) {
-    long bytes = OVERHEAD_BYTES * (long) delta.spans().size();
+    long bytes = SPAN_BYTES * (long) delta.spans().size();
     for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {
-      bytes += OVERHEAD_BYTES * (1L + entry.replaced().size()) + entry.key().id().length();
-      for (Write<OverlayKey, Value.Dictionary> write : entry.writes()) {
-        bytes += OVERHEAD_BYTES + OverlayLimits.size(write.value());
-      }
+      bytes += size(entry);
+    }
+    return bytes;
+  }
+
+  /** Same as {@link #size(Delta)} for one entry. */
+  static long size(Delta.Entry<OverlayKey, Value.Dictionary> entry) {
+    long bytes = OVERHEAD_BYTES * (1L + entry.replaced().size()) + entry.key().id().length();
+    List<Write<OverlayKey, Value.Dictionary>> writes = entry.writes();
+    for (int i = 0; i < writes.size(); i++) {
+      bytes += OVERHEAD_BYTES + OverlayLimits.size(writes.get(i).value());
     }
     return bytes;
   }

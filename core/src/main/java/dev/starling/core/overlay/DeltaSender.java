@@ -92,12 +92,16 @@ final class DeltaSender {
     pump(now, peer);
   }
 
-  /** Sends the changes of a node to the members that receive them directly from this one. */
-  void sendToTargets(Now now, String origin) {
+  /**
+   * Sends the changes of a node to the members that receive them directly from this one.
+   *
+   * @param changes the number of new changes; a received delta counts as one
+   */
+  void sendToTargets(Now now, String origin, int changes) {
     for (String node : fanout.targets(origin)) {
       SyncPeer peer = peers.get(node);
       if (peer != null) {
-        peer.unsentChanges++;
+        peer.unsentChanges += changes;
         if (pending.add(peer)) {
           pump(now, peer);
         }

@@ -11,7 +11,6 @@ import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
-import dev.starling.crdt.Change;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Replica;
@@ -136,10 +135,12 @@ final class OverlayReplica {
   private void stageAgain(List<Delta<OverlayKey, Value.Dictionary>> former) {
     List<Delta<OverlayKey, Value.Dictionary>> deltas = new ArrayList<>(former.size());
     for (Delta<OverlayKey, Value.Dictionary> delta : former) {
-      Delta<OverlayKey, Value.Dictionary> rewritten =
-          Delta.of(OwnWrites.repeat(staged, delta, self));
-      deltas.add(rewritten);
-      staged = staged.apply(rewritten);
+      for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {
+        Delta<OverlayKey, Value.Dictionary> rewritten =
+            Delta.of(OwnWrites.repeat(staged, entry, self));
+        deltas.add(rewritten);
+        staged = staged.apply(rewritten);
+      }
     }
     durability.store(new StateJournal.Changes(deltas));
     waiting.add(deltas);
@@ -178,40 +179,25 @@ final class OverlayReplica {
   List<Delta<OverlayKey, Value.Dictionary>> stage(
       Now now, Map<OverlayKey, ? extends Value.@Nullable Dictionary> values, boolean unlimited) {
     readClock(now);
-    CausalStore<OverlayKey, Value.Dictionary> before = staged;
-    List<Delta<OverlayKey, Value.Dictionary>> deltas = new ArrayList<>(values.size());
-    values.forEach(
-        (key, value) -> {
-          Change<OverlayKey, Value.Dictionary> change = change(key, value);
-          if (change != null) {
-            deltas.add(Delta.of(change));
-            staged = staged.apply(change);
-          }
-        });
+    LocalChanges changes = new LocalChanges(staged, self, clock);
+    values.forEach(changes::add);
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = changes.toDeltas();
+    CausalStore<OverlayKey, Value.Dictionary> after = staged;
+    for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
+      after = after.apply(delta);
+    }
     if (!unlimited) {
-      CausalStore<OverlayKey, Value.Dictionary> after = staged;
-      staged = before;
-      limits.checkWritten(before, after);
-      staged = after;
+      limits.checkWritten(staged, after);
     }
     if (!deltas.isEmpty()) {
+      staged = after;
       waiting.add(deltas);
     }
     return deltas;
   }
 
-  private @Nullable Change<OverlayKey, Value.Dictionary> change(
-      OverlayKey key, Value.@Nullable Dictionary value) {
-    Write<OverlayKey, Value.Dictionary> seen = staged.write(key);
-    if (value == null && seen == null) {
-      return null;
-    }
-    long stamp = seen == null ? clock.next() : clock.nextAfter(seen.stamp());
-    return value == null ? staged.remove(self, stamp, key) : staged.put(self, stamp, key, value);
-  }
-
-  /** Applies the oldest staged writes. */
-  void commit(Now now) {
+  /** Applies the oldest staged writes, and returns their number. */
+  int commit(Now now) {
     List<Delta<OverlayKey, Value.Dictionary>> deltas = waiting.remove();
     CausalStore<OverlayKey, Value.Dictionary> before = store;
     CausalStore<OverlayKey, Value.Dictionary> after = waiting.isEmpty() ? staged : before;
@@ -221,9 +207,12 @@ final class OverlayReplica {
       after = waiting.isEmpty() ? after : after.apply(delta);
     }
     setStore(after);
+    int changes = 0;
     for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
       delta.entries().forEach(entry -> emitChange(now, entry.key(), before));
+      changes += delta.entries().size();
     }
+    return changes;
   }
 
   /** Discards all staged writes. */

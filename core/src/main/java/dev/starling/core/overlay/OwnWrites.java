@@ -35,21 +35,22 @@ final class OwnWrites {
   private int remembered;
   private boolean forgotten;
 
-  /** The current incarnation has made a change. */
+  /** The current incarnation has made changes. */
   void changed(Delta<OverlayKey, Value.Dictionary> change) {
     if (forgotten) {
       return;
     }
     Replica self = change.spans().get(0).replica();
     for (Delta.Entry<OverlayKey, Value.Dictionary> entry : change.entries()) {
-      Set<Dot> others = replaced.get(entry.key());
-      if (others == null) {
-        others = new HashSet<>();
-        replaced.put(entry.key(), others);
-        remembered++;
-      }
+      remembered += replaced.putIfAbsent(entry.key(), Set.of()) == null ? 1 : 0;
       for (Dot dot : entry.replaced()) {
-        remembered += !dot.replica().equals(self) && others.add(dot) ? 1 : 0;
+        if (!dot.replica().equals(self)) {
+          // Few keys have replaced writes of others, so their sets are created only now.
+          Set<Dot> others =
+              replaced.merge(
+                  entry.key(), Set.of(), (old, none) -> old.isEmpty() ? new HashSet<>() : old);
+          remembered += others.add(dot) ? 1 : 0;
+        }
       }
     }
     if (remembered > MAX_REMEMBERED) {
@@ -94,9 +95,8 @@ final class OwnWrites {
    */
   static Change<OverlayKey, Value.Dictionary> repeat(
       CausalStore<OverlayKey, Value.Dictionary> store,
-      Delta<OverlayKey, Value.Dictionary> change,
+      Delta.Entry<OverlayKey, Value.Dictionary> entry,
       Replica present) {
-    Delta.Entry<OverlayKey, Value.Dictionary> entry = change.entries().get(0);
     Set<Dot> gone = new LinkedHashSet<>(entry.replaced());
     gone.removeIf(dot -> !store.vector().contains(dot));
     for (Write<OverlayKey, Value.Dictionary> write : store.writes(entry.key())) {

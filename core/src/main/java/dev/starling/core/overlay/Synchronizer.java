@@ -298,7 +298,7 @@ final class Synchronizer {
     effects.send(peer.node, new OverlayMessage.Ack(changes.number(), goOn));
     if (!replica.vector().equals(before)) {
       for (Delta.Span span : delta.spans()) {
-        deltas.sendToTargets(now, span.replica().node());
+        deltas.sendToTargets(now, span.replica().node(), 1);
       }
       changed(now);
     }
@@ -410,9 +410,9 @@ final class Synchronizer {
     vectors.changed(now);
   }
 
-  /** This node has made a change. */
-  void handleWritten(Now now) {
-    deltas.sendToTargets(now, replica.node());
+  /** This node has made a number of changes in one step. */
+  void handleWritten(Now now, int changes) {
+    deltas.sendToTargets(now, replica.node(), changes);
     changed(now);
   }
 

@@ -273,8 +273,7 @@ public final class TacticalOverlay implements Timed {
     @Override
     public void stored(Now now) {
       if (!deltas.isEmpty()) {
-        replica.commit(now);
-        synchronizer.handleWritten(now);
+        synchronizer.handleWritten(now, replica.commit(now));
       }
       outcome.done();
     }
@@ -350,7 +349,7 @@ public final class TacticalOverlay implements Timed {
     if (!moved.isEmpty() && durability.refusal(now) == null) {
       write(now, moved, true, WriteCallback.IGNORED);
     }
-    synchronizer.handleWritten(now);
+    synchronizer.handleWritten(now, 1);
   }
 
   /** Switches to another replica. Earlier writes stay as they are. */

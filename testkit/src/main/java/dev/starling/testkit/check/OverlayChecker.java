@@ -16,6 +16,7 @@ import dev.starling.crdt.Write;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,74 +117,98 @@ public final class OverlayChecker implements Observer {
    * during an input.
    */
   public void write(Now now, OverlayKind kind, String id, Value.@Nullable Dictionary value) {
-    TacticalOverlay overlay = self.core().overlay();
     OverlayKey key = new OverlayKey(kind, id);
+    if (value != null) {
+      writeAll(now, Map.of(key, value));
+      return;
+    }
     readClocks(now);
-    Pending pending = new Pending(key, value, stampOfSeen(overlay, key));
+    Pending pending = new Pending();
+    pending.add(key, null);
     try {
-      if (value != null) {
-        overlay.put(now, kind, id, value, pending);
-      } else if (!overlay.remove(now, kind, id, pending)) {
+      if (!self.core().overlay().remove(now, kind, id, pending)) {
         pending.withdraw();
       }
     } catch (OverlayException e) {
       pending.withdraw();
+      check(isDiskFailure(e), "refused: " + e);
+    }
+  }
+
+  /** Same as {@link #write} for several values, which the node applies in one step. */
+  public void writeAll(Now now, Map<OverlayKey, Value.Dictionary> values) {
+    readClocks(now);
+    Pending pending = new Pending();
+    values.forEach(pending::add);
+    try {
+      self.core().overlay().putAll(now, values, pending);
+    } catch (OverlayException e) {
+      pending.withdraw();
       check(
-          e.reason() == OverlayException.Reason.FULL
-              ? value != null && isNearlyFull(overlay, value)
-              : self.hasJournal() && e.reason() == OverlayException.Reason.NOT_KEPT,
+          e.reason() == OverlayException.Reason.FULL ? isNearlyFull(values) : isDiskFailure(e),
           "refused: " + e);
     }
   }
 
-  private static boolean isNearlyFull(TacticalOverlay overlay, Value.Dictionary value) {
-    return overlay.staged().heapBytes() + value.heapBytes() + MAX_ENTRY_BYTES
-        > overlay.memory().limits().limitBytes();
+  private boolean isDiskFailure(OverlayException refusal) {
+    return self.hasJournal() && refusal.reason() == OverlayException.Reason.NOT_KEPT;
   }
 
-  /** An operation that may still wait for the disk. */
-  private final class Pending implements WriteCallback {
-    private final OverlayKey key;
-    private final Value.@Nullable Dictionary value;
-    private final long replacedStamp;
-    private final List<WriteLog.Attempt> attempts;
-    private final WriteLog.Attempt attempt;
+  private boolean isNearlyFull(Map<OverlayKey, Value.Dictionary> values) {
+    TacticalOverlay overlay = self.core().overlay();
+    long bytes = values.values().stream().mapToLong(v -> v.heapBytes() + MAX_ENTRY_BYTES).sum();
+    return overlay.staged().heapBytes() + bytes > overlay.memory().limits().limitBytes();
+  }
 
-    Pending(OverlayKey key, Value.@Nullable Dictionary value, long replacedStamp) {
-      this.key = key;
-      this.value = value;
-      this.replacedStamp = replacedStamp;
-      this.attempts = writeLog.attempts(replicaName());
-      this.attempt = new WriteLog.Attempt(WriteLog.name(key), WriteLog.number(value), vector);
+  /** An operation that has not completed, and the timestamp of the write that it replaces. */
+  private record Started(WriteLog.Attempt attempt, long replacedStamp) {}
+
+  /** The operations of one call, which may still wait for the disk. */
+  private final class Pending implements WriteCallback {
+    private final List<WriteLog.Attempt> attempts = writeLog.attempts(replicaName());
+    private final List<Started> operations = new ArrayList<>();
+
+    void add(OverlayKey key, Value.@Nullable Dictionary value) {
+      WriteLog.Attempt attempt =
+          new WriteLog.Attempt(WriteLog.name(key), WriteLog.number(value), vector);
       attempts.add(attempt);
+      operations.add(new Started(attempt, stampOfSeen(self.core().overlay(), key)));
     }
 
-    /** Removes the attempt, since the operation cannot be in the store. */
+    /** Removes the attempts, since the operations cannot be in the store. */
     void withdraw() {
-      attempts.remove(attempt);
+      operations.forEach(operation -> attempts.remove(operation.attempt()));
     }
 
     /**
-     * The operation was the only change since the last one, or it removed a key that did not exist.
+     * The operations were the only changes since the last ones, or the call removed a key that did
+     * not exist.
      */
     @Override
     public void done() {
-      OverlaySnapshot now = currentSnapshot();
       KnownOperations before = known;
-      known = writeLog.known(now);
-      String replica = changedReplica(before, known);
+      known = writeLog.known(currentSnapshot());
+      String replica = changedReplica(before, known, operations.size());
       if (replica == null) {
         withdraw();
-        check(value == null, "a write changed nothing");
+        check(operations.get(0).attempt().value() == null, "a write changed nothing");
         return;
       }
+      ownReplicas.add(replica);
+      for (Started operation : operations) {
+        log(operation, replica, before);
+        before = before.with(replica, before.count(replica) + 1);
+      }
+    }
+
+    private void log(Started operation, String replica, KnownOperations before) {
+      WriteLog.Attempt attempt = operation.attempt();
       writeLog.attempts(replica).remove(attempt);
       long counter = before.count(replica) + 1;
-      ownReplicas.add(replica);
       stored.put(replica, counter);
-      long stamp = stamp(now, key, replica, counter);
-      if (value != null) {
-        checkTimestamp(stamp, replacedStamp);
+      long stamp = stamp(currentSnapshot(), key(attempt.key()), replica, counter);
+      if (attempt.value() != null) {
+        checkTimestamp(stamp, operation.replacedStamp());
       }
       KnownOperations seen = attempt.seen();
       for (Map.Entry<String, Long> each : before.counters().entrySet()) {
@@ -198,7 +223,7 @@ public final class OverlayChecker implements Observer {
               seen);
     }
 
-    /** The operation failed, but it may be on disk nevertheless. */
+    /** The operations failed, but they may be on disk nevertheless. */
     @Override
     public void refused(OverlayException why) {
       check(self.hasJournal(), "refused: " + why);
@@ -210,15 +235,16 @@ public final class OverlayChecker implements Observer {
     return replica.startsWith(self.node() + "#");
   }
 
-  /** Returns the replica that has one more operation; null if there is none. */
-  private @Nullable String changedReplica(KnownOperations before, KnownOperations after) {
+  /** Returns the replica that has that many more operations; null if none has changed. */
+  private @Nullable String changedReplica(
+      KnownOperations before, KnownOperations after, int operations) {
     String replica = null;
     for (Map.Entry<String, Long> entry : after.counters().entrySet()) {
       long number = before.count(entry.getKey());
       if (entry.getValue() != number) {
         check(
-            replica == null && entry.getValue() == number + 1 && isOwn(entry.getKey()),
-            "one operation led from " + before + " to " + after);
+            replica == null && entry.getValue() == number + operations && isOwn(entry.getKey()),
+            operations + " operations led from " + before + " to " + after);
         replica = entry.getKey();
       }
     }

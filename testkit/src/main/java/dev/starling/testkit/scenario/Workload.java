@@ -1,12 +1,15 @@
 package dev.starling.testkit.scenario;
 
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
 import dev.starling.testkit.check.WriteLog;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
@@ -15,6 +18,12 @@ import java.util.SplittableRandom;
  */
 final class Workload {
   private static final OverlayKind[] KINDS = OverlayKind.values();
+
+  /** One in this many writes changes its id in all kinds at once, like a group of a fast writer. */
+  private static final int WRITES_PER_GROUP = 5;
+
+  /** Larger swarms write no groups, because the benchmarks depend on their number of writes. */
+  private static final int MAX_NODES_FOR_GROUPS = 99;
 
   private final World world;
   private final WriteLog writeLog;
@@ -83,8 +92,22 @@ final class Workload {
         random.nextInt(10) < 3
             ? null
             : WriteLog.value(++numbers, "x".repeat(random.nextInt(8) > 0 ? bytes : 10));
+    if (value != null && numbers % WRITES_PER_GROUP == 0 && names.size() <= MAX_NODES_FOR_GROUPS) {
+      writeGroup(process, id, value);
+    } else {
+      process.input(
+          CoreInput.of(CoreInput.Kind.WRITE, kind + "/" + id),
+          (core, now) -> writeLog.checker(process).write(now, kind, id, value));
+    }
+  }
+
+  private void writeGroup(SimulatedProcess process, String id, Value.Dictionary value) {
+    Map<OverlayKey, Value.Dictionary> group = new LinkedHashMap<>();
+    for (OverlayKind kind : KINDS) {
+      group.put(new OverlayKey(kind, id), value);
+    }
     process.input(
-        CoreInput.of(CoreInput.Kind.WRITE, kind + "/" + id),
-        (core, now) -> writeLog.checker(process).write(now, kind, id, value));
+        CoreInput.of(CoreInput.Kind.WRITE, "all kinds/" + id),
+        (core, now) -> writeLog.checker(process).writeAll(now, group));
   }
 }
