@@ -13,6 +13,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * never does, because {@link Executor#execute} may block, run the task itself, or reject it.
  *
  * <p>Waking a thread takes longer than most tasks. So a thread runs many tasks in a row, and while
- * tasks wait, only one further thread is woken at a time.
+ * tasks wait, only one further thread is woken at a time. A thread that has just been given a
+ * message also takes over the short tasks that follow it, such as the reaction to an
+ * acknowledgement in the same packet. They wait for about a millisecond at most.
  *
  * <p>Every task runs: a listener whose task is lost would never be called again. One spare thread
  * runs the tasks while the operating system or a container allows no further threads.
@@ -32,17 +35,24 @@ import org.jspecify.annotations.Nullable;
 final class ListenerExecutor implements Executor, AutoCloseable {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
+  /** A thread takes over the tasks that arrive within this time after its own one. */
+  static final long TAKEOVER_NANOS = 100_000;
+
+  /** Another thread runs these tasks if they still wait after this time. */
+  static final long MAX_DELAY_NANOS = 1_000_000;
+
   private final @Nullable Executor userExecutor;
+  private final LongSupplier nanoClock;
   private final ThreadPoolExecutor own;
   private final ThreadPoolExecutor spare;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-  private final Executor forWaiting = PollingExecutor.on(this::start);
+  private final Executor threads = PollingExecutor.on(this::start);
 
   /** Whether a thread was woken that has not looked for tasks yet. */
   private final AtomicBoolean woken = new AtomicBoolean();
 
-  /** Whether {@link #batchedOn} has scheduled a wake-up. Only its event loop uses this field. */
-  private boolean wakeScheduled;
+  /** Until this time, a task of {@link #withOwnThread} is running and takes over other tasks. */
+  private volatile long takeoverEndNanos;
 
   private volatile boolean refused;
 
@@ -53,16 +63,19 @@ final class ListenerExecutor implements Executor, AutoCloseable {
           Thread thread = new Thread(task, "starling-listener-" + node);
           thread.setDaemon(true);
           return thread;
-        });
+        },
+        System::nanoTime);
   }
 
-  ListenerExecutor(@Nullable Executor userExecutor, ThreadFactory threads) {
+  ListenerExecutor(@Nullable Executor userExecutor, ThreadFactory factory, LongSupplier nanoClock) {
     this.userExecutor = userExecutor;
+    this.nanoClock = nanoClock;
+    this.takeoverEndNanos = nanoClock.getAsLong();
     this.own =
         new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 60, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+            0, Integer.MAX_VALUE, 60, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     this.spare =
-        new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+        new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     spare.prestartAllCoreThreads();
   }
 
@@ -76,8 +89,21 @@ final class ListenerExecutor implements Executor, AutoCloseable {
    * tasks that do much work at once, such as handling all messages that wait.
    */
   Executor withOwnThread() {
-    Executor threads = PollingExecutor.on(this::start);
-    return task -> threads.execute(forUser(task));
+    return task -> {
+      long startNanos = nanoClock.getAsLong();
+      takeoverEndNanos = startNanos + TAKEOVER_NANOS;
+      threads.execute(() -> runAndTakeOver(forUser(task), startNanos));
+    };
+  }
+
+  private void runAndTakeOver(Runnable task, long startNanos) {
+    task.run();
+    takeoverEndNanos = startNanos;
+    if (claimWaiting()) {
+      // The next task must not see an interrupt of this one.
+      var unused = Thread.interrupted();
+      runWaiting();
+    }
   }
 
   private Runnable forUser(Runnable task) {
@@ -100,7 +126,22 @@ final class ListenerExecutor implements Executor, AutoCloseable {
    * and take the processor from the loop.
    */
   Executor batchedOn(EventExecutor loop) {
-    return task -> {
+    return new Batched(loop);
+  }
+
+  private final class Batched implements Executor {
+    private final EventExecutor loop;
+
+    // Only the event loop uses these fields.
+    private boolean wakeScheduled;
+    private boolean checkScheduled;
+
+    Batched(EventExecutor loop) {
+      this.loop = loop;
+    }
+
+    @Override
+    public void execute(Runnable task) {
       waiting.add(forUser(task));
       if (!loop.inEventLoop() || loop.isShuttingDown()) {
         wakeIfNeeded();
@@ -109,16 +150,36 @@ final class ListenerExecutor implements Executor, AutoCloseable {
         loop.execute(
             () -> {
               wakeScheduled = false;
-              wakeIfNeeded();
+              wakeUnlessTakenOver();
             });
       }
-    };
+    }
+
+    private void wakeUnlessTakenOver() {
+      if (nanoClock.getAsLong() - takeoverEndNanos >= 0 || loop.isShuttingDown()) {
+        wakeIfNeeded();
+      } else if (!checkScheduled) {
+        checkScheduled = true;
+        var unused = loop.schedule(this::check, MAX_DELAY_NANOS, TimeUnit.NANOSECONDS);
+      }
+    }
+
+    /** The thread that should take over may be blocked, or may even wait for one of the tasks. */
+    private void check() {
+      checkScheduled = false;
+      wakeUnlessTakenOver();
+    }
   }
 
   private void wakeIfNeeded() {
-    if (!waiting.isEmpty() && woken.compareAndSet(false, true)) {
-      forWaiting.execute(this::runWaiting);
+    if (claimWaiting()) {
+      threads.execute(this::runWaiting);
     }
+  }
+
+  /** Returns true if tasks wait, and the caller has to see that {@link #runWaiting} runs. */
+  private boolean claimWaiting() {
+    return !waiting.isEmpty() && woken.compareAndSet(false, true);
   }
 
   private void start(Runnable task) {
@@ -163,6 +224,7 @@ final class ListenerExecutor implements Executor, AutoCloseable {
    */
   @Override
   public void close() {
+    wakeIfNeeded(); // An event loop that has ended no longer checks for waiting tasks.
     own.setKeepAliveTime(0, TimeUnit.SECONDS);
     spare.shutdown();
   }
