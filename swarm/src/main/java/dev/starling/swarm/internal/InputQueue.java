@@ -10,12 +10,24 @@ import java.util.function.Consumer;
 /**
  * Passes inputs from other threads to an event loop, in order and in batches. A fast writer can
  * queue tens of thousands of inputs. If each input were a task of the loop, timers and outgoing
- * messages would wait behind all of them.
+ * messages would wait behind all of them. Adjacent inputs that are {@link Mergeable} are handled as
+ * one.
  *
  * <p>Thread-safe. The {@link Backlog} limits the memory of the writes and messages in it.
  */
 final class InputQueue<T> {
   static final int INPUTS_PER_TASK = 256;
+
+  /** An input that can take over the work of the inputs behind it. */
+  interface Mergeable {
+    /**
+     * Takes over the work of the next input, which is then not handled. Runs on the loop, and must
+     * not throw.
+     *
+     * @return false if that input has to be handled on its own
+     */
+    boolean merge(Object next);
+  }
 
   private final EventExecutor loop;
   private final Consumer<T> handler;
@@ -70,12 +82,13 @@ final class InputQueue<T> {
   }
 
   private void handle(int atMost) {
-    for (int i = 0; i < atMost; i++) {
-      T input = waiting.poll();
-      if (input == null) {
-        return;
+    T input = waiting.poll();
+    for (int taken = 1; input != null; taken++) {
+      T next = taken < atMost ? waiting.poll() : null;
+      if (next == null || !(input instanceof Mergeable first && first.merge(next))) {
+        handler.accept(input);
+        input = next;
       }
-      handler.accept(input);
     }
   }
 }

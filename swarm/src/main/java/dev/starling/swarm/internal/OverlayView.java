@@ -95,12 +95,7 @@ public final class OverlayView implements Overlay {
   }
 
   private CompletionStage<Void> put(OverlayKind kind, String id, Value.Dictionary value) {
-    return writes.write(
-        ValueMemory.bytes(value),
-        (overlay, now, outcome) -> {
-          overlay.put(now, kind, id, value, outcome);
-          return null;
-        });
+    return writes.put(new OverlayKey(kind, id), value);
   }
 
   private CompletionStage<Boolean> remove(OverlayKind kind, String id) {

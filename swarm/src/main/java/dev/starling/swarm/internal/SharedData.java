@@ -8,7 +8,6 @@ import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
-import dev.starling.core.api.ValueMemory;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
@@ -64,14 +63,7 @@ public final class SharedData {
   }
 
   private CompletionStage<Void> put(SharedKey key, SharedEntry entry) {
-    OverlayKey place = key.toOverlayKey();
-    Value.Dictionary stored = entry.toStored();
-    return writes.write(
-        ValueMemory.bytes(stored),
-        (overlay, now, outcome) -> {
-          overlay.put(now, place.kind(), place.id(), stored, outcome);
-          return null;
-        });
+    return writes.put(key.toOverlayKey(), entry.toStored());
   }
 
   private CompletionStage<Boolean> remove(SharedKey key) {

@@ -3,25 +3,13 @@ package dev.starling.swarm.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.CoreConfig;
-import dev.starling.core.SwarmCore;
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.api.TopologyConfig;
-import dev.starling.core.api.Value;
-import dev.starling.core.message.Message;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.EventSink;
-import dev.starling.core.port.StateJournal;
-import dev.starling.core.port.Transport;
-import dev.starling.core.view.ViewConfig;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -29,7 +17,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,30 +29,7 @@ class CoreLoopTest {
   }
 
   private CoreLoop loop(EventSink listeners) {
-    CoreConfig config =
-        new CoreConfig(
-            "a@h",
-            1,
-            "1",
-            List.of(),
-            HealthConfig.DEFAULT,
-            OverlayConfig.DEFAULT,
-            CommsConfig.DEFAULT,
-            TopologyConfig.DEFAULT,
-            ViewConfig.DEFAULT,
-            Rights.ALL);
-    return new CoreLoop(
-        executor,
-        sink ->
-            new SwarmCore(
-                config,
-                1,
-                StateJournal.Image.EMPTY,
-                null,
-                RandomGenerator.getDefault(),
-                new NoTransport(),
-                sink),
-        listeners);
+    return LoneCore.on(executor, Rights.ALL, null, listeners);
   }
 
   @Test
@@ -149,28 +113,4 @@ class CoreLoopTest {
   }
 
   /** A transport without connections. */
-  private static final class NoTransport implements Transport {
-    @Override
-    public void dial(String node) {}
-
-    @Override
-    public void disconnect(String node) {}
-
-    @Override
-    public void send(String node, Message message) {}
-
-    @Override
-    public void sendPlain(String node, Value body, boolean urgent) {}
-
-    @Override
-    public long pendingBytes(String node) {
-      return 0;
-    }
-
-    @Override
-    public void awaitReady(String node) {}
-
-    @Override
-    public void pingBeam(String node, long sequence) {}
-  }
 }
