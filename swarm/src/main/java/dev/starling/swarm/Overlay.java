@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * {@linkplain SwarmBuilder#dataDirectory data directory}. {@link #snapshot} then includes it; other
  * nodes receive it asynchronously. A write fails with an {@link
  * dev.starling.core.api.OverlayException} if it is not accepted, and with a {@link SwarmException}
- * after the swarm was closed.
+ * after the swarm was closed. Ids and values must not be null.
  *
  * <p>Reads never block. Listeners run as described in {@link Swarm}.
  */
