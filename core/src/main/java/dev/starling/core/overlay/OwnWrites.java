@@ -42,13 +42,15 @@ final class OwnWrites {
     }
     Replica self = change.spans().get(0).replica();
     for (Delta.Entry<OverlayKey, Value.Dictionary> entry : change.entries()) {
-      remembered += replaced.putIfAbsent(entry.key(), Set.of()) == null ? 1 : 0;
+      Set<Dot> others = replaced.putIfAbsent(entry.key(), Set.of());
+      remembered += others == null ? 1 : 0;
       for (Dot dot : entry.replaced()) {
         if (!dot.replica().equals(self)) {
-          // Few keys have replaced writes of others, so their sets are created only now.
-          Set<Dot> others =
-              replaced.merge(
-                  entry.key(), Set.of(), (old, none) -> old.isEmpty() ? new HashSet<>() : old);
+          // Most keys never replace a write of another replica, and need no set of their own.
+          if (others == null || others.isEmpty()) {
+            others = new HashSet<>();
+            replaced.put(entry.key(), others);
+          }
           remembered += others.add(dot) ? 1 : 0;
         }
       }

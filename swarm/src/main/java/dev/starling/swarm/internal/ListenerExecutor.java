@@ -177,7 +177,7 @@ final class ListenerExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Returns true if tasks wait, and the caller has to see that {@link #runWaiting} runs. */
+  /** Returns true if tasks wait, and the caller must start {@link #runWaiting}. */
   private boolean claimWaiting() {
     return !waiting.isEmpty() && woken.compareAndSet(false, true);
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * in the journal, the delta, and the snapshot for readers. No write ever waits for a later one.
  */
 final class OverlayWrites {
-  /** Maximum number of writes in a group. Keeps the step of the event loop below a millisecond. */
+  /** Maximum number of writes in a group. Limits the duration of one step of the event loop. */
   static final int MAX_GROUP = 64;
 
   private final CoreAccess loop;
