@@ -28,6 +28,16 @@ final class ProcessTable {
   private final AtomicInteger processCount = new AtomicInteger();
   private final Registry<Atom, LocalProcess> names;
 
+  /** Successive messages of a connection usually name their receiver by the same object. */
+  private @Nullable Lookup last;
+
+  private record Lookup(Pid pid, LocalProcess process) {
+    @SuppressWarnings("ReferenceEquality") // An equal pid only takes the slower path.
+    boolean isFor(Pid other) {
+      return pid == other;
+    }
+  }
+
   ProcessTable(NodeContext context) {
     this.context = context;
     this.names = new Registry<>(context.limits().maxRegistrations());
@@ -51,6 +61,19 @@ final class ProcessTable {
 
   /** Returns the process if it is alive and belongs to this incarnation of the node. */
   @Nullable LocalProcess find(Pid pid) {
+    Lookup recent = last;
+    if (recent == null || !recent.isFor(pid)) {
+      LocalProcess process = lookUp(pid);
+      if (process == null) {
+        return null;
+      }
+      recent = new Lookup(pid, process);
+      last = recent;
+    }
+    return recent.process;
+  }
+
+  private @Nullable LocalProcess lookUp(Pid pid) {
     LocalProcess process = byNumber.get(number(pid));
     if (process == null && !notInTable.isEmpty()) {
       // The thread that started the process may have published its pid already, and a message to it
@@ -73,6 +96,7 @@ final class ProcessTable {
   }
 
   void remove(LocalProcess process) {
+    last = null;
     updateTable();
     if (byNumber.remove(number(process.pid())) != null) {
       processCount.decrementAndGet();

@@ -6,8 +6,6 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,41 +19,36 @@ import org.jspecify.annotations.Nullable;
  * Signals of other threads wait here behind the messages before them. A signal that the event loop
  * sends is queued here, too, if an earlier one of its sender still waits.
  *
- * <p>At most {@link #MAX_WAITING} messages are queued here, and none is passed on while the
- * connection is above its high-water mark. Large messages are encoded by the sending thread. Their
- * total size, here and in the connection, is limited separately; a single message may exceed that
- * limit. This limit does not block threads that send small messages.
+ * <p>At most two batches of {@link #BATCH_SIZE} messages are queued here: one that the event loop
+ * sends, and one that other threads fill meanwhile. No message is passed on while the connection is
+ * above its high-water mark. Large messages are encoded by the sending thread. Their total size,
+ * here and in the connection, is limited separately; a single message may exceed that limit. This
+ * limit does not block threads that send small messages.
  *
  * <p>The event loop is woken only once for all messages that are queued before it runs.
  */
 final class SendGate {
-  static final int MAX_WAITING = 1_024;
+  static final int BATCH_SIZE = 1_024;
   static final int DEFAULT_LARGE_BYTES = 64 << 20;
 
   private final Connection connection;
   private final AnomalyCounters anomalies;
   private final EventExecutor loop;
-  private final Semaphore slots = new Semaphore(MAX_WAITING);
 
   /** Fair, so that smaller messages cannot keep the largest ones waiting forever. */
   private final Semaphore largeBytes;
 
   private final int maxLargeBytes;
 
-  private final Queue<Entry> waiting = new ConcurrentLinkedQueue<>();
+  private final BatchQueue<Entry> waiting = new BatchQueue<>(BATCH_SIZE);
   private final AtomicBoolean wakeUpScheduled = new AtomicBoolean();
   private final Runnable forward = this::forward;
-
-  private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The sender of the signal that is being sent. Event loop only. */
   private @Nullable Pid running;
 
   /** Number of waiting signals that the event loop has queued. Event loop only. */
   private int ofEventLoop;
-
-  /** Number of messages sent since the last release of their slots. Event loop only. */
-  private int freedSlots;
 
   private volatile boolean congested;
 
@@ -103,22 +96,18 @@ final class SendGate {
    */
   boolean handOver(TupleTerm control, Term payload) {
     Message message = new Message(control, payload, EncodedTerm.ifLarge(payload));
-    if (!awaitSpace(largeBytes(message)) || closed.get()) {
-      return false;
-    }
-    waiting.add(message);
-    return wake();
+    return put(message) && wake();
   }
 
   /**
    * Runs {@code send} on the event loop, after everything that waits here. Does not wait for the
-   * connection to be writable. Thread-safe, and never blocks.
+   * connection to be writable. Thread-safe.
    *
    * @return false if the event loop has shut down
    */
   boolean queue(Pid sender, Runnable send) {
     waiting.add(new Signal(sender, send, false));
-    if (closed.get()) {
+    if (waiting.isClosed()) {
       return execute(this::runSignals);
     }
     return wake();
@@ -127,30 +116,23 @@ final class SendGate {
   /** Same as {@link #queue}, for a signal of the event loop whose sender {@link #isHeldUp}. */
   void queueOnLoop(Pid sender, Runnable send) {
     waiting.add(new Signal(sender, send, true));
-    if (++ofEventLoop > MAX_WAITING) {
+    if (++ofEventLoop > BATCH_SIZE) {
       // The event loop never waits. The connection limits the data that are not sent.
-      while (sendNext()) {}
-      releaseSlots();
-    } else {
-      wake();
+      while (ofEventLoop > 0 && sendNext()) {}
     }
+    wake();
   }
 
   /**
    * Returns whether an earlier signal of a process waits here. Must be called on the event loop.
    */
   boolean isHeldUp(Pid sender) {
-    return !waiting.isEmpty() && !sender.equals(running) && holds(sender);
+    return !sender.equals(running) && holds(sender);
   }
 
   /** Returns whether a signal of a process waits here. Thread-safe. */
   boolean holds(Pid sender) {
-    for (Entry entry : waiting) {
-      if (entry.sender() == null || sender.equals(entry.sender())) {
-        return true;
-      }
-    }
-    return false;
+    return waiting.anyMatch(entry -> entry.sender() == null || sender.equals(entry.sender()));
   }
 
   /** Returns whether nothing waits here. Thread-safe. */
@@ -163,24 +145,26 @@ final class SendGate {
     return congested;
   }
 
-  /** Waits for space in the queue. Returns false if the thread is interrupted. */
-  private boolean awaitSpace(int bytes) {
+  /**
+   * Queues a message when there is space. Returns false if the thread is interrupted or the
+   * connection is closed.
+   */
+  private boolean put(Message message) {
+    int bytes = largeBytes(message);
+    int acquired = 0;
     try {
       if (bytes > 0) {
         largeBytes.acquire(bytes);
+        acquired = bytes;
+      }
+      if (waiting.put(message)) {
+        return true;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return false;
     }
-    try {
-      slots.acquire();
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      largeBytes.release(bytes);
-      return false;
-    }
+    largeBytes.release(acquired);
+    return false;
   }
 
   private boolean wake() {
@@ -195,8 +179,8 @@ final class SendGate {
       loop.execute(task);
       return true;
     } catch (RejectedExecutionException e) {
-      waiting.clear();
       release();
+      waiting.discardNextBatch();
       return false;
     }
   }
@@ -217,8 +201,7 @@ final class SendGate {
   }
 
   private void release() {
-    if (closed.compareAndSet(false, true)) {
-      slots.release(Integer.MAX_VALUE / 2);
+    if (waiting.close()) {
       largeBytes.release(Integer.MAX_VALUE / 2);
     }
   }
@@ -240,13 +223,12 @@ final class SendGate {
     // event loop again.
     wakeUpScheduled.set(false);
     int forwarded = 0;
-    while (forwarded < MAX_WAITING && mayForward(waiting.peek())) {
+    while (forwarded < BATCH_SIZE && mayForward(waiting.peek())) {
       sendNext();
       forwarded++;
     }
-    releaseSlots();
-    congested = forwarded < MAX_WAITING && !waiting.isEmpty();
-    if (forwarded == MAX_WAITING) {
+    congested = forwarded < BATCH_SIZE && !waiting.isEmpty();
+    if (forwarded == BATCH_SIZE) {
       wake();
     }
   }
@@ -262,16 +244,8 @@ final class SendGate {
       run(signal);
     } else if (next instanceof Message message) {
       send(message);
-      freedSlots++;
     }
     return next != null;
-  }
-
-  private void releaseSlots() {
-    if (freedSlots > 0 && !closed.get()) {
-      slots.release(freedSlots);
-    }
-    freedSlots = 0;
   }
 
   private void run(Signal signal) {

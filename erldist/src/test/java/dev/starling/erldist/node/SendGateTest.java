@@ -13,6 +13,7 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.util.concurrent.DefaultEventExecutor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests sending from other threads, with an event loop on its own thread. */
 class SendGateTest {
   private static final String BEAM = "beam@127.0.0.1";
+  private static final int LIMIT = 2 * SendGate.BATCH_SIZE;
   private static final int MORE = 10;
 
   private final DefaultEventExecutor loop = new DefaultEventExecutor();
@@ -80,33 +82,50 @@ class SendGateTest {
     }
   }
 
-  private void awaitBlocked(CompletableFuture<?> sender, AtomicInteger sent) throws Exception {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-    while (sent.get() < SendGate.MAX_WAITING && System.nanoTime() < end) {
-      Thread.onSpinWait();
-    }
+  /**
+   * Makes the connection busy, and starts a sender that blocks with {@link #MORE} messages left.
+   */
+  private CompletableFuture<Integer> blockedSender() throws Exception {
+    // The loop waits here until the first batch is full, so that the limit is exact.
+    AtomicInteger sent = new AtomicInteger();
+    CompletableFuture<Integer> sender =
+        onLoopGet(
+            () -> {
+              connection.writable = false;
+              CompletableFuture<Integer> started = senderOf(LIMIT + MORE, sent);
+              awaitUntil("the first batch is full", () -> sent.get() >= SendGate.BATCH_SIZE);
+              return started;
+            });
+    awaitUntil("both batches are full", () -> sent.get() >= LIMIT);
     onLoop(() -> {});
-    assertEquals(SendGate.MAX_WAITING, sent.get());
+    assertEquals(LIMIT, sent.get());
     assertFalse(sender.isDone());
+    return sender;
   }
 
-  @Test
-  void messagesOfOneThreadStayInOrder() throws Exception {
-    assertEquals(0, senderOf(5_000, new AtomicInteger()).get());
-    onLoop(() -> {});
-    List<FakeConnection.Frame> frames = connection.taken();
-    assertEquals(5_000, frames.size());
-    for (int i = 0; i < 5_000; i++) {
+  private void assertSentInOrder(int count) throws Exception {
+    List<FakeConnection.Frame> frames = new ArrayList<>();
+    awaitUntil(
+        "all messages are sent",
+        () -> {
+          frames.addAll(onLoopGet(connection::taken));
+          return frames.size() >= count;
+        });
+    assertEquals(count, frames.size());
+    for (int i = 0; i < count; i++) {
       assertEquals(IntegerTerm.of(i), frames.get(i).payload());
     }
   }
 
   @Test
+  void messagesOfOneThreadStayInOrder() throws Exception {
+    assertEquals(0, senderOf(5_000, new AtomicInteger()).get());
+    assertSentInOrder(5_000);
+  }
+
+  @Test
   void busyConnectionBlocksSendersAndLosesNoMessage() throws Exception {
-    onLoop(() -> connection.writable = false);
-    AtomicInteger sent = new AtomicInteger();
-    CompletableFuture<Integer> sender = senderOf(SendGate.MAX_WAITING + MORE, sent);
-    awaitBlocked(sender, sent);
+    CompletableFuture<Integer> sender = blockedSender();
     onLoop(() -> assertEquals(List.of(), connection.taken()));
 
     onLoop(
@@ -115,16 +134,12 @@ class SendGateTest {
           core.writable(connection);
         });
     assertEquals(0, sender.get(10, TimeUnit.SECONDS));
-    onLoop(() -> {});
-    assertEquals(SendGate.MAX_WAITING + MORE, connection.taken().size());
+    assertSentInOrder(LIMIT + MORE);
   }
 
   @Test
   void closingReleasesBlockedSenders() throws Exception {
-    onLoop(() -> connection.writable = false);
-    AtomicInteger sent = new AtomicInteger();
-    CompletableFuture<Integer> sender = senderOf(SendGate.MAX_WAITING + MORE, sent);
-    awaitBlocked(sender, sent);
+    CompletableFuture<Integer> sender = blockedSender();
 
     onLoop(() -> core.closed(connection, CloseReason.RESET));
     assertEquals(MORE, sender.get(10, TimeUnit.SECONDS));
@@ -228,6 +243,22 @@ class SendGateTest {
     started.complete(core.spawn((self, message) -> received.complete(message)));
     looked.get(10, TimeUnit.SECONDS);
     assertEquals(Atom.OK, received.getNow(Atom.NIL));
+  }
+
+  /** The table of processes caches the last receiver. */
+  @Test
+  void messageToAReceiverThatHasJustEndedIsCounted() throws Exception {
+    AtomicInteger received = new AtomicInteger();
+    LocalProcess process = core.spawn((self, message) -> received.incrementAndGet());
+    TupleTerm control = TupleTerm.of(IntegerTerm.of(2), Atom.EMPTY, process.pid());
+    onLoop(
+        () -> {
+          core.received(connection, control, Atom.OK);
+          process.exit(Atom.OK);
+          core.received(connection, control, Atom.OK);
+        });
+    assertEquals(1, received.get());
+    assertEquals(1, NodeStats.of(anomalies).undeliverableMessages());
   }
 
   @Test

@@ -164,12 +164,12 @@ class SignalOrderTest {
     process.send(BOB, IntegerTerm.of(0));
     onLoop(
         () -> {
-          for (int i = 1; i <= SendGate.MAX_WAITING + 1; i++) {
+          for (int i = 1; i <= SendGate.BATCH_SIZE + 1; i++) {
             process.send(BOB, IntegerTerm.of(i));
           }
         });
     List<Long> sent = sentNumbers();
-    assertEquals(SendGate.MAX_WAITING + 2, sent.size());
+    assertEquals(SendGate.BATCH_SIZE + 2, sent.size());
     assertEquals(sent.stream().sorted().toList(), sent);
   }
 
