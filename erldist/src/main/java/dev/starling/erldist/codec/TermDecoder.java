@@ -3,6 +3,7 @@ package dev.starling.erldist.codec;
 import dev.starling.erldist.term.Term;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes terms in the external term format ({@code erl_ext_dist} in the OTP documentation).
@@ -58,6 +59,27 @@ public final class TermDecoder {
         throw in.fail("a term begins with the version byte 131, not with " + version);
       }
       return in.nextIs(Tag.COMPRESSED) ? readCompressed(bytes) : read(bytes);
+    } finally {
+      in.close();
+    }
+  }
+
+  /**
+   * Decodes the readable bytes if they consist of the first {@code length} bytes of {@code prefix}
+   * and exactly one term without a version byte. Returns null otherwise, and may do so for a prefix
+   * of more than 8 KiB. Does not move the reader index. This is faster than comparing the prefix
+   * with the buffer and calling {@link #decode}.
+   */
+  public @Nullable Term decodeAfter(byte[] prefix, int length, ByteBuf bytes) {
+    in.open(bytes);
+    try {
+      if (!in.skipPrefix(prefix, length)) {
+        return null;
+      }
+      Term term = reader.read();
+      return in.remaining() == 0 ? term : null;
+    } catch (TermFormatException e) {
+      return null;
     } finally {
       in.close();
     }

@@ -39,6 +39,9 @@ import java.math.BigInteger;
  * itself is not thread-safe, and takes 8 KiB. Keeping one saves that lookup for each term.
  */
 public final class TermEncoder {
+  /** Maximum length of a prefix for {@link #appendAfter}. */
+  public static final int MAX_PREFIX_BYTES = 1_024;
+
   private static final int MAX_STRING_LENGTH = 0xffff;
   private static final long MAX_NEW_PORT_ID = (1L << 28) - 1;
 
@@ -77,6 +80,21 @@ public final class TermEncoder {
    */
   public void append(Term term, ByteBuf out) {
     append(term, out, 0);
+  }
+
+  /**
+   * Same as {@link #append}, but writes {@code prefix} first. This is faster than two writes to the
+   * buffer.
+   *
+   * @throws IllegalArgumentException also if the prefix is longer than {@link #MAX_PREFIX_BYTES}
+   */
+  public void appendAfter(byte[] prefix, Term term, ByteBuf out) {
+    if (prefix.length > MAX_PREFIX_BYTES) {
+      throw new IllegalArgumentException(
+          "a prefix has at most " + MAX_PREFIX_BYTES + " bytes, got " + prefix.length);
+    }
+    System.arraycopy(prefix, 0, window, 0, prefix.length);
+    append(term, out, prefix.length);
   }
 
   /** Same as {@link #append}, but writes the version byte 131 first. */

@@ -69,6 +69,15 @@ final class TermInput {
     }
   }
 
+  /** Skips a prefix if the input begins with it and continues after it. Must be the first read. */
+  boolean skipPrefix(byte[] prefix, int length) {
+    if (length >= windowEnd || !Arrays.equals(window, 0, length, prefix, 0, length)) {
+      return false;
+    }
+    position = length;
+    return true;
+  }
+
   /** Drops the reference to the input. */
   void close() {
     if (end > WINDOW_BYTES) {

@@ -38,6 +38,10 @@ final class TermReader {
       in.elementTag();
       return tuple(in.u8(), 0);
     }
+    if (in.nextIs(Tag.BINARY)) { // Most others are binaries.
+      in.elementTag();
+      return BinaryTerm.wrap(in.bytes(in.u32()));
+    }
     return read(0);
   }
 

@@ -64,7 +64,7 @@ final class FrameParser {
    */
   record Stream(
       @Nullable FragmentAssembler fragments,
-      ControlDecoder controls,
+      ReceivedHead head,
       Sink sink,
       @Nullable LargeSink large) {}
 
@@ -117,12 +117,25 @@ final class FrameParser {
       // Limiting the writer index to the end of the frame avoids allocating a slice for each frame.
       in.writerIndex(end);
       try {
-        frame(in, stream);
+        if (!frameWithSameHead(in, stream)) {
+          frame(in, stream);
+        }
       } finally {
         in.setIndex(end, written);
       }
     }
     return 0;
+  }
+
+  /** The fast path. Returns false if the frame needs the complete parser. */
+  private boolean frameWithSameHead(ByteBuf in, Stream stream) {
+    ReceivedHead head = stream.head();
+    Term payload = in.readableBytes() > LargeTerms.LARGE_BYTES ? null : head.payloadOf(in, decoder);
+    if (payload == null) {
+      return false;
+    }
+    stream.sink().message(head.control(), payload);
+    return true;
   }
 
   private void frame(ByteBuf in, Stream stream) throws FrameException {
@@ -172,7 +185,7 @@ final class FrameParser {
       case COMPLETE -> {
         ByteBuf whole = fragments.take();
         try {
-          message(whole, 0, false, stream);
+          payload(whole, 0, false, control(whole, 0, false), stream);
         } finally {
           whole.release();
         }
@@ -200,13 +213,16 @@ final class FrameParser {
    */
   private void message(ByteBuf in, int start, boolean external, Stream stream)
       throws FrameException {
-    Sink sink = stream.sink();
-    TupleTerm control = stream.controls().readIfRepeated(in);
-    if (control == null) {
-      int from = in.readerIndex();
-      control = control(in, start, external);
-      stream.controls().remember(in, from, control);
+    TupleTerm control = control(in, start, external);
+    if (in.isReadable()) {
+      stream.head().remember(in, start, control, external);
     }
+    payload(in, start, external, control, stream);
+  }
+
+  private void payload(ByteBuf in, int start, boolean external, TupleTerm control, Stream stream)
+      throws FrameException {
+    Sink sink = stream.sink();
     if (!in.isReadable()) {
       sink.message(control, null);
       return;

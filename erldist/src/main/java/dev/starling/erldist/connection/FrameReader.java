@@ -74,7 +74,7 @@ final class FrameReader {
     this.stream =
         new FrameParser.Stream(
             fragments,
-            new ControlDecoder(),
+            new ReceivedHead(),
             sink,
             elsewhere == null
                 ? null

@@ -4,6 +4,7 @@ import dev.starling.erldist.codec.TermEncoder;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -31,11 +32,18 @@ final class FrameWriter {
   private final boolean withHeader;
   private final int maxFrameBytes;
   private final TermEncoder encoder = TermEncoder.ofCurrentThread();
-  private final ControlEncoder controls = new ControlEncoder();
   private final Runnable endOfTurn = this::endOfTurn;
 
   private final UnsentLimit unsent;
   private long handedOverBytes;
+
+  private TupleTerm lastControl = TupleTerm.EMPTY;
+
+  /**
+   * The bytes before the payload in a frame with {@link #lastControl}; null until that is sent for
+   * the second time. Successive messages from one sender to one receiver have equal heads.
+   */
+  private byte @Nullable [] lastHead;
 
   private @Nullable ByteBuf batch;
   private int nextBatchBytes = SMALLEST_BATCH_BYTES;
@@ -76,10 +84,7 @@ final class FrameWriter {
   /** Writes a message of any size as one frame, for a peer that does not support fragments. */
   void unfragmented(TupleTerm control, EncodedTerm payload) {
     ByteBuf head = Unpooled.buffer();
-    beginFrame(control, head);
-    if (!withHeader) {
-      head.writeByte(DistHeader.VERSION);
-    }
+    writeHead(control, head);
     int headBytes = head.readableBytes() - FrameParser.LENGTH_BYTES;
     head.setInt(0, checkedLength((long) headBytes + payload.length()));
     batch().writeBytes(head);
@@ -93,13 +98,14 @@ final class FrameWriter {
   /** Encodes a frame and appends it to {@code out}. */
   void encode(TupleTerm control, @Nullable Term payload, ByteBuf out) {
     int start = out.writerIndex();
-    beginFrame(control, out);
-    if (payload != null) {
-      if (withHeader) {
-        encoder.append(payload, out);
-      } else {
-        encoder.appendExternal(payload, out);
-      }
+    if (payload == null) {
+      beginFrame(control, out);
+    } else if (lastHead != null && control.equals(lastControl)) {
+      encoder.appendAfter(lastHead, payload, out);
+    } else {
+      writeHead(control, out);
+      rememberHead(control, out, start);
+      encoder.append(payload, out);
     }
     out.setInt(start, checkedLength(out.writerIndex() - start - FrameParser.LENGTH_BYTES));
   }
@@ -111,7 +117,22 @@ final class FrameWriter {
     } else {
       out.writeByte(FrameParser.PASS_THROUGH).writeByte(DistHeader.VERSION);
     }
-    controls.encode(control, out);
+    encoder.append(control, out);
+  }
+
+  /** Writes everything that precedes a payload. */
+  private void writeHead(TupleTerm control, ByteBuf out) {
+    beginFrame(control, out);
+    if (!withHeader) {
+      out.writeByte(DistHeader.VERSION);
+    }
+  }
+
+  private void rememberHead(TupleTerm control, ByteBuf out, int start) {
+    int length = out.writerIndex() - start;
+    boolean keep = length <= TermEncoder.MAX_PREFIX_BYTES && control.equals(lastControl);
+    lastHead = keep ? ByteBufUtil.getBytes(out, start, length) : null;
+    lastControl = control;
   }
 
   /**

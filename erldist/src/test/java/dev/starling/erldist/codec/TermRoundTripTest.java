@@ -3,6 +3,7 @@ package dev.starling.erldist.codec;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -57,6 +58,39 @@ class TermRoundTripTest {
       assertEquals(term.hashCode(), read.hashCode(), () -> term.toString());
       assertEquals(term.toString(), read.toString());
     }
+  }
+
+  @Test
+  void writesAndReadsTermsAfterAPrefix() {
+    RandomTerms terms = new RandomTerms(7);
+    Random random = new Random(8);
+    TermDecoder decoder = new TermDecoder(TermLimits.DEFAULT);
+    for (int i = 0; i < COUNT / 5; i++) {
+      Term term = terms.next(4);
+      byte[] prefix = new byte[1 + random.nextInt(TermEncoder.MAX_PREFIX_BYTES)];
+      random.nextBytes(prefix);
+      ByteBuf bytes = Buffers.values()[i % Buffers.values().length].empty();
+      TermEncoder.ofCurrentThread().appendAfter(prefix, term, bytes);
+
+      assertEquals(Unpooled.wrappedBuffer(prefix, SpecificationEncoder.current(term)), bytes);
+      assertEquals(term, decoder.decodeAfter(prefix, prefix.length, bytes));
+      ByteBuf cutShort = bytes.slice(bytes.readerIndex(), bytes.readableBytes() - 1);
+      assertNull(decoder.decodeAfter(prefix, prefix.length, cutShort));
+      prefix[random.nextInt(prefix.length)] ^= 1;
+      assertNull(decoder.decodeAfter(prefix, prefix.length, bytes));
+      bytes.release();
+    }
+  }
+
+  @Test
+  void rejectsAPrefixThatIsTooLong() {
+    byte[] prefix = new byte[TermEncoder.MAX_PREFIX_BYTES + 1];
+    TermEncoder encoder = TermEncoder.ofCurrentThread();
+    IllegalArgumentException e =
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> encoder.appendAfter(prefix, Atom.OK, Unpooled.buffer()));
+    assertEquals("a prefix has at most 1024 bytes, got 1025", e.getMessage());
   }
 
   /** Decodes consecutive terms from one buffer with one decoder. */

@@ -201,7 +201,7 @@ class FrameReaderTest {
     FrameParser.Stream stream =
         new FrameParser.Stream(
             null,
-            new ControlDecoder(),
+            new ReceivedHead(),
             sink,
             (control, payload, external, offset) -> {
               large.add(payload.readableBytes());
@@ -296,6 +296,39 @@ class FrameReaderTest {
     }
     assertEquals(expected, received);
     large.release();
+  }
+
+  @Test
+  void unusualPayloadsAfterARepeatedHeadAreHandledAsUsual() throws FrameException {
+    String head = "70 83 68 02 61 05 77 02 6f6b 83";
+    // The atom hi, compressed.
+    read(FRAME + "0000001c" + head + "50 00000004 789c2b67cac80400031f014b");
+    assertEquals(List.of(CONTROL, Atom.of("hi"), CONTROL, Atom.of("hi")), received);
+
+    read("0000000e" + head + "77 02 68");
+    assertEquals(1, sink.lost.size());
+    assertTrue(sink.lost.get(0).contains("cut short"), sink.lost.get(0));
+
+    FrameException e =
+        assertThrows(FrameException.class, () -> read("00000010" + head + "77 02 6869 00"));
+    assertEquals("1 bytes behind the payload, at offset 15", e.getMessage());
+    assertEquals(4, received.size());
+  }
+
+  @Test
+  void reassembledMessageDoesNotMakeAFrameWithoutAHeaderValid() throws FrameException {
+    FrameReader withHeaders =
+        new FrameReader(
+            new FrameParser(MAX_FRAME_BYTES, new MemoryBudget(1 << 20)),
+            new FragmentAssembler(MAX_FRAME_BYTES, 1 << 20, new MemoryBudget(1 << 24), allocator),
+            sink,
+            allocator);
+    withHeaders.read(Unpooled.wrappedBuffer(bytes(HEADER_FRAMES)));
+    assertEquals(6, received.size());
+
+    ByteBuf bare = Unpooled.wrappedBuffer(bytes("0000000c 6802610577026f6b 77026869"));
+    assertThrows(FrameException.class, () -> withHeaders.read(bare));
+    withHeaders.release();
   }
 
   private static List<Term> decoded(String control, String payload) {

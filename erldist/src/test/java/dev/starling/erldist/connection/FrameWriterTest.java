@@ -15,6 +15,7 @@ import dev.starling.erldist.term.TupleTerm;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,13 +75,36 @@ class FrameWriterTest {
   @Test
   void repeatedControlMessageHasTheSameBytes() {
     TupleTerm other = TupleTerm.of(IntegerTerm.of(6));
-    for (TupleTerm control : new TupleTerm[] {CONTROL, CONTROL, CONTROL, other, CONTROL}) {
+    for (TupleTerm control : List.of(CONTROL, CONTROL, CONTROL, other, CONTROL)) {
+      writer.message(control, Atom.of("hi"));
       writer.message(control, null);
     }
     channel.runPendingTasks();
+    String usual = FRAME + FRAME_WITHOUT_PAYLOAD;
     assertEquals(
-        FRAME_WITHOUT_PAYLOAD.repeat(3) + "00000006708368016106" + FRAME_WITHOUT_PAYLOAD,
+        usual.repeat(3) + "0000000b7083680161068377026869" + "00000006708368016106" + usual,
         nextWrite());
+  }
+
+  /** The longest head is not cached, and the longest payload exceeds the encoder's window. */
+  @Test
+  void repeatedHeadsAndPayloadsCanHaveAnyLength() {
+    FrameWriter withHeader = new FrameWriter(channel, true, MAX_FRAME_BYTES);
+    for (int controlBytes : new int[] {0, 1_010, 1_011}) {
+      for (int payloadBytes : new int[] {0, 7_500, 10_000}) {
+        TupleTerm control = TupleTerm.of(BinaryTerm.wrap(new byte[controlBytes]));
+        for (int i = 0; i < 3; i++) {
+          withHeader.message(control, TupleTerm.of(BinaryTerm.wrap(new byte[payloadBytes])));
+        }
+        channel.runPendingTasks();
+        String content = "834400" + tupleOfZeros(controlBytes) + tupleOfZeros(payloadBytes);
+        assertEquals(("%08x".formatted(content.length() / 2) + content).repeat(3), nextWrite());
+      }
+    }
+  }
+
+  private static String tupleOfZeros(int bytes) {
+    return "68016d" + "%08x".formatted(bytes) + "00".repeat(bytes);
   }
 
   @Test
