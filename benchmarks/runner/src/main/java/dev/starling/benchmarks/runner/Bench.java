@@ -177,6 +177,9 @@ final class Bench implements AutoCloseable {
           nodes.add(start(command, row + "-" + contender + "-" + settings.node()));
         }
         Replication work = new Replication(effort, network, nodes);
+        if (contender == Contender.STARLING_WARM) {
+          work.warmUp();
+        }
         List<Double> figures = new ArrayList<>();
         if (many) {
           work.fillUntimed(entities);

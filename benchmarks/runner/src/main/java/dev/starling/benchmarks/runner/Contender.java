@@ -10,6 +10,11 @@ enum Contender {
    * Without the optimizing compiler, as our guide suggests for two cores. No goal applies to it.
    */
   STARLING_C1("Starling, first compiler only", "Starling"),
+  /**
+   * With default options, after ten minutes of updates. Shows the speed of a node that has been
+   * running for a while. No goal applies to it.
+   */
+  STARLING_WARM("Starling, after 10 minutes", "Starling"),
   BEAM("Erlang", ""),
   JINTERFACE("jinterface", "Jinterface"),
   PEKKO("Pekko", "Pekko"),
@@ -35,7 +40,7 @@ enum Contender {
 
   /** Returns whether this is a library that can be used instead of Starling. */
   boolean isPeer() {
-    return this != STARLING && this != STARLING_C1 && this != BARE;
+    return !folder().equals(STARLING.folder());
   }
 
   /** Returns the additional JVM options of this contender. */
@@ -52,7 +57,7 @@ enum Contender {
   String folder() {
     return switch (this) {
       case PEKKO_MAP -> PEKKO.folder();
-      case STARLING_C1, BARE -> STARLING.folder();
+      case STARLING_C1, STARLING_WARM, BARE -> STARLING.folder();
       default -> id();
     };
   }

@@ -25,6 +25,7 @@ import java.time.Duration;
  *     minute
  * @param busy duration of the warm-up with ten times the measured update rate
  * @param updating duration of the measurement with 100 updates a second
+ * @param longWarmUp duration of the updates before {@link Contender#STARLING_WARM} is measured
  * @param swarmPercent size of large swarms, in percent of the size that the table names
  */
 record Effort(
@@ -44,6 +45,7 @@ record Effort(
     Duration idle,
     Duration busy,
     Duration updating,
+    Duration longWarmUp,
     int swarmPercent) {
 
   static Effort full(int pairs) {
@@ -64,6 +66,7 @@ record Effort(
         Duration.ofSeconds(60),
         Duration.ofSeconds(10),
         Duration.ofSeconds(30),
+        Duration.ofMinutes(10),
         100);
   }
 
@@ -86,6 +89,7 @@ record Effort(
         Duration.ofSeconds(10),
         Duration.ofSeconds(5),
         Duration.ofSeconds(10),
+        Duration.ofMinutes(10),
         100);
   }
 
@@ -108,6 +112,7 @@ record Effort(
         Duration.ofSeconds(2),
         Duration.ofSeconds(1),
         Duration.ofSeconds(2),
+        Duration.ofSeconds(1),
         10);
   }
 

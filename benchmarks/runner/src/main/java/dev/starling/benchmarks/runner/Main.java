@@ -73,7 +73,7 @@ final class Main implements Callable<Integer> {
       description =
           "For daily use: one pair with less work, in under 15 minutes; no table written. Unless"
               + " you name them, omits cluster-of-9, swarm-of-300, simulation, map-access, writes,"
-              + " starling-c1, and pekko in the cluster rows.")
+              + " starling-c1, starling-warm, and pekko in the cluster rows.")
   private boolean brief;
 
   @Option(
@@ -195,7 +195,7 @@ final class Main implements Callable<Integer> {
     if (!brief || isGiven("--contenders")) {
       return contenders;
     }
-    EnumSet<Contender> omitted = EnumSet.of(Contender.STARLING_C1);
+    EnumSet<Contender> omitted = EnumSet.of(Contender.STARLING_C1, Contender.STARLING_WARM);
     if (row.kind() == Kind.CLUSTER) {
       omitted.add(Contender.PEKKO); // Its starts and failovers take almost two minutes.
     }

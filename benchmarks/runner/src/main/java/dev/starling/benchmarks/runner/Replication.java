@@ -47,6 +47,11 @@ final class Replication {
     return nodes.get(StateSettings.NODES - 1);
   }
 
+  /** Writes 100 updates a second, so that the JIT compilers can do most of their work. */
+  void warmUp() throws IOException, MeasurementException, InterruptedException {
+    update(UPDATES_PER_SECOND, effort.longWarmUp(), effort.movingEntities());
+  }
+
   /**
    * Returns the age of updates when they become visible: median and 99th percentile, in
    * milliseconds.

@@ -153,6 +153,9 @@ enum Row {
       // These rows measure JVMs that have just started, while the JIT compilers are busy.
       return this == REPLICATION || this == SWARM_OF_100 || kind == Kind.CLUSTER;
     }
+    if (contender == Contender.STARLING_WARM) {
+      return this == REPLICATION;
+    }
     boolean ours = contender == Contender.STARLING;
     return kind.suits(contender)
         && switch (this) {

@@ -19,6 +19,7 @@ class MainTest {
     assertFalse(main.selectedRows().contains(Row.SIMULATION));
     assertFalse(main.selectedContenders(Row.CLUSTER).contains(Contender.STARLING_C1));
     assertFalse(main.selectedContenders(Row.CLUSTER).contains(Contender.PEKKO));
+    assertFalse(main.selectedContenders(Row.REPLICATION).contains(Contender.STARLING_WARM));
     assertTrue(main.selectedContenders(Row.REPLICATION).contains(Contender.PEKKO));
   }
 

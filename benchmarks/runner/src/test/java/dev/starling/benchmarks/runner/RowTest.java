@@ -21,8 +21,9 @@ class RowTest {
   }
 
   @Test
-  void starlingWithOtherOptionsNeitherReachesAGoalNorCountsAsAPeer() {
-    Map<Contender, Double> seconds = Map.of(Contender.STARLING, 1.0, Contender.STARLING_C1, 0.1);
+  void variantsOfStarlingNeitherReachAGoalNorCountAsPeers() {
+    Map<Contender, Double> seconds =
+        Map.of(Contender.STARLING, 1.0, Contender.STARLING_C1, 0.1, Contender.STARLING_WARM, 0.1);
 
     assertFalse(Goal.figure(0.4).judge(Metric.FILL, seconds).orElseThrow().reached());
     assertEquals(Optional.empty(), Goal.bestPeer(Metric.FILL, seconds));
