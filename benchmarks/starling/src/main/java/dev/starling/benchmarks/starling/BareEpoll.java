@@ -92,8 +92,9 @@ final class BareEpoll implements Messenger {
     }
   }
 
+  /** Synchronized, because the first answer can arrive before the first call has returned. */
   @Override
-  public void send(byte[] message) throws IOException {
+  public synchronized void send(byte[] message) throws IOException {
     out.clear().put(Frame.HEADER_BYTES, message);
     while (out.hasRemaining()) {
       requireNonNull(socket).write(out);
