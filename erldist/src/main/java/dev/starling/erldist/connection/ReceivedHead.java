@@ -7,10 +7,11 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of the last frame that a connection received: all bytes between its length and its
- * payload. Successive messages from one sender to one receiver have equal heads, and comparing the
- * bytes costs a fraction of decoding two pids. No encoded term is a prefix of another one, so a
- * frame that starts with these bytes has the same control message.
+ * Caches the head of the last frame that a connection received. The head is the distribution header
+ * and the control message, that is, all bytes between the length field and the payload. Successive
+ * messages from one sender to one receiver have equal heads, and comparing the bytes costs a
+ * fraction of decoding two pids. No encoded term is a prefix of another one, so a frame that starts
+ * with these bytes has the same control message.
  */
 final class ReceivedHead {
   /** Enough for two pids of nodes with long names. */
@@ -20,7 +21,7 @@ final class ReceivedHead {
   private int length;
   private TupleTerm control = TupleTerm.EMPTY;
 
-  /** Returns the control message in this head. */
+  /** Returns the cached control message. */
   TupleTerm control() {
     return control;
   }

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class BatchQueue<T> {
   private final int batchSize;
 
-  /** The next batch. Guarded by this. */
+  /** The batch that producers fill. Guarded by this queue's lock. */
   private List<@Nullable T> added = new ArrayList<>();
 
   /**
-   * The current batch; replaced under the lock. The consumer sets each element that it removes to
-   * null, without the lock.
+   * The batch that the consumer reads. The consumer holds the lock when it replaces this list, but
+   * not when it clears a slot.
    */
   private List<@Nullable T> batch = List.of();
 
@@ -30,12 +30,12 @@ final class BatchQueue<T> {
   private int next;
 
   /**
-   * Producers wait for this while the next batch is full. Guarded by this. They do not use {@link
-   * Object#wait}, because that pins a virtual thread to its carrier before JDK 24.
+   * Producers block on this latch while their batch is full. Guarded by this queue's lock. They do
+   * not use {@link Object#wait}, because that pins a virtual thread to its carrier before JDK 24.
    */
   private @Nullable CountDownLatch space;
 
-  /** False only if both batches are empty. Lets an idle queue answer without the lock. */
+  /** False only if both batches are empty, so callers can skip the lock for an idle queue. */
   private volatile boolean inUse;
 
   private volatile boolean closed;
@@ -53,7 +53,7 @@ final class BatchQueue<T> {
   }
 
   /**
-   * Adds an element, and waits while the next batch is full.
+   * Adds an element. Blocks while the producers' batch is full.
    *
    * @return false if the queue is closed; the element is not added then
    * @throws InterruptedException if the thread is interrupted, even if it does not have to wait
@@ -95,7 +95,7 @@ final class BatchQueue<T> {
     }
   }
 
-  /** Returns the first element without removing it; null if there is none. */
+  /** Returns the first element without removing it, or null if the queue is empty. */
   @Nullable T peek() {
     if (next == batch.size() && inUse) {
       takeBatch();
@@ -103,7 +103,7 @@ final class BatchQueue<T> {
     return next < batch.size() ? batch.get(next) : null;
   }
 
-  /** Removes the first element; null if there is none. */
+  /** Removes and returns the first element, or returns null if the queue is empty. */
   @Nullable T poll() {
     T first = peek();
     if (first != null) {

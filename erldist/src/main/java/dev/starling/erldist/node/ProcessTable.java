@@ -28,7 +28,9 @@ final class ProcessTable {
   private final AtomicInteger processCount = new AtomicInteger();
   private final Registry<Atom, LocalProcess> names;
 
-  /** Successive messages of a connection usually name their receiver by the same object. */
+  /**
+   * Caches the last lookup, because successive messages usually share the receiver's pid object.
+   */
   private @Nullable Lookup last;
 
   private record Lookup(Pid pid, LocalProcess process) {

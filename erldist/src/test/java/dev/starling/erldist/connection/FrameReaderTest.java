@@ -301,7 +301,7 @@ class FrameReaderTest {
   @Test
   void unusualPayloadsAfterARepeatedHeadAreHandledAsUsual() throws FrameException {
     String head = "70 83 68 02 61 05 77 02 6f6b 83";
-    // The atom hi, compressed.
+    // The second payload is the atom 'hi', compressed with zlib.
     read(FRAME + "0000001c" + head + "50 00000004 789c2b67cac80400031f014b");
     assertEquals(List.of(CONTROL, Atom.of("hi"), CONTROL, Atom.of("hi")), received);
 

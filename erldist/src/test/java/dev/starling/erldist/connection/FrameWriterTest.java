@@ -86,7 +86,7 @@ class FrameWriterTest {
         nextWrite());
   }
 
-  /** The longest head is not cached, and the longest payload exceeds the encoder's window. */
+  /** Includes a head that is too long to cache, and a payload larger than the encoder's buffer. */
   @Test
   void repeatedHeadsAndPayloadsCanHaveAnyLength() {
     FrameWriter withHeader = new FrameWriter(channel, true, MAX_FRAME_BYTES);
