@@ -25,7 +25,7 @@ final class QuorumElection implements Election {
   private final Electorate electorate;
   private final PeerStates peers;
   private final VoteSender sender;
-  private final RandomGenerator random;
+  private final Vacancy vacancy;
   private final VoteRecovery recovery;
   private final Voter voter;
   private final CandidateOrder order;
@@ -41,10 +41,6 @@ final class QuorumElection implements Election {
   private final long checkNanos;
 
   private ElectionState state = new Searching();
-  private @Nullable Vacancy vacancy;
-
-  /** Number of failed candidacies since there was a commander. */
-  private int failures;
 
   QuorumElection(
       Now now,
@@ -57,7 +53,6 @@ final class QuorumElection implements Election {
     this.electorate = electorate;
     this.peers = electorate.peers;
     this.sender = new VoteSender(electorate, effects);
-    this.random = random;
     this.quorum = electorate.config.quorum().size();
     this.candidacyNanos = electorate.config.claimTimeout().toNanos();
     this.leaseNanos = health.suspectAfter().toNanos();
@@ -69,7 +64,7 @@ final class QuorumElection implements Election {
         new VoteRecovery(
             now, electorate, !stored.equals(Vote.NONE), voterLeaseNanos, renewNanos, effects);
     this.order = new CandidateOrder(electorate, recovery);
-    this.vacancy = new Vacancy(now.nanos(), 0);
+    this.vacancy = new Vacancy(now, candidacyNanos, random);
     this.suspension = new MachineSuspension(now);
   }
 
@@ -183,8 +178,7 @@ final class QuorumElection implements Election {
   }
 
   private boolean mayVote(Now now, PeerState candidate, VoteMessage.Request request) {
-    Vacancy vacant = vacancy;
-    return vacant != null
+    return vacancy.isOpen()
         && request.term() > voter.highestTerm()
         && (!voter.isBound(now) || isUnusedVoteForSelf())
         && peers.isReachable(candidate)
@@ -192,8 +186,7 @@ final class QuorumElection implements Election {
         && electorate.selfVotes()
         && electorate.voters.allowsVote(electorate.self, request.seats(), request.admitted())
         && !recovery.isRunning()
-        && (now.nanos() - vacant.sinceNanos >= candidacyNanos
-            || !order.reachesBefore(electorate.rank(candidate)));
+        && (vacancy.allowsAnyCandidate(now) || !order.reachesBefore(electorate.rank(candidate)));
   }
 
   /** A node that has not won its term can give up its vote for itself at any time. */
@@ -211,7 +204,7 @@ final class QuorumElection implements Election {
     electorate.observe(token);
     giveUp(now);
     state = new Follower(new Commander(peer.incarnation(), token), now.nanos());
-    failures = 0;
+    vacancy.resetBackOff();
     updateVacancy(now);
     electorate.voters.learnFromCommander(request.seats(), request.admitted());
     Vote vote = new Vote(request.term(), peer.node, peer.incarnation());
@@ -283,7 +276,7 @@ final class QuorumElection implements Election {
             && electorate.voters.acknowledged(from.node, granted.seats(), quorum);
     if (state instanceof Candidate && own.hasQuorum(now)) {
       state = new Leader(own, now.nanos());
-      failures = 0;
+      vacancy.resetBackOff();
       electorate.voters.won();
       voter.won(own.term);
       electorate.observe(token(own));
@@ -370,8 +363,7 @@ final class QuorumElection implements Election {
       giveUp(now);
     }
     updateVacancy(now);
-    Vacancy vacant = vacancy;
-    if (state instanceof Searching && vacant != null && canWin(now, vacant)) {
+    if (state instanceof Searching && canWin(now)) {
       becomeCandidate(now);
     }
     return view(now);
@@ -387,11 +379,7 @@ final class QuorumElection implements Election {
     boolean yields = order.yieldsToPromoted();
     if (!commands(now) || !electorate.selfVotes() || yields || isTokenTooLow(leader.candidacy())) {
       giveUp(now);
-      Vacancy vacant = vacancy;
-      if (vacant != null) {
-        vacant.nextCandidacyNanos =
-            now.nanos() + (yields ? 2 * candidacyNanos : candidacyNanos / 20);
-      }
+      vacancy.steppedDown(now, yields);
       return;
     }
     if (order.addVoter() || now.nanos() - leader.nextRenewNanos() >= 0) {
@@ -423,20 +411,18 @@ final class QuorumElection implements Election {
   /** A commander that seems to have ended leaves no vacancy before its lease ends. */
   private void updateVacancy(Now now) {
     if (state instanceof Follower || view(now).commander() != null) {
-      vacancy = null;
-    } else if (vacancy == null) {
-      long patienceNanos = candidacyNanos + random.nextLong(candidacyNanos / 2 + 1);
-      vacancy = new Vacancy(now.nanos(), patienceNanos);
+      vacancy.close();
+    } else {
+      vacancy.open(now);
     }
   }
 
   /** Returns whether it is this node's turn, and enough reachable members could vote for it. */
-  private boolean canWin(Now now, Vacancy vacant) {
-    boolean patient = now.nanos() - vacant.sinceNanos >= vacant.patienceNanos;
-    return now.nanos() - vacant.nextCandidacyNanos >= 0
+  private boolean canWin(Now now) {
+    return vacancy.allowsCandidacy(now)
         && (!voter.isBound(now) || isUnusedVoteForSelf())
         && order.canWin()
-        && (patient || !order.reachesBefore(electorate.selfRank()));
+        && (vacancy.allowsTakeOver(now) || !order.reachesBefore(electorate.selfRank()));
   }
 
   private void becomeCandidate(Now now) {
@@ -480,13 +466,7 @@ final class QuorumElection implements Election {
     sender.release(own);
     voter.cancelOwn(electorate.self);
     updateVacancy(now);
-    long mostNanos =
-        Math.max(1, Math.min(candidacyNanos, (candidacyNanos / 20) << Math.min(failures++, 5)));
-    long pauseNanos = mostNanos / 2 + random.nextLong(mostNanos);
-    Vacancy vacant = vacancy;
-    if (vacant != null) {
-      vacant.nextCandidacyNanos = now.nanos() + pauseNanos;
-    }
+    vacancy.backOff(now);
   }
 
   @Override
@@ -501,16 +481,9 @@ final class QuorumElection implements Election {
     } else if (state instanceof Leader leader) {
       until = Math.min(until, leader.nextRenewNanos() - now.nanos());
       until = Math.min(until, leader.candidacy().untilQuorumLostNanos(now));
-    }
-    Vacancy vacant = vacancy;
-    if (vacant != null && state instanceof Searching) {
-      until = Math.min(until, untilNanos(now, vacant.nextCandidacyNanos));
-      until = Math.min(until, untilNanos(now, vacant.sinceNanos + vacant.patienceNanos));
+    } else {
+      until = Math.min(until, vacancy.untilNextNanos(now));
     }
     return until;
-  }
-
-  private static long untilNanos(Now now, long atNanos) {
-    return atNanos - now.nanos() > 0 ? atNanos - now.nanos() : Long.MAX_VALUE;
   }
 }

@@ -3,14 +3,12 @@ package dev.starling.core.topology;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.TopologyConfig;
-import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.MessageCheck;
@@ -22,9 +20,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.VoteStore;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -70,6 +66,7 @@ public final class TopologyManager implements Timed {
     final Electorate electorate;
     final Election election;
     final ShownTopology shown;
+    final TopologySnapshots snapshots;
     LeaderView view = LeaderView.NOBODY;
 
     /** Whether there was an input since the last decision. */
@@ -81,9 +78,6 @@ public final class TopologyManager implements Timed {
     long decidedNanos;
     long dueNanos;
 
-    /** The members and their roles since the last decision; null if they have to be read again. */
-    @Nullable List<TopologyNode> nodes;
-
     Running(Now now) {
       joinOrder = new JoinOrder(now, config.discoveryGrace());
       electorate = new Electorate(self, incarnation, config, peers, roles, joinOrder);
@@ -93,6 +87,7 @@ public final class TopologyManager implements Timed {
               ? new QuorumElection(now, electorate, health, vote, store, random, effects)
               : new SeniorityElection(electorate, health, effects);
       shown = new ShownTopology(electorate, effects);
+      snapshots = new TopologySnapshots(electorate, election, members, health);
     }
   }
 
@@ -217,7 +212,7 @@ public final class TopologyManager implements Timed {
       peers.forgotten(gone.node());
       connected.stateChanged(gone.node());
     }
-    run.nodes = null;
+    run.snapshots.nodesChanged();
     run.dirty = true;
   }
 
@@ -388,7 +383,7 @@ public final class TopologyManager implements Timed {
     run.dirty = false;
     run.urgent = false;
     run.decidedNanos = now.nanos();
-    run.nodes = null;
+    run.snapshots.nodesChanged();
     run.joinOrder.advance(now);
     run.view = run.election.advance(now);
     run.shown.update(now, run.view.commanding());
@@ -425,7 +420,6 @@ public final class TopologyManager implements Timed {
   }
 
   private long untilDueNanos(Now now, Running run) {
-
     if (run.urgent || (run.dirty && !connected.areMany())) {
       return 0;
     }
@@ -451,63 +445,6 @@ public final class TopologyManager implements Timed {
   /** An immutable view for other threads. */
   public TopologySnapshot snapshot(Now now) {
     Running run = running(now);
-    int voters = run.electorate.selfVotes() ? 1 : 0;
-    int known = voters;
-    for (PeerState peer : peers.all()) {
-      boolean votes = run.electorate.isVoter(peer);
-      known += votes ? 1 : 0;
-      voters += votes && run.election.isPresent(peer) ? 1 : 0;
-    }
-    return new TopologySnapshot(
-        self,
-        config.quorum(),
-        run.shown.commander(),
-        untilNanos(now, run),
-        run.election.voteEndsNanos(now),
-        nodes(now, run),
-        voters,
-        config.quorum().isSafe(known));
-  }
-
-  private long untilNanos(Now now, Running run) {
-    if (commands()) {
-      return run.election.commandEndNanos(now);
-    }
-    return now.nanos() + health.downAfter().toNanos();
-  }
-
-  private List<TopologyNode> nodes(Now now, Running run) {
-    List<TopologyNode> current = run.nodes;
-    if (current == null) {
-      current = List.copyOf(readNodes(now, run));
-      run.nodes = current;
-    }
-    return current;
-  }
-
-  private List<TopologyNode> readNodes(Now now, Running run) {
-    List<TopologyNode> nodes = new ArrayList<>();
-    TopologyNode own =
-        new TopologyNode(self, run.electorate.selfRole(), OptionalLong.of(run.joinOrder.birth()));
-    boolean added = false;
-    for (NodeHealth other : members.snapshot(now)) {
-      if (other.status() == NodeStatus.DOWN) {
-        continue;
-      }
-      if (!added && self.compareTo(other.node()) < 0) {
-        nodes.add(own);
-        added = true;
-      }
-      PeerState peer = peers.get(other.node());
-      nodes.add(
-          peer == null
-              ? new TopologyNode(other.node(), Role.OBSERVER, OptionalLong.empty())
-              : new TopologyNode(
-                  other.node(), run.electorate.role(peer), OptionalLong.of(peer.state.birth())));
-    }
-    if (!added) {
-      nodes.add(own);
-    }
-    return nodes;
+    return run.snapshots.build(now, run.shown.commander());
   }
 }

@@ -1,0 +1,84 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.Role;
+import dev.starling.core.api.TopologyNode;
+import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Builds immutable snapshots of the topology. They share their list of nodes until it changes. */
+final class TopologySnapshots {
+  private final Electorate electorate;
+  private final Election election;
+  private final MembershipView members;
+  private final long downAfterNanos;
+
+  /** The members and their roles, sorted by name; null if they have to be read again. */
+  private @Nullable List<TopologyNode> nodes;
+
+  TopologySnapshots(
+      Electorate electorate, Election election, MembershipView members, HealthConfig health) {
+    this.electorate = electorate;
+    this.election = election;
+    this.members = members;
+    this.downAfterNanos = health.downAfter().toNanos();
+  }
+
+  /** The members or their roles may have changed. */
+  void nodesChanged() {
+    nodes = null;
+  }
+
+  TopologySnapshot build(Now now, @Nullable Commander commander) {
+    int presentVoters = electorate.selfVotes() ? 1 : 0;
+    int knownVoters = presentVoters;
+    for (PeerState peer : electorate.peers.all()) {
+      if (electorate.isVoter(peer)) {
+        knownVoters++;
+        presentVoters += election.isPresent(peer) ? 1 : 0;
+      }
+    }
+    if (nodes == null) {
+      nodes = readNodes(now);
+    }
+    boolean commands = commander != null && commander.node().equals(electorate.self);
+    return new TopologySnapshot(
+        electorate.self,
+        electorate.config.quorum(),
+        commander,
+        commands ? election.commandEndNanos(now) : now.nanos() + downAfterNanos,
+        election.voteEndsNanos(now),
+        nodes,
+        presentVoters,
+        electorate.config.quorum().isSafe(knownVoters));
+  }
+
+  private List<TopologyNode> readNodes(Now now) {
+    List<TopologyNode> all = new ArrayList<>();
+    int ownPosition = 0;
+    for (NodeHealth other : members.snapshot(now)) {
+      if (other.status() != NodeStatus.DOWN) {
+        all.add(node(other.node()));
+        ownPosition += other.node().compareTo(electorate.self) < 0 ? 1 : 0;
+      }
+    }
+    OptionalLong birth = OptionalLong.of(electorate.joinOrder.birth());
+    all.add(ownPosition, new TopologyNode(electorate.self, electorate.selfRole(), birth));
+    return List.copyOf(all);
+  }
+
+  private TopologyNode node(String name) {
+    PeerState peer = electorate.peers.get(name);
+    return peer == null
+        ? new TopologyNode(name, Role.OBSERVER, OptionalLong.empty())
+        : new TopologyNode(name, electorate.role(peer), OptionalLong.of(peer.state.birth()));
+  }
+}
