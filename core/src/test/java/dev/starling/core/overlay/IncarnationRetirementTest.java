@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
-import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
@@ -48,10 +47,6 @@ class IncarnationRetirementTest {
     return vector(at).get(Replica.of(node, incarnation)) == VersionVector.ALL;
   }
 
-  private long count(Class<? extends Message> type) {
-    return bench.sent.stream().filter(type::isInstance).count();
-  }
-
   private void cutOff(String node) {
     for (String other : List.copyOf(bench.overlays.keySet())) {
       bench.disconnect(node, other);
@@ -87,8 +82,8 @@ class IncarnationRetirementTest {
     }
     bench.sent.clear();
     bench.advance(SLACK);
-    assertEquals(0, count(OverlayMessage.Range.class), "no node requests anything");
-    assertEquals(0, count(OverlayMessage.Offer.class));
+    assertEquals(0, bench.countSent(OverlayMessage.Range.class), "no node requests anything");
+    assertEquals(0, bench.countSent(OverlayMessage.Offer.class));
     for (String node : List.of("a", "b", "c")) {
       assertTrue(isRetired(node, "c", 100), node);
       assertEquals("of 100", bench.text(node, "x"), "the current value stays");
@@ -222,16 +217,16 @@ class IncarnationRetirementTest {
     bench.start("d");
     bench.connectAll();
     assertTrue(bench.converges(SOON));
-    assertTrue(count(OverlayMessage.Range.class) > 0);
+    assertTrue(bench.countSent(OverlayMessage.Range.class) > 0);
     assertEquals("of 100", bench.text("d", "x"));
     assertEquals(vector("a").retired(), vector("d").retired());
     bench.sent.clear();
     bench.advance(ANTI_ENTROPY.multipliedBy(3));
-    assertEquals(0, count(OverlayMessage.Range.class), "once");
-    assertEquals(0, count(OverlayMessage.Offer.class));
+    assertEquals(0, bench.countSent(OverlayMessage.Range.class), "once");
+    assertEquals(0, bench.countSent(OverlayMessage.Offer.class));
     bench.put("d", "x", "of d");
     assertTrue(bench.converges(SOON));
-    assertEquals(0, count(OverlayMessage.Range.class));
+    assertEquals(0, bench.countSent(OverlayMessage.Range.class));
   }
 
   /** Its store is outdated: removed entries do not come back, and its own writes are not lost. */

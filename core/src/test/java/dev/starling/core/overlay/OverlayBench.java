@@ -217,6 +217,20 @@ final class OverlayBench {
     }
   }
 
+  /** Starts and connects nodes, lets them compare their stores, and clears {@link #sent}. */
+  void startConnected(String... nodes) {
+    for (String node : nodes) {
+      start(node);
+    }
+    connectAll();
+    advance(Duration.ofSeconds(3));
+    sent.clear();
+  }
+
+  long countSent(Class<? extends Message> type) {
+    return sent.stream().filter(type::isInstance).count();
+  }
+
   void put(String node, String id, String text) {
     overlays.get(node).put(now(node), OverlayKind.ENTITY, id, value(text));
   }

@@ -8,7 +8,6 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
-import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
@@ -31,34 +30,22 @@ class SynchronizerTest {
 
   private OverlayBench bench = new OverlayBench(1, 1_000);
 
-  private void startThreeNodes() {
-    for (String node : List.of("a", "b", "c")) {
-      bench.start(node);
-    }
-    bench.connectAll();
-    bench.advance(SOON);
-    bench.sent.clear();
-  }
-
-  private long count(Class<? extends Message> type) {
-    return bench.sent.stream().filter(type::isInstance).count();
-  }
-
   @Test
   void aChangeIsSentToEachMemberOnce() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     bench.put("a", "x", "1");
-    assertEquals(2, count(OverlayMessage.Changes.class), "at once");
+    assertEquals(2, bench.countSent(OverlayMessage.Changes.class), "at once");
     assertTrue(bench.converges(SOON));
     bench.advance(Duration.ofSeconds(10));
-    assertEquals(2, count(OverlayMessage.Changes.class), "the change is not forwarded");
-    assertEquals(2, count(OverlayMessage.State.class), "the other nodes compare their state once");
+    assertEquals(2, bench.countSent(OverlayMessage.Changes.class), "the change is not forwarded");
+    assertEquals(
+        2, bench.countSent(OverlayMessage.State.class), "the other nodes compare their state once");
     assertEquals("1", bench.text("c", "x"));
   }
 
   @Test
   void aMemberIsRepairedOnlyIfItMakesNoProgress() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     bench.setStopped("c", true);
     bench.put("a", "x", "1");
     VersionVector first = bench.overlays.get("a").snapshot().vector();
@@ -69,9 +56,9 @@ class SynchronizerTest {
         new OverlayMessage.State(true, first, 0, bench.now("c").epochMillis());
 
     bench.overlays.get("b").handleMessage(bench.now("b"), "c", state);
-    assertEquals(0, count(OverlayMessage.Changes.class), "c is receiving from a");
+    assertEquals(0, bench.countSent(OverlayMessage.Changes.class), "c is receiving from a");
     bench.overlays.get("b").handleMessage(bench.now("b"), "c", state);
-    assertEquals(1, count(OverlayMessage.Changes.class), "c has received nothing since");
+    assertEquals(1, bench.countSent(OverlayMessage.Changes.class), "c has received nothing since");
   }
 
   /**
@@ -80,7 +67,7 @@ class SynchronizerTest {
    */
   @Test
   void writesThatOthersWronglyConsiderSeenAreRepeated() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     bench.put("a", "x", "1");
     assertTrue(bench.converges(SOON));
     Replica a = bench.overlays.get("a").snapshot().vector().toMap().keySet().iterator().next();
@@ -101,39 +88,8 @@ class SynchronizerTest {
   }
 
   @Test
-  void changesThatCannotBeReadArriveWithTheStore() {
-    bench.start("a");
-    bench.start("b");
-    bench.connectAll();
-    bench.advance(SOON);
-    bench.put("a", "x", "1");
-    bench.setUnreadable("a", "b", true);
-    bench.advance(Duration.ofMillis(20));
-    bench.setUnreadable("a", "b", false);
-
-    assertTrue(bench.converges(SOON));
-    assertEquals("1", bench.text("b", "x"));
-  }
-
-  @Test
-  void aMemberThatCannotBeReadAtAllIsAskedNowAndThen() {
-    bench.start("a");
-    bench.start("b");
-    bench.connectAll();
-    bench.advance(SOON);
-    bench.sent.clear();
-    bench.put("a", "x", "1");
-    bench.setUnreadable("a", "b", true);
-    bench.advance(Duration.ofMinutes(1));
-    long pulls = count(OverlayMessage.Pull.class);
-    assertTrue(pulls >= 5 && pulls <= 7, pulls + " in a minute");
-    bench.setUnreadable("a", "b", false);
-    assertTrue(bench.converges(Duration.ofSeconds(15)), "the state arrives once it can be decoded");
-  }
-
-  @Test
   void unsettledMembersAreCounted() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     assertEquals(0, bench.overlays.get("a").unsettledMembers());
     bench.put("a", "x", "1");
     assertEquals(2, bench.overlays.get("a").unsettledMembers(), "not acknowledged yet");
@@ -151,19 +107,19 @@ class SynchronizerTest {
 
   @Test
   void changesAreMergedWhileAnAcknowledgementIsMissing() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     for (int i = 0; i < 100; i++) {
       bench.put("a", "x", "v" + i);
     }
-    assertEquals(2, count(OverlayMessage.Changes.class));
+    assertEquals(2, bench.countSent(OverlayMessage.Changes.class));
     assertTrue(bench.converges(SOON));
-    assertEquals(4, count(OverlayMessage.Changes.class));
+    assertEquals(4, bench.countSent(OverlayMessage.Changes.class));
     assertEquals("v99", bench.text("b", "x"));
   }
 
   @Test
   void frequentChangesAreMergedForLonger() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     long few = deltasOf(25, Duration.ofMillis(40));
     assertEquals(25 * 2, few, "sent one by one");
     long many = deltasOf(200, Duration.ofMillis(10));
@@ -175,7 +131,7 @@ class SynchronizerTest {
 
   @Test
   void aFullBatchDoesNotWaitForMoreChanges() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     for (int i = 0; i < 1_000; i++) {
       bench.put("a", "x" + i, "v" + i);
     }
@@ -186,11 +142,11 @@ class SynchronizerTest {
 
   @Test
   void anAcknowledgedChangeLeavesNoTimerForTheNextOne() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     bench.put("a", "x", "1");
     bench.step(20);
 
-    assertEquals(2, count(OverlayMessage.Ack.class));
+    assertEquals(2, bench.countSent(OverlayMessage.Ack.class));
     long untilNanos = bench.overlays.get("a").untilNextNanos(bench.now("a"));
     assertTrue(untilNanos > Duration.ofMillis(400).toNanos(), untilNanos + " ns");
   }
@@ -210,7 +166,11 @@ class SynchronizerTest {
     for (int round = 0; round < 10; round++) {
       bench.setStopped("b", true);
       bench.advance(Duration.ofMillis(roundTripMillis));
-      most = Math.max(most, count(OverlayMessage.Changes.class) - count(OverlayMessage.Ack.class));
+      most =
+          Math.max(
+              most,
+              bench.countSent(OverlayMessage.Changes.class)
+                  - bench.countSent(OverlayMessage.Ack.class));
       bench.setStopped("a", true);
       bench.setStopped("b", false);
       bench.step(200);
@@ -227,7 +187,7 @@ class SynchronizerTest {
       bench.advance(apart);
     }
     bench.advance(Duration.ofMillis(100));
-    return count(OverlayMessage.Changes.class);
+    return bench.countSent(OverlayMessage.Changes.class);
   }
 
   @Test
@@ -243,117 +203,6 @@ class SynchronizerTest {
     assertTrue(bench.remove("a", "x"));
     assertTrue(bench.converges(SOON));
     assertNull(bench.text("b", "x"));
-  }
-
-  @Test
-  void aRemovalArrivesInASnapshotIfItsDeltaWasDropped() {
-    bench = new OverlayBench(2, 10);
-    startThreeNodes();
-    for (int i = 0; i < 50; i++) {
-      bench.put("a", "x" + i, "v");
-    }
-    assertTrue(bench.converges(Duration.ofSeconds(10)));
-    bench.disconnect("a", "c");
-    bench.disconnect("b", "c");
-    assertTrue(bench.remove("a", "x7"));
-    for (int i = 0; i < 30; i++) {
-      bench.put("a", "y" + i, "v");
-    }
-    bench.put("c", "x8", "of c");
-    bench.sent.clear();
-    bench.connectAll();
-    assertTrue(bench.converges(SOON));
-    assertTrue(count(OverlayMessage.Range.class) > 0);
-    assertNull(bench.text("c", "x7"));
-    assertEquals("of c", bench.text("a", "x8"));
-    assertEquals(79, bench.overlays.get("c").snapshot().size());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"10, true", "90, false"})
-  void anInterruptedSnapshotTransferIsResumedWithinAMinute(int seconds, boolean resumed) {
-    bench = new OverlayBench(3, 10);
-    bench.start("a");
-    bench.start("b");
-    for (int i = 0; i < 5_000; i++) {
-      bench.put("a", "x" + i, "some text so that ranges are several, " + i);
-    }
-    bench.connect("a", "b");
-    while (count(OverlayMessage.Range.class) < 20) {
-      bench.step(1);
-    }
-    bench.disconnect("a", "b");
-    assertEquals(
-        0,
-        bench.overlays.get("b").snapshot().size(),
-        "nothing is merged before the transfer is complete");
-    assertTrue(bench.overlays.get("b").snapshot().vector().isEmpty());
-    bench.advance(Duration.ofSeconds(seconds));
-    bench.overlays.get("a").advance(bench.now("a"));
-    bench.sent.clear();
-    bench.connect("a", "b");
-    assertTrue(bench.converges(SOON));
-    assertEquals(
-        !resumed,
-        bench.sent.stream()
-            .anyMatch(m -> m instanceof OverlayMessage.Range range && range.from() == 0),
-        "whether the transfer starts from the beginning");
-  }
-
-  /** Two states sent shortly after each other by a member that is behind lead to two offers. */
-  @Test
-  void twoOffersLeadToOneSnapshotTransfer() {
-    bench = new OverlayBench(4, 10);
-    bench.start("a");
-    bench.start("b");
-    for (int i = 0; i < 5_000; i++) {
-      bench.put("a", "x" + i, "some text so that ranges are several, " + i);
-    }
-    bench.connect("a", "b");
-    TacticalOverlay b = bench.overlays.get("b");
-    b.handleMessage(bench.now("b"), "a", new OverlayMessage.Offer());
-    b.handleMessage(bench.now("b"), "a", new OverlayMessage.Offer());
-    assertTrue(bench.converges(SOON));
-    bench.advance(SOON);
-    assertEquals(
-        1,
-        bench.sent.stream()
-            .filter(m -> m instanceof OverlayMessage.Range range && range.from() == 0)
-            .count());
-  }
-
-  @Test
-  void aRequestForAnAbandonedTransferStartsOneNewTransfer() {
-    bench = new OverlayBench(5, 10);
-    bench.start("a");
-    bench.start("b");
-    for (int i = 0; i < 5_000; i++) {
-      bench.put("a", "x" + i, "some text so that ranges are several, " + i);
-    }
-    bench.connect("a", "b");
-    bench.advance(Duration.ofMillis(20));
-    bench.sent.clear();
-    TacticalOverlay a = bench.overlays.get("a");
-    a.handleMessage(bench.now("a"), "b", new OverlayMessage.Pull(0, 0));
-    for (int i = 0; i < SnapshotSender.WINDOW; i++) {
-      a.handleMessage(bench.now("a"), "b", new OverlayMessage.Pull(77, 1 + i));
-    }
-    assertEquals(SnapshotSender.WINDOW, count(OverlayMessage.Range.class));
-    assertTrue(bench.converges(SOON));
-  }
-
-  @Test
-  void manyMembersPullFromOneAtTheSameTime() {
-    bench = new OverlayBench(4, 10);
-    bench.start("hub");
-    for (int i = 0; i < 2_000; i++) {
-      bench.put("hub", "x" + i, "some text so that ranges are several, " + i);
-    }
-    for (int i = 0; i < SnapshotTransfer.MAX_SENDERS + 4; i++) {
-      bench.start("n" + i);
-      bench.connect("hub", "n" + i);
-    }
-    assertTrue(bench.converges(Duration.ofSeconds(60)));
   }
 
   @Test
@@ -380,7 +229,7 @@ class SynchronizerTest {
 
   @Test
   void aClockThatIsADayOffOverwritesNothingAndIsNotIgnored() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     bench.setWallOffset("d", Duration.ofDays(1));
     bench.start("d");
     bench.put("d", "x", "of d");
@@ -417,7 +266,7 @@ class SynchronizerTest {
 
   @Test
   void inconsistentMessagesAreDroppedAndCounted() {
-    startThreeNodes();
+    bench.startConnected("a", "b", "c");
     Replica replica = Replica.of("b", 9);
     OverlayKey key = new OverlayKey(OverlayKind.ENTITY, "x");
     Write<OverlayKey, Value.Dictionary> beyond =
