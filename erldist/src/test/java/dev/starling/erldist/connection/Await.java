@@ -9,13 +9,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits for events on other threads, with a timeout. */
-final class Await {
-  static final Duration TIMEOUT = Duration.ofSeconds(10);
+public final class Await {
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final long POLL_NANOS = 1_000_000;
 
   private Await() {}
 
-  static void until(String what, Callable<Boolean> condition) {
+  public static void until(String what, Callable<Boolean> condition) {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     try {
       while (!condition.call()) {

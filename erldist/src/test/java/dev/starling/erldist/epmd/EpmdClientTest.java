@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.bytes.Addresses;
+import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.epmd.EpmdException.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -146,7 +147,7 @@ class EpmdClientTest {
     AtomicBoolean done = new AtomicBoolean();
     stage.whenComplete((names, failure) -> done.set(true));
     try (RawSocket socket = accept()) {
-      Loop.until(
+      Await.until(
           "the client closes the connection",
           () -> {
             sendUnlessClosed(socket, "61");

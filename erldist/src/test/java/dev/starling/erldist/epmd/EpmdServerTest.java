@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.bytes.Addresses;
+import dev.starling.erldist.connection.Await;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,7 +53,7 @@ class EpmdServerTest {
     assertEquals(ENTRY_OF_FOO, ask(LOOKUP_FOO));
 
     node.close();
-    Loop.until("foo is no longer registered", () -> ask(LOOKUP_FOO).equals(UNKNOWN));
+    Await.until("foo is no longer registered", () -> ask(LOOKUP_FOO).equals(UNKNOWN));
     String nextRegistration = connect().send(ALIVE2_FOO).read(6);
     assertTrue(nextRegistration.startsWith("7600"), nextRegistration);
     assertNotEquals(answer, nextRegistration);
@@ -122,7 +123,7 @@ class EpmdServerTest {
     RawSocket node = connect().send(ALIVE2_FOO);
     node.read(6);
     assertEquals("", node.send("00").readAll());
-    Loop.until("foo is no longer registered", () -> ask(LOOKUP_FOO).equals(UNKNOWN));
+    Await.until("foo is no longer registered", () -> ask(LOOKUP_FOO).equals(UNKNOWN));
   }
 
   @Test
@@ -157,10 +158,10 @@ class EpmdServerTest {
     serve(new EpmdLimits(1, 1, 8, Duration.ofMinutes(1)));
     RawSocket registered = connect().send(ALIVE2_FOO);
     registered.read(6);
-    Loop.until(
+    Await.until(
         "the second connection is closed without an answer", () -> ask(LOOKUP_FOO).isEmpty());
     registered.close();
-    Loop.until("connections are accepted again", () -> ask(LOOKUP_FOO).equals(UNKNOWN));
+    Await.until("connections are accepted again", () -> ask(LOOKUP_FOO).equals(UNKNOWN));
   }
 
   @Test
@@ -170,7 +171,7 @@ class EpmdServerTest {
     first.read(6);
     assertEquals("79010063", ask(ALIVE2_OLD_BAR));
     first.close();
-    Loop.until("foo is no longer registered", () -> ask(LOOKUP_FOO).equals(UNKNOWN));
+    Await.until("foo is no longer registered", () -> ask(LOOKUP_FOO).equals(UNKNOWN));
     assertEquals("79000001", connect().send(ALIVE2_OLD_BAR).read(4));
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.bytes.Addresses;
+import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.epmd.EpmdException.Kind;
@@ -121,7 +122,7 @@ class EpmdServiceTest {
       host.member(EpmdPolicy.AUTO).register(name, 5001);
     }
     first.leave();
-    Loop.until(
+    Await.until(
         "all are registered again",
         () -> host.names("127.0.0.1").equals(List.of("a", "b", "c", "d")));
   }
@@ -131,7 +132,7 @@ class EpmdServiceTest {
     EpmdServer server = host.serve();
     host.member(EpmdPolicy.AUTO).register("a", 5001);
     host.stop(server);
-    Loop.until("a serves its own EPMD", () -> host.names("127.0.0.1").equals(List.of("a")));
+    Await.until("a serves its own EPMD", () -> host.names("127.0.0.1").equals(List.of("a")));
   }
 
   @Test
@@ -141,7 +142,7 @@ class EpmdServiceTest {
     host.stop(server);
     assertEquals(List.of(), host.names("127.0.0.1"));
     EpmdServer next = host.serve();
-    Loop.until("a is registered again", () -> host.names("127.0.0.1").equals(List.of("a")));
+    Await.until("a is registered again", () -> host.names("127.0.0.1").equals(List.of("a")));
     host.stop(next);
   }
 
@@ -259,7 +260,7 @@ class EpmdServiceTest {
   @Test
   void servesTheAddressesOfTheNode() throws Exception {
     host.memberAt("127.0.0.2").register("a", 5001);
-    Loop.until(
+    Await.until(
         "the EPMD answers at this address", () -> host.names("127.0.0.2").equals(List.of("a")));
     assertEquals(List.of("a"), host.names("127.0.0.1"));
   }
@@ -268,7 +269,7 @@ class EpmdServiceTest {
   void forwardsLookupsToAnEpmdThatListensOnLoopbackOnly() throws Exception {
     Host.Member table = host.member(EpmdPolicy.AUTO).register("a", 5001);
     Host.Member elsewhere = host.memberAt("127.0.0.2").register("b", 5002);
-    Loop.until(
+    Await.until(
         "the EPMD answers at this address",
         () -> host.names("127.0.0.2").equals(List.of("a", "b")));
     assertEquals(5001, Loop.await(elsewhere.service().resolve("a@127.0.0.2")).getPort());
@@ -281,7 +282,7 @@ class EpmdServiceTest {
     }
 
     table.leave();
-    Loop.until("b took over", () -> host.names("127.0.0.2").equals(List.of("b")));
+    Await.until("b took over", () -> host.names("127.0.0.2").equals(List.of("b")));
     assertEquals(List.of("b"), host.names("127.0.0.1"));
   }
 
@@ -289,10 +290,10 @@ class EpmdServiceTest {
   void releasedAddressIsTakenOver() throws Exception {
     host.member(EpmdPolicy.AUTO).register("a", 5001);
     Host.Member b = host.memberAt("127.0.0.2").register("b", 5002);
-    Loop.until("b answers there", () -> !host.names("127.0.0.2").isEmpty());
+    Await.until("b answers there", () -> !host.names("127.0.0.2").isEmpty());
     host.memberAt("127.0.0.2").register("c", 5003);
     b.leave();
-    Loop.until("c answers there", () -> host.names("127.0.0.2").equals(List.of("a", "c")));
+    Await.until("c answers there", () -> host.names("127.0.0.2").equals(List.of("a", "c")));
   }
 
   @Test

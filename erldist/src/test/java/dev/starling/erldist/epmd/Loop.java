@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /** An event loop for one test, with methods that wait for results. */
 final class Loop implements AutoCloseable {
@@ -48,16 +47,6 @@ final class Loop implements AutoCloseable {
       return type.cast(e.getCause());
     } catch (InterruptedException | TimeoutException e) {
       throw new AssertionError(e);
-    }
-  }
-
-  static void until(String what, Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.call()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError("not within " + TIMEOUT + ": " + what);
-      }
-      LockSupport.parkNanos(2_000_000);
     }
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.connection.Await;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,11 +133,7 @@ class BatchQueueTest {
     FutureTask<Boolean> task =
         start(() -> queue.put(first) && queue.put(second) && queue.put(third));
     Thread thread = threads.get(threads.size() - 1);
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (thread.getState() != Thread.State.WAITING) {
-      assertTrue(!task.isDone() && System.nanoTime() - end < 0, "the producer waits");
-      Thread.onSpinWait();
-    }
+    Await.until("the producer waits", () -> thread.getState() == Thread.State.WAITING);
     return task;
   }
 

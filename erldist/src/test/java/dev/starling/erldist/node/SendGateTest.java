@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.connection.CloseReason;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
@@ -74,14 +75,6 @@ class SendGateTest {
         });
   }
 
-  private static void awaitUntil(String what, Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() < end, what);
-      Thread.onSpinWait();
-    }
-  }
-
   /**
    * Makes the connection busy, and starts a sender that blocks with {@link #MORE} messages left.
    */
@@ -93,10 +86,10 @@ class SendGateTest {
             () -> {
               connection.writable = false;
               CompletableFuture<Integer> started = senderOf(LIMIT + MORE, sent);
-              awaitUntil("the first batch is full", () -> sent.get() >= SendGate.BATCH_SIZE);
+              Await.until("the first batch is full", () -> sent.get() >= SendGate.BATCH_SIZE);
               return started;
             });
-    awaitUntil("both batches are full", () -> sent.get() >= LIMIT);
+    Await.until("both batches are full", () -> sent.get() >= LIMIT);
     onLoop(() -> {});
     assertEquals(LIMIT, sent.get());
     assertFalse(sender.isDone());
@@ -105,7 +98,7 @@ class SendGateTest {
 
   private void assertSentInOrder(int count) throws Exception {
     List<FakeConnection.Frame> frames = new ArrayList<>();
-    awaitUntil(
+    Await.until(
         "all messages are sent",
         () -> {
           frames.addAll(onLoopGet(connection::taken));
@@ -172,13 +165,13 @@ class SendGateTest {
                 sent.incrementAndGet();
               }
             });
-    awaitUntil("exactly fifteen messages are queued", () -> sent.get() == 15);
+    Await.until("exactly fifteen messages are queued", () -> sent.get() == 15);
     assertTrue(core.send(pid, "store", BEAM, Atom.OK));
     onLoop(() -> {});
     assertEquals(16, connection.taken().size());
     assertFalse(sender.isDone());
 
-    awaitUntil(
+    Await.until(
         "all messages are sent as earlier ones leave the queue",
         () -> {
           onLoop(
@@ -197,7 +190,7 @@ class SendGateTest {
     assertTrue(core.send(pid, "store", BEAM, enormous));
     CompletableFuture<Boolean> second =
         CompletableFuture.supplyAsync(() -> core.send(pid, "store", BEAM, enormous));
-    awaitUntil(
+    Await.until(
         "the first message is queued",
         () -> onLoopGet(() -> connection.largeMessageCallbacks.size()) == 1);
     assertFalse(second.isDone());
@@ -212,7 +205,7 @@ class SendGateTest {
       deep = ListTerm.of(deep, deep);
     }
     assertTrue(core.send(pid, "store", BEAM, deep));
-    awaitUntil("counted", () -> NodeStats.of(anomalies).undeliverableMessages() == 1);
+    Await.until("counted", () -> NodeStats.of(anomalies).undeliverableMessages() == 1);
   }
 
   @Test
@@ -279,10 +272,6 @@ class SendGateTest {
               }
             });
     sender.get(10, TimeUnit.SECONDS);
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-    while (received.get() < 20_000 && System.nanoTime() < end) {
-      Thread.onSpinWait();
-    }
-    assertEquals(20_000, received.get());
+    Await.until("all messages have arrived", () -> received.get() == 20_000);
   }
 }
