@@ -40,7 +40,10 @@ enum Contender {
 
   /** Returns whether this is a library that can be used instead of Starling. */
   boolean isPeer() {
-    return !folder().equals(STARLING.folder());
+    return switch (this) {
+      case STARLING, STARLING_C1, STARLING_WARM, BARE -> false;
+      default -> true;
+    };
   }
 
   /** Returns the additional JVM options of this contender. */
