@@ -11,7 +11,6 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
-import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Write;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
@@ -31,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The overlay holds at each key what the {@link OperationLog} computes from its version
  *       vector.
  *   <li>The version vector never goes back, and each write has the next counter of its replica.
- *   <li>The timestamp of a write is higher than that of the replaced one, and otherwise close to
- *       the wall clock.
+ *   <li>The timestamps of writes are plausible: see {@link TimestampCheck}.
  *   <li>No message contains only changes that came from its receiver.
  *   <li>The size of the store is the sum of its entries, and a write is refused for its size only
  *       at the limit.
@@ -40,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class OverlayChecker implements Observer {
-  private static final long STAMP_SLACK_MILLIS = 1_000;
   private static final int MANY_NODES = 20;
   private static final int SECONDS_BETWEEN = 10;
   private static final int MANY_OPERATIONS = 500;
@@ -51,6 +48,7 @@ public final class OverlayChecker implements Observer {
   private final WriteLog writeLog;
   private final SimulatedProcess self;
   private final EventReplay replay;
+  private final TimestampCheck timestamps;
 
   /** The highest counters of each replica that each peer has sent on the current connection. */
   private final Map<String, Map<String, Long>> receivedFrom = new HashMap<>();
@@ -76,8 +74,6 @@ public final class OverlayChecker implements Observer {
   /** The replicas under which this process has completed operations. */
   private final Set<String> ownReplicas = new TreeSet<>();
 
-  private long latestWallMillis = Long.MIN_VALUE;
-
   OverlayChecker(WriteLog writeLog, SimulatedProcess self) {
     this.writeLog = writeLog;
     this.self = self;
@@ -85,7 +81,7 @@ public final class OverlayChecker implements Observer {
     this.vector = writeLog.known(snapshot);
     this.incarnation = self.core().incarnation();
     this.replay = new EventReplay(snapshot, this::violation);
-    snapshot.store().forEach(this::resumeAfter);
+    this.timestamps = new TimestampCheck(self, snapshot, this::violation);
     this.known = vector;
     checkDisk();
   }
@@ -122,7 +118,7 @@ public final class OverlayChecker implements Observer {
       writeAll(now, Map.of(key, value));
       return;
     }
-    readClocks(now);
+    timestamps.readClocks(now);
     Pending pending = new Pending();
     pending.add(key, null);
     try {
@@ -137,7 +133,7 @@ public final class OverlayChecker implements Observer {
 
   /** Same as {@link #write} for several values, which the node applies in one step. */
   public void writeAll(Now now, Map<OverlayKey, Value.Dictionary> values) {
-    readClocks(now);
+    timestamps.readClocks(now);
     Pending pending = new Pending();
     values.forEach(pending::add);
     try {
@@ -208,7 +204,7 @@ public final class OverlayChecker implements Observer {
       stored.put(replica, counter);
       long stamp = stamp(currentSnapshot(), key(attempt.key()), replica, counter);
       if (attempt.value() != null) {
-        checkTimestamp(stamp, operation.replacedStamp());
+        timestamps.check(stamp, operation.replacedStamp());
       }
       KnownOperations seen = attempt.seen();
       for (Map.Entry<String, Long> each : before.counters().entrySet()) {
@@ -304,32 +300,6 @@ public final class OverlayChecker implements Observer {
   }
 
   /**
-   * A node continues from the timestamps of its earlier processes, even if their clock was wrong.
-   */
-  private void resumeAfter(Write<OverlayKey, Value.Dictionary> kept) {
-    if (kept.dot().replica().node().equals(self.node())) {
-      latestWallMillis = Math.max(latestWallMillis, HybridClock.millisOf(kept.stamp()));
-    }
-  }
-
-  /** A node whose clock is far from the median of all nodes uses the median for its timestamps. */
-  private void readClocks(Now now) {
-    long median = now.epochMillis() + self.core().overlay().clockOffsetMillis(now);
-    latestWallMillis = Math.max(latestWallMillis, Math.max(now.epochMillis(), median));
-  }
-
-  private void checkTimestamp(long stamp, long replaced) {
-    check(stamp > replaced, "the timestamp of a write is not above that of the replaced one");
-    long most = latestWallMillis + HybridClock.DEFAULT_BOUND_MILLIS + STAMP_SLACK_MILLIS;
-    check(
-        HybridClock.millisOf(stamp) <= Math.max(most, HybridClock.millisOf(replaced) + 1),
-        "the timestamp of a write is too far ahead of the wall clock: "
-            + HybridClock.millisOf(stamp)
-            + ", the clock was at most "
-            + latestWallMillis);
-  }
-
-  /**
    * Returns the timestamp of the write that a new one replaces, including writes that wait for the
    * disk; 0 if there is none.
    */
@@ -382,7 +352,7 @@ public final class OverlayChecker implements Observer {
 
   @Override
   public void afterInput() {
-    readClocks(self.now());
+    timestamps.readClocks(self.now());
     if (renaming) {
       incarnation = self.core().incarnation();
     }
@@ -453,7 +423,7 @@ public final class OverlayChecker implements Observer {
   /** Checks all keys. Called each second; less often in large swarms. */
   void checkAll() {
     OverlaySnapshot now = self.core().overlay().snapshot();
-    readClocks(self.now());
+    timestamps.readClocks(self.now());
     writeLog.log().checkCounters(vector);
     writeLog.log().keys().forEach(this::checkKey);
     replay.checkAll(now);
