@@ -55,6 +55,9 @@ final class LinkSampler implements Timed {
 
   private void sample(Now now, String node) {
     comms.handleSample(
-        now, node, monitor.medianNanos(node, RTTS_PER_SAMPLE), monitor.loss(now, node));
+        now,
+        node,
+        monitor.members().medianNanos(node, RTTS_PER_SAMPLE),
+        monitor.members().loss(now, node));
   }
 }

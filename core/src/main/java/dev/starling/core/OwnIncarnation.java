@@ -101,7 +101,7 @@ final class OwnIncarnation {
    * its writes, from relays, or from before it left.
    */
   void sendHello(String to) {
-    OptionalLong met = protocols.monitor().incarnation(to);
+    OptionalLong met = protocols.monitor().members().incarnation(to);
     OptionalLong wrote = protocols.overlay().latestIncarnation(to);
     OptionalLong seen =
         met.isEmpty() || wrote.orElse(Long.MIN_VALUE) > met.getAsLong() ? wrote : met;

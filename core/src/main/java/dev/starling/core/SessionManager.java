@@ -126,7 +126,7 @@ public final class SessionManager implements Timed {
       return;
     }
     view.handleDialFailed(node);
-    if (monitor.hasJoinedAfter(node, dialedNanos)) {
+    if (monitor.members().hasJoinedAfter(node, dialedNanos)) {
       return; // The failure may concern an earlier process of that node.
     }
     if (failure.confirmsDeath()) {
@@ -328,7 +328,7 @@ public final class SessionManager implements Timed {
 
   private void handleAnswer(Now now, String node, long sequence) {
     connector.handleAnswered(now, node);
-    boolean wasReachable = monitor.isReachable(node);
+    boolean wasReachable = monitor.members().isReachable(node);
     monitor.handleAnswered(now, node, sequence);
     if (!wasReachable) {
       comms.handleReachabilityChanged(now, node);
@@ -348,8 +348,10 @@ public final class SessionManager implements Timed {
   private boolean closeIfOutdated(Now now, Session session) {
     String node = session.node();
     if (session.member
-        || !monitor.hasOtherProcessJoinedAfter(
-            node, session.peer.creation(), session.handshakeStartNanos)) {
+        || !monitor
+            .members()
+            .hasOtherProcessJoinedAfter(
+                node, session.peer.creation(), session.handshakeStartNanos)) {
       return false;
     }
     close(now, node);

@@ -143,7 +143,7 @@ public final class SwarmCore implements Timed {
                 ? config.topology()
                 : config.topology().withRole(Role.OBSERVER),
             config.health(),
-            monitor,
+            monitor.members(),
             kept.vote(),
             this::store,
             random,
@@ -363,7 +363,7 @@ public final class SwarmCore implements Timed {
   private final class OverlayEffects extends Effects implements TacticalOverlay.Effects {
     @Override
     public boolean areMembersComplete(Now now) {
-      return monitor.snapshot(now).stream()
+      return monitor.members().snapshot(now).stream()
           .allMatch(
               member ->
                   member.kind() != PeerKind.STARLING
@@ -372,7 +372,7 @@ public final class SwarmCore implements Timed {
 
     @Override
     public boolean isMemberDown(Now now) {
-      return monitor.snapshot(now).stream()
+      return monitor.members().snapshot(now).stream()
           .anyMatch(
               member -> member.kind() == PeerKind.STARLING && member.status() == NodeStatus.DOWN);
     }
@@ -390,8 +390,8 @@ public final class SwarmCore implements Timed {
 
     @Override
     public OptionalLong incarnationOf(String node) {
-      return peers.contains(node) || (view.isActive() && monitor.isLive(node))
-          ? monitor.incarnation(node)
+      return peers.contains(node) || (view.isActive() && monitor.members().isLive(node))
+          ? monitor.members().incarnation(node)
           : OptionalLong.empty();
     }
 
@@ -425,7 +425,7 @@ public final class SwarmCore implements Timed {
   private final class CommsEffects extends Effects implements CommsManager.Effects {
     @Override
     public boolean isKnown(String node) {
-      return monitor.isMember(node);
+      return monitor.members().isMember(node);
     }
 
     @Override
@@ -435,7 +435,7 @@ public final class SwarmCore implements Timed {
 
     @Override
     public boolean hasAnsweredRecently(Now now, String node) {
-      return monitor.hasAnsweredRecently(now, node);
+      return monitor.members().hasAnsweredRecently(now, node);
     }
 
     @Override

@@ -203,7 +203,7 @@ final class CoreBench implements Transport, EventSink {
   }
 
   Optional<NodeHealth> health(String node) {
-    return core.monitor().snapshot(now()).stream()
+    return core.monitor().members().snapshot(now()).stream()
         .filter(health -> health.node().equals(node))
         .findAny();
   }

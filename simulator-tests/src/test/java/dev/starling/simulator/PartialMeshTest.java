@@ -271,7 +271,7 @@ class PartialMeshTest {
     Commander followed = core.topology().commander();
     return followed != null
         && followed.node().equals(commander)
-        && core.monitor().snapshot(world.requireProcess(node).now()).stream()
+        && core.monitor().members().snapshot(world.requireProcess(node).now()).stream()
                 .filter(other -> other.status() == NodeStatus.HEALTHY)
                 .count()
             == others;

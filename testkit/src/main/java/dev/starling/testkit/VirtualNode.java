@@ -86,7 +86,8 @@ public final class VirtualNode implements Swarm {
   @Override
   public Monitor monitor() {
     SimulatedProcess process = process();
-    return new HealthView(() -> process.core().monitor().snapshot(process.now()), hubs.of(process));
+    return new HealthView(
+        () -> process.core().monitor().members().snapshot(process.now()), hubs.of(process));
   }
 
   /** Returns the shared state. A write is complete when the call returns. */

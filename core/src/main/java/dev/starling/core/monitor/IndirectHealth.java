@@ -47,7 +47,7 @@ public final class IndirectHealth {
     MonitoredNode member = members.get(node);
     if ((member != null && member.connected)
         || ended.contains(now, node, creation)
-        || !monitor.hasAnsweredRecently(now, relay)) {
+        || !monitor.members().hasAnsweredRecently(now, relay)) {
       return;
     }
     // Usually a direct connection follows within a moment. Also, the failure of a pending dial may

@@ -2,7 +2,6 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
@@ -10,8 +9,6 @@ import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.Timed;
-import java.util.List;
-import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-public final class NodeMonitor implements MembershipView, Timed {
+public final class NodeMonitor implements Timed {
   /** Effects on the outside. */
   public interface Effects extends ProtocolEffects {
     /** Pings a node, in the way that fits its kind. */
@@ -75,6 +72,7 @@ public final class NodeMonitor implements MembershipView, Timed {
   private final WatchSchedule schedule;
   private final EndedIncarnations ended;
   private final MemberList members = new MemberList();
+  private final Membership membership;
   private final IndirectProbes probes;
   private final IndirectHealth indirect;
   private long lastSequence;
@@ -90,9 +88,15 @@ public final class NodeMonitor implements MembershipView, Timed {
     this.effects = effects;
     this.deadlines = new Deadlines(config);
     this.schedule = new WatchSchedule(self, deadlines);
+    this.membership = new Membership(members, schedule, deadlines);
     this.probes = new IndirectProbes(members, schedule, deadlines, random, effects);
     this.ended = new EndedIncarnations(deadlines.downAfterNanos);
     this.indirect = new IndirectHealth(this, members, schedule, deadlines, ended);
+  }
+
+  /** Returns the current members, for reading. */
+  public Membership members() {
+    return membership;
   }
 
   /** Returns the part that judges members by the links of other nodes. */
@@ -197,18 +201,6 @@ public final class NodeMonitor implements MembershipView, Timed {
     }
   }
 
-  /** Returns whether the current process of a node became a member after that time. */
-  public boolean hasJoinedAfter(String node, long nanos) {
-    MonitoredNode member = members.get(node);
-    return member != null && member.joinedNanos - nanos > 0;
-  }
-
-  /** Returns whether the member has a different {@code creation} and joined after {@code nanos}. */
-  public boolean hasOtherProcessJoinedAfter(String node, long creation, long nanos) {
-    MonitoredNode member = members.get(node);
-    return member != null && member.creation != creation && hasJoinedAfter(node, nanos);
-  }
-
   /** The process of a node has certainly ended. Ignored if the node is connected. */
   public void handleConfirmedDown(Now now, String node, DownReason reason) {
     MonitoredNode member = members.get(node);
@@ -262,24 +254,6 @@ public final class NodeMonitor implements MembershipView, Timed {
     }
   }
 
-  /** Returns whether a member answers this node itself, and is not about to become suspect. */
-  public boolean answersPings(Now now, String node) {
-    MonitoredNode member = members.get(node);
-    return member != null
-        && member.isReachable()
-        && member.silentNanos(now.nanos()) < deadlines.probeAfterNanos
-        && member.isProven(now.nanos(), deadlines.suspectAfterNanos);
-  }
-
-  /**
-   * Returns the median of the last {@code most} round-trip times to a node, in nanoseconds; -1 if
-   * there is none.
-   */
-  public long medianNanos(String node, int most) {
-    MonitoredNode member = members.get(node);
-    return member == null ? -1 : member.medianNanos(most);
-  }
-
   /** Sets whether many more members will connect soon. If so, the monitor uses the ring at once. */
   public void expectManyMembers(boolean expected) {
     schedule.setGrowsLarge(expected);
@@ -293,17 +267,6 @@ public final class NodeMonitor implements MembershipView, Timed {
     }
   }
 
-  /** Returns the share of lost pings to a node, 0 to 1. */
-  public double loss(Now now, String node) {
-    MonitoredNode member = members.get(node);
-    return member == null ? 0 : member.loss(now.nanos());
-  }
-
-  /** Returns whether the node is in the list of members. */
-  public boolean isMember(String node) {
-    return members.get(node) != null;
-  }
-
   /** A member asks this node to ping another one. */
   public void handleProbe(Now now, String asker, String target) {
     subtractOwnDelay(now);
@@ -313,51 +276,9 @@ public final class NodeMonitor implements MembershipView, Timed {
     }
   }
 
-  /** Returns the highest incarnation known for the name of a member. */
-  public OptionalLong incarnation(String node) {
-    MonitoredNode member = members.get(node);
-    return member == null ? OptionalLong.empty() : member.highestIncarnation();
-  }
-
-  @Override
-  public boolean isLive(String node) {
-    MonitoredNode member = members.get(node);
-    return member != null && !member.isDown();
-  }
-
-  @Override
-  public boolean isReachable(String node) {
-    MonitoredNode member = members.get(node);
-    return member != null && member.isReachable();
-  }
-
-  /**
-   * Like {@link #isReachable}, but for decisions that other nodes rely on. The node must have
-   * answered a ping that was sent recently: an answer may have been delayed, and the node may have
-   * failed since it sent it.
-   */
-  public boolean hasAnsweredRecently(Now now, String node) {
-    MonitoredNode member = members.get(node);
-    return member != null
-        && isReachable(node)
-        && (!schedule.isWatched(now.nanos(), member)
-            || member.isProven(now.nanos(), deadlines.suspectAfterNanos));
-  }
-
   /** Returns how many nodes were not accepted because the list was full. */
   public long refusedMembers() {
     return refusedMembers;
-  }
-
-  /** Returns the entry of one node in {@link #snapshot}; null if it is not in the list. */
-  public @Nullable NodeHealth health(Now now, String node) {
-    MonitoredNode member = members.get(node);
-    return member == null ? null : member.snapshot(now.nanos());
-  }
-
-  @Override
-  public List<NodeHealth> snapshot(Now now) {
-    return members.snapshot(now);
   }
 
   /** For tests: returns whether the schedule misses no deadline of any member. */

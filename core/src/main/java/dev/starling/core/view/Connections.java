@@ -137,7 +137,7 @@ final class Connections {
   }
 
   private boolean works(Now now, Connection connection) {
-    return connection.heard && monitor.answersPings(now, connection.node);
+    return connection.heard && monitor.members().answersPings(now, connection.node);
   }
 
   private static boolean hasExpired(Now now, Connection connection) {

@@ -55,7 +55,8 @@ final class MemberReports {
     boolean isNews = !member.reported;
     // A dial that is in progress may still report the end of an earlier process of that name.
     if (isNews
-        && (monitor.isLive(member.node()) || !connector.selection().isInContact(member.node()))) {
+        && (monitor.members().isLive(member.node())
+            || !connector.selection().isInContact(member.node()))) {
       member.reported =
           monitor.indirect().handlePath(now, member.record, firstHop.node(), member.sinceNanos);
       if (member.reported) {
@@ -64,7 +65,7 @@ final class MemberReports {
     }
     boolean unneeded =
         (member.reported || awaitsReturn(now, member)) && !demand.includes(member.node());
-    if ((isNews || unneeded != member.unneeded) && monitor.isMember(member.node())) {
+    if ((isNews || unneeded != member.unneeded) && monitor.members().isMember(member.node())) {
       member.unneeded = unneeded;
       if (unneeded) {
         connector.selection().handleUnneeded(now, member.node());
@@ -78,13 +79,14 @@ final class MemberReports {
 
   /** The monitor accepts the path to a member that is down only after a few seconds. */
   private boolean awaitsReturn(Now now, Member member) {
-    return !monitor.isLive(member.node()) && now.nanos() - member.sinceNanos < MAX_DOWN_NANOS;
+    return !monitor.members().isLive(member.node())
+        && now.nanos() - member.sinceNanos < MAX_DOWN_NANOS;
   }
 
   /** Returns whether the node is still a member. */
   private boolean reportLoss(Now now, Member member) {
     member.reported = true;
-    NodeHealth health = monitor.health(now, member.node());
+    NodeHealth health = monitor.members().health(now, member.node());
     if (health == null) {
       return false;
     }

@@ -77,7 +77,7 @@ class MembershipTest {
     assertEquals(NodeStatus.DOWN, bench.status(B));
     bench.advance(Duration.ofSeconds(1));
 
-    assertEquals(List.of(), bench.monitor.snapshot(bench.now()));
+    assertEquals(List.of(), bench.monitor.members().snapshot(bench.now()));
     assertEquals(List.of(B), bench.forgotten);
     assertEquals(1, bench.events.size());
     assertTrue(bench.events.get(0) instanceof NodeForgotten gone && gone.node().equals(B));
@@ -182,7 +182,7 @@ class MembershipTest {
         OptionalLong.empty(),
         bench.health(B).incarnation(),
         "the node is about to choose a higher one");
-    assertEquals(OptionalLong.of(100), bench.monitor.incarnation(B));
+    assertEquals(OptionalLong.of(100), bench.monitor.members().incarnation(B));
     bench.monitor.handleIdentified(B, PeerKind.STARLING, 101);
     assertEquals(OptionalLong.of(101), bench.health(B).incarnation());
   }
@@ -191,8 +191,8 @@ class MembershipTest {
   void unknownNodesHaveNoIncarnation() {
     bench.monitor.handleIdentified(B, PeerKind.STARLING, 100);
 
-    assertEquals(OptionalLong.empty(), bench.monitor.incarnation(B));
-    assertEquals(List.of(), bench.monitor.snapshot(bench.now()));
+    assertEquals(OptionalLong.empty(), bench.monitor.members().incarnation(B));
+    assertEquals(List.of(), bench.monitor.members().snapshot(bench.now()));
   }
 
   @Test
@@ -204,7 +204,7 @@ class MembershipTest {
     full.events.clear();
 
     assertFalse(full.connect(B, 1));
-    assertEquals(3, full.monitor.snapshot(full.now()).size());
+    assertEquals(3, full.monitor.members().snapshot(full.now()).size());
     assertEquals(1, full.monitor.refusedMembers());
     assertEquals(List.of(), full.events);
     assertTrue(full.connect("d@h", 2), "a restarted member needs no further place");
@@ -242,7 +242,7 @@ class MembershipTest {
   void snapshotsAreImmutableAndOrderedByName() {
     bench.join("c@h", Duration.ofMillis(1));
     bench.join(B, Duration.ofMillis(1));
-    List<NodeHealth> before = bench.monitor.snapshot(bench.now());
+    List<NodeHealth> before = bench.monitor.members().snapshot(bench.now());
     assertEquals(List.of(B, "c@h"), before.stream().map(NodeHealth::node).toList());
     NodeHealth b = before.get(0);
     bench.stopAnswering(B);
@@ -258,11 +258,11 @@ class MembershipTest {
   @Test
   void aSnapshotIsSharedUntilSomethingChanges() {
     bench.joinSilent(B);
-    List<NodeHealth> first = bench.monitor.snapshot(bench.now());
+    List<NodeHealth> first = bench.monitor.members().snapshot(bench.now());
 
-    assertTrue(first == bench.monitor.snapshot(bench.now()));
+    assertTrue(first == bench.monitor.members().snapshot(bench.now()));
     bench.answer(B);
-    assertFalse(first == bench.monitor.snapshot(bench.now()));
+    assertFalse(first == bench.monitor.members().snapshot(bench.now()));
   }
 
   @Test

@@ -164,7 +164,7 @@ final class MonitorBench implements NodeMonitor.Effects {
   }
 
   NodeHealth health(String node) {
-    return monitor.snapshot(now()).stream()
+    return monitor.members().snapshot(now()).stream()
         .filter(health -> health.node().equals(node))
         .findAny()
         .orElseThrow(() -> new AssertionError(node + " is not in the list"));

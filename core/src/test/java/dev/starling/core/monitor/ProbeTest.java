@@ -138,7 +138,7 @@ class ProbeTest {
     bench.monitor.handleProbed(bench.now(), "c@h", "stranger@h");
     bench.monitor.handleProbe(bench.now(), "c@h", "stranger@h");
 
-    assertEquals(1, bench.monitor.snapshot(bench.now()).size());
+    assertEquals(1, bench.monitor.members().snapshot(bench.now()).size());
     assertEquals(1, bench.pings.size());
   }
 

@@ -28,7 +28,7 @@ class RelayedTest {
     bench.advance(Duration.ofSeconds(1));
     saidSinceNanos = bench.now().nanos();
     reportFor(5);
-    assertFalse(bench.monitor.isMember("x"));
+    assertFalse(bench.monitor.members().isMember("x"));
     reportFor(5);
     assertEquals(NodeStatus.HEALTHY, bench.status("x"));
     assertEquals("r", bench.health("x").via());
@@ -52,14 +52,15 @@ class RelayedTest {
   void delayedAnswersDoNotMakeARelayTrustworthy() {
     bench.join("r", Duration.ofMillis(400));
     bench.advance(Duration.ofMillis(4_600));
-    assertTrue(bench.monitor.hasAnsweredRecently(bench.now(), "r"));
+    assertTrue(bench.monitor.members().hasAnsweredRecently(bench.now(), "r"));
     bench.stopAnswering("r");
     bench.stall(Duration.ofSeconds(20), true);
-    assertTrue(bench.monitor.isReachable("r"), "silence during the suspension does not count");
-    assertFalse(bench.monitor.hasAnsweredRecently(bench.now(), "r"));
+    assertTrue(
+        bench.monitor.members().isReachable("r"), "silence during the suspension does not count");
+    assertFalse(bench.monitor.members().hasAnsweredRecently(bench.now(), "r"));
     bench.answerAgain("r");
     bench.advance(Duration.ofSeconds(2));
-    assertTrue(bench.monitor.hasAnsweredRecently(bench.now(), "r"));
+    assertTrue(bench.monitor.members().hasAnsweredRecently(bench.now(), "r"));
   }
 
   @Test

@@ -95,7 +95,7 @@ final class CoreLoop implements CoreAccess {
 
   /** Returns whether a node is a connected BEAM node without Starling. Only for the event loop. */
   boolean isConnectedBeam(String node) {
-    NodeHealth member = core.monitor().health(now(), node);
+    NodeHealth member = core.monitor().members().health(now(), node);
     return member != null && member.connected() && member.kind() == PeerKind.BEAM;
   }
 

@@ -93,7 +93,7 @@ final class CoreSnapshots {
     updatedNanos = now.nanos();
     long gapNanos = Math.min(GAP_NANOS + nodes.size() * GAP_NANOS_PER_MEMBER, MAX_GAP_NANOS);
     allowedNanos = now.nanos() + Math.max(untilAllowedNanos(now), -BURST_NANOS) + gapNanos;
-    nodes = core.monitor().snapshot(now);
+    nodes = core.monitor().members().snapshot(now);
     links = core.comms().links();
     messageCounts = core.comms().counts();
     topology = core.topology().snapshot(now);

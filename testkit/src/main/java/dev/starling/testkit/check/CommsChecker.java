@@ -279,7 +279,7 @@ public final class CommsChecker implements Observer {
       grade++;
     }
     // The loss in the snapshot may be older than this sample.
-    double loss = self.core().monitor().loss(self.now(), node);
+    double loss = self.core().monitor().members().loss(self.now(), node);
     grade = Math.min(4, grade + (loss >= 0.2 ? 2 : loss >= 0.05 ? 1 : 0));
     if (gauge.grade < 0) {
       gauge.grade = grade;

@@ -407,7 +407,7 @@ public final class HealthChecker implements Observer {
 
   private Set<String> connectedMembers() {
     Set<String> members = new HashSet<>();
-    for (NodeHealth health : self.core().monitor().snapshot(self.now())) {
+    for (NodeHealth health : self.core().monitor().members().snapshot(self.now())) {
       if (health.connected()) {
         members.add(health.node());
       }
@@ -418,7 +418,7 @@ public final class HealthChecker implements Observer {
   /** Returns the members that it has compared. Skips steady ones, which are never connected. */
   @SuppressWarnings("ReferenceEquality") // Identical immutable objects need no comparison.
   private List<ObservedPeer> compareWithSnapshot() {
-    List<NodeHealth> listed = self.core().monitor().snapshot(self.now());
+    List<NodeHealth> listed = self.core().monitor().members().snapshot(self.now());
     List<ObservedPeer> expected = peers.members();
     check(listed.size() == expected.size(), DIFFERENT_LISTS, listed, expected);
     List<ObservedPeer> selected = peers.toCheck(listed);

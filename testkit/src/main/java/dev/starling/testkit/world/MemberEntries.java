@@ -28,7 +28,7 @@ final class MemberEntries {
     if (observer == null || member == null) {
       return false;
     }
-    NodeHealth health = observer.core.monitor().health(observer.now(), member.node);
+    NodeHealth health = observer.core.monitor().members().health(observer.now(), member.node);
     return health != null
         && health.status() == NodeStatus.HEALTHY
         && health.creation() == member.creation

@@ -449,7 +449,7 @@ public final class World {
     SimulatedProcess process = processes.get(observer);
     return process == null
         ? Optional.empty()
-        : Optional.ofNullable(process.core.monitor().health(process.now(), node));
+        : Optional.ofNullable(process.core.monitor().members().health(process.now(), node));
   }
 
   /** Returns whether all nodes run and no write waits for a disk. */

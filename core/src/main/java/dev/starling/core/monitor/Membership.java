@@ -1,0 +1,103 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.port.Now;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Answers questions about the members of a {@link NodeMonitor}. Not thread-safe. */
+public final class Membership implements MembershipView {
+  private final MemberList members;
+  private final WatchSchedule schedule;
+  private final Deadlines deadlines;
+
+  Membership(MemberList members, WatchSchedule schedule, Deadlines deadlines) {
+    this.members = members;
+    this.schedule = schedule;
+    this.deadlines = deadlines;
+  }
+
+  /** Returns whether the node is in the list of members. */
+  public boolean isMember(String node) {
+    return members.get(node) != null;
+  }
+
+  @Override
+  public boolean isLive(String node) {
+    MonitoredNode member = members.get(node);
+    return member != null && !member.isDown();
+  }
+
+  @Override
+  public boolean isReachable(String node) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.isReachable();
+  }
+
+  /**
+   * Like {@link #isReachable}, but for decisions that other nodes rely on. The node must have
+   * answered a ping that was sent recently: an answer may have been delayed, and the node may have
+   * failed since it sent it.
+   */
+  public boolean hasAnsweredRecently(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    return member != null
+        && isReachable(node)
+        && (!schedule.isWatched(now.nanos(), member)
+            || member.isProven(now.nanos(), deadlines.suspectAfterNanos));
+  }
+
+  /** Returns whether a member answers this node itself, and is not about to become suspect. */
+  public boolean answersPings(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    return member != null
+        && member.isReachable()
+        && member.silentNanos(now.nanos()) < deadlines.probeAfterNanos
+        && member.isProven(now.nanos(), deadlines.suspectAfterNanos);
+  }
+
+  /** Returns whether the current process of a node became a member after that time. */
+  public boolean hasJoinedAfter(String node, long nanos) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.joinedNanos - nanos > 0;
+  }
+
+  /** Returns whether the member has a different {@code creation} and joined after {@code nanos}. */
+  public boolean hasOtherProcessJoinedAfter(String node, long creation, long nanos) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.creation != creation && hasJoinedAfter(node, nanos);
+  }
+
+  /** Returns the highest incarnation known for the name of a member. */
+  public OptionalLong incarnation(String node) {
+    MonitoredNode member = members.get(node);
+    return member == null ? OptionalLong.empty() : member.highestIncarnation();
+  }
+
+  /**
+   * Returns the median of the last {@code most} round-trip times to a node, in nanoseconds; -1 if
+   * there is none.
+   */
+  public long medianNanos(String node, int most) {
+    MonitoredNode member = members.get(node);
+    return member == null ? -1 : member.medianNanos(most);
+  }
+
+  /** Returns the share of lost pings to a node, 0 to 1. */
+  public double loss(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    return member == null ? 0 : member.loss(now.nanos());
+  }
+
+  /** Returns the entry of one node in {@link #snapshot}; null if it is not in the list. */
+  public @Nullable NodeHealth health(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    return member == null ? null : member.snapshot(now.nanos());
+  }
+
+  @Override
+  public List<NodeHealth> snapshot(Now now) {
+    return members.snapshot(now);
+  }
+}
