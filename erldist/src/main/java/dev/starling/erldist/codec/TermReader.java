@@ -40,7 +40,7 @@ final class TermReader {
     }
     if (in.nextIs(Tag.BINARY)) { // Most others are binaries.
       in.elementTag();
-      return BinaryTerm.wrap(in.bytes(in.u32()));
+      return binary();
     }
     return read(0);
   }
@@ -61,7 +61,7 @@ final class TermReader {
           switch (tag) {
             case Tag.SMALL_ATOM_UTF8 -> in.utf8Atom(atoms, in.u8());
             case Tag.ATOM -> in.latin1Atom(atoms, in.u16());
-            case Tag.BINARY -> BinaryTerm.wrap(in.bytes(in.u32()));
+            case Tag.BINARY -> binary();
             case Tag.SMALL_INTEGER -> IntegerTerm.of(in.u8());
             case Tag.INTEGER -> IntegerTerm.of(in.i32());
             case Tag.NEW_FLOAT -> Scalars.newFloat(in);
@@ -92,6 +92,10 @@ final class TermReader {
     if (depth >= maxDepth && size > 0) {
       throw in.fail("nested deeper than the limit of " + maxDepth);
     }
+  }
+
+  private Term binary() throws TermFormatException {
+    return BinaryTerm.wrap(in.bytes(in.u32()));
   }
 
   private Term tuple(long arity, int depth) throws TermFormatException {
