@@ -51,15 +51,16 @@ public final class ApiServer implements AutoCloseable {
   private final int port;
 
   private ApiServer(HttpSocket socket, Settings settings, NodeHandle node) {
-    this.events = new EventsEndpoint(node, settings.idleTimeout().dividedBy(2));
-    this.endpoints = new Endpoints(node, events);
+    LimitCounters limits = new LimitCounters();
+    this.events = new EventsEndpoint(node, settings.idleTimeout().dividedBy(2), limits);
+    this.endpoints = new Endpoints(node, events, limits);
     this.access = new Access(settings.tokens(), settings.readTokens());
     this.onlyTls = settings.tls() != null;
     this.url = (onlyTls ? "https://" : "http://") + socket.authority();
     this.port = socket.port();
-    this.workers = new RequestWorkers(MAX_REQUESTS, this::handle);
+    this.workers = new RequestWorkers(MAX_REQUESTS, limits, this::handle);
     this.listener =
-        new HttpListener(socket, settings.tls(), settings.idleTimeout(), workers::handle);
+        new HttpListener(socket, settings.tls(), settings.idleTimeout(), limits, workers::handle);
     listener.repeat(() -> workers.runIfFree(settings::refresh), Settings.REFRESH_INTERVAL);
   }
 

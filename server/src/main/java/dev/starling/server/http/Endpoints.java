@@ -11,7 +11,7 @@ final class Endpoints {
 
   private final List<Route> routes;
 
-  Endpoints(NodeHandle node, EventsEndpoint events) {
+  Endpoints(NodeHandle node, EventsEndpoint events, LimitCounters limits) {
     List<Endpoint> endpoints = new ArrayList<>();
     endpoints.add(
         new JsonEndpoint(
@@ -33,7 +33,7 @@ final class Endpoints {
     endpoints.add(new MessagesEndpoint(node));
     endpoints.add(new SendEndpoint(node));
     endpoints.add(events);
-    endpoints.add(new MetricsEndpoint(node));
+    endpoints.add(new MetricsEndpoint(node, limits));
     endpoints.add(HealthEndpoint.live(node));
     endpoints.add(HealthEndpoint.ready(node));
     endpoints.addAll(PageEndpoint.all());

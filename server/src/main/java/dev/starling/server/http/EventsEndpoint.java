@@ -2,6 +2,7 @@ package dev.starling.server.http;
 
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.server.http.LimitCounters.Limit;
 import dev.starling.server.json.EventJson;
 import dev.starling.server.json.Json;
 import java.io.IOException;
@@ -26,6 +27,7 @@ final class EventsEndpoint implements Endpoint {
 
   private final NodeHandle node;
   private final Duration keepAlive;
+  private final LimitCounters limits;
   private final Semaphore places = new Semaphore(MAX_READERS);
 
   /**
@@ -33,9 +35,10 @@ final class EventsEndpoint implements Endpoint {
    *
    * @param keepAlive interval of comments sent while there are no events
    */
-  EventsEndpoint(NodeHandle node, Duration keepAlive) {
+  EventsEndpoint(NodeHandle node, Duration keepAlive, LimitCounters limits) {
     this.node = node;
     this.keepAlive = keepAlive;
+    this.limits = limits;
   }
 
   @Override
@@ -57,6 +60,7 @@ final class EventsEndpoint implements Endpoint {
     EventLog log = node.events();
     Start start = start(log, exchange.header("Last-Event-ID"));
     if (!places.tryAcquire()) {
+      limits.increment(Limit.EVENT_STREAMS);
       throw new ApiError(
           HttpStatus.SERVICE_UNAVAILABLE,
           "All %d places for readers of events are taken; close one, or poll /api/v1/nodes."

@@ -50,10 +50,11 @@ final class HttpListener implements AutoCloseable {
       HttpSocket socket,
       @Nullable HttpsFiles tls,
       Duration idleTimeout,
+      LimitCounters limits,
       Consumer<Exchange> workers) {
     LogLimiter log =
         new LogLimiter(BackgroundLogger.of(HttpListener.class.getName()), System::nanoTime);
-    OpenConnections open = new OpenConnections(log);
+    OpenConnections open = new OpenConnections(log, limits);
     ChannelInitializer<SocketChannel> connections =
         new ChannelInitializer<>() {
           @Override
@@ -72,7 +73,7 @@ final class HttpListener implements AutoCloseable {
                             .setMaxInitialLineLength(MAX_HEAD_BYTES)
                             .setMaxHeaderSize(MAX_HEAD_BYTES)),
                     new HttpServerExpectContinueHandler(),
-                    new PipelineLimit(connection, log),
+                    new PipelineLimit(connection, log, limits),
                     new FlowControlHandler(),
                     connection);
             open.add(connection);

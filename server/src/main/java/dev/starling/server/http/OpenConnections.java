@@ -2,6 +2,7 @@ package dev.starling.server.http;
 
 import dev.starling.erldist.internal.Eviction;
 import dev.starling.erldist.internal.LogLimiter;
+import dev.starling.server.http.LimitCounters.Limit;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -13,17 +14,15 @@ import java.util.Set;
 final class OpenConnections {
   static final int MAX = 512;
 
-  private enum LogKind {
-    TOO_MANY_CONNECTIONS
-  }
-
   private final LogLimiter log;
+  private final LimitCounters limits;
 
   /** Oldest first. */
   private final Set<HttpConnection> open = new LinkedHashSet<>();
 
-  OpenConnections(LogLimiter log) {
+  OpenConnections(LogLimiter log, LimitCounters limits) {
     this.log = log;
+    this.limits = limits;
   }
 
   /**
@@ -38,8 +37,9 @@ final class OpenConnections {
       idle.removeIf(HttpConnection::isBusy);
       HttpConnection oldest = Eviction.oldestFromBusiestHost(idle, HttpConnection::host);
       if (oldest != null) {
+        limits.increment(Limit.CONNECTIONS);
         log.log(
-            LogKind.TOO_MANY_CONNECTIONS,
+            Limit.CONNECTIONS,
             Level.WARNING,
             "closed an idle HTTP connection from "
                 + oldest.host().getHostAddress()

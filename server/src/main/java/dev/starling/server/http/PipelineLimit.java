@@ -1,6 +1,7 @@
 package dev.starling.server.http;
 
 import dev.starling.erldist.internal.LogLimiter;
+import dev.starling.server.http.LimitCounters.Limit;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -16,28 +17,27 @@ import java.lang.System.Logger.Level;
 final class PipelineLimit extends ChannelDuplexHandler {
   static final int MAX_UNANSWERED = 32;
 
-  private enum LogKind {
-    TOO_MANY_REQUESTS
-  }
-
   private final HttpConnection connection;
   private final LogLimiter log;
+  private final LimitCounters limits;
   private int unanswered;
 
   /** Messages can still arrive while the connection closes. */
   private boolean exceeded;
 
-  PipelineLimit(HttpConnection connection, LogLimiter log) {
+  PipelineLimit(HttpConnection connection, LogLimiter log, LimitCounters limits) {
     this.connection = connection;
     this.log = log;
+    this.limits = limits;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof HttpRequest && ++unanswered > MAX_UNANSWERED && !exceeded) {
       exceeded = true;
+      limits.increment(Limit.PIPELINING);
       log.log(
-          LogKind.TOO_MANY_REQUESTS,
+          Limit.PIPELINING,
           Level.WARNING,
           "closed an HTTP connection from "
               + connection.host().getHostAddress()

@@ -1,5 +1,6 @@
 package dev.starling.server.http;
 
+import dev.starling.server.http.LimitCounters.Limit;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,6 +20,7 @@ final class RequestWorkers {
   private static final int IDLE_SECONDS = 30;
   private static final int MAX_END_SECONDS = 1;
 
+  private final LimitCounters limits;
   private final Function<Exchange, ChannelFuture> handler;
   private final Semaphore places;
   private final ThreadPoolExecutor threads;
@@ -29,7 +31,8 @@ final class RequestWorkers {
    * @param maxRequests maximum number of concurrent requests other than health checks
    * @param handler handles a request; the result is completed when the response was sent
    */
-  RequestWorkers(int maxRequests, Function<Exchange, ChannelFuture> handler) {
+  RequestWorkers(int maxRequests, LimitCounters limits, Function<Exchange, ChannelFuture> handler) {
+    this.limits = limits;
     this.handler = handler;
     this.places = new Semaphore(maxRequests);
     this.threads =
@@ -59,7 +62,8 @@ final class RequestWorkers {
     }
   }
 
-  private static void refuse(Exchange exchange) {
+  private void refuse(Exchange exchange) {
+    limits.increment(Limit.REQUESTS);
     ApiError busy =
         new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "Too many concurrent requests; try again.");
     var unused = exchange.header("Retry-After", "1").fail(busy);

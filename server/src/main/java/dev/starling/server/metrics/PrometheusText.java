@@ -2,6 +2,7 @@ package dev.starling.server.metrics;
 
 import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -27,6 +28,12 @@ public final class PrometheusText {
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
+  }
+
+  /** Also includes the metrics that {@code more} registers, such as those of the web server. */
+  public PrometheusText(Swarm swarm, MeterBinder more) {
+    this(swarm);
+    more.bindTo(registry);
   }
 
   /** Returns the current metrics. */

@@ -102,6 +102,24 @@ final class Api implements AutoCloseable {
     return new Socket("127.0.0.1", socket.port());
   }
 
+  static Endpoints endpoints(NodeHandle node) {
+    LimitCounters limits = new LimitCounters();
+    return new Endpoints(node, new EventsEndpoint(node, Duration.ofSeconds(1), limits), limits);
+  }
+
+  /** Returns how often a limit was exceeded, according to {@code /metrics}. */
+  double timesExceeded(String limit) throws IOException, InterruptedException {
+    String name = "starling_http_limit_exceeded_total{limit=\"" + limit + "\"} ";
+    String line =
+        get("/metrics")
+            .body()
+            .lines()
+            .filter(each -> each.startsWith(name))
+            .findAny()
+            .orElseThrow();
+    return Double.parseDouble(line.substring(name.length()));
+  }
+
   int openStreams() {
     return server.openStreams();
   }

@@ -226,6 +226,7 @@ class EventsTest {
       }
       assertEquals(503, api.get("/api/v1/events").statusCode());
       assertEquals(200, api.get("/api/v1/nodes").statusCode());
+      assertEquals(1, api.timesExceeded("event_streams"));
     } finally {
       for (Reader reader : readers) {
         reader.close();

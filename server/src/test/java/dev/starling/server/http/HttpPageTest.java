@@ -18,7 +18,6 @@ import dev.starling.server.json.EventJson;
 import dev.starling.server.json.JsonNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -113,10 +112,9 @@ class HttpPageTest {
   void tableOfEndpointsIsCorrect() throws Exception {
     NodeHandle node = new NodeHandle(true);
     Set<String> actual =
-        new Endpoints(node, new EventsEndpoint(node, Duration.ofSeconds(1)))
-            .all().stream()
-                .map(endpoint -> endpoint.method() + " " + endpoint.path())
-                .collect(Collectors.toSet());
+        Api.endpoints(node).all().stream()
+            .map(endpoint -> endpoint.method() + " " + endpoint.path())
+            .collect(Collectors.toSet());
 
     assertEquals(
         actual,

@@ -51,6 +51,7 @@ class OpenConnectionsTest {
       assertEquals(1, api.openStreams());
       log.await(
           "closed an idle HTTP connection from 127.0.0.1: at most 512 connections can be open");
+      assertEquals(3, api.timesExceeded("connections"), "one is closed for this request");
     }
   }
 

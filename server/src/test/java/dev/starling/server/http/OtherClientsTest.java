@@ -23,9 +23,7 @@ class OtherClientsTest {
         Api starting = Api.starting(Duration.ofMillis(10))) {
       assertEquals(503, starting.get("/health/ready").statusCode());
       for (Api any : List.of(api, starting)) {
-        for (Endpoint endpoint :
-            new Endpoints(any.handle, new EventsEndpoint(any.handle, Duration.ofSeconds(1)))
-                .all()) {
+        for (Endpoint endpoint : Api.endpoints(any.handle).all()) {
           String path = endpoint.path().replace("{file}", "app.js").replaceAll("\\{[a-z]+}", "any");
           boolean endless = path.endsWith("/events");
           if (endpoint.method() == HttpMethod.GET && !(endless && any == api)) {
@@ -116,6 +114,7 @@ class OtherClientsTest {
       }
       Await.until(
           "other clients are served again", () -> api.get("/api/v1/node").statusCode() == 200);
+      assertTrue(api.timesExceeded("requests") > 0);
     } finally {
       for (Socket socket : slow) {
         socket.close();

@@ -10,9 +10,10 @@ class PipelineLimitTest {
   private static final String REQUEST = "GET /health/live HTTP/1.1\r\nHost: 127.0.0.1";
 
   @Test
-  void answersPipelinedRequestsUpToTheLimit() throws IOException {
+  void answersPipelinedRequestsUpToTheLimit() throws Exception {
     try (Api api = Api.started()) {
       assertEquals(PipelineLimit.MAX_UNANSWERED, responses(api, PipelineLimit.MAX_UNANSWERED));
+      assertEquals(0, api.timesExceeded("pipelining"));
     }
   }
 
@@ -23,6 +24,7 @@ class PipelineLimitTest {
       assertEquals(0, responses(api, PipelineLimit.MAX_UNANSWERED + 1));
       log.await(
           "closed an HTTP connection from 127.0.0.1: at most 32 requests can wait for a response");
+      assertEquals(1, api.timesExceeded("pipelining"));
     }
   }
 

@@ -12,6 +12,7 @@ class RequestWorkersTest {
     RequestWorkers workers =
         new RequestWorkers(
             1,
+            new LimitCounters(),
             exchange -> {
               throw new AssertionError("there are no requests");
             });
