@@ -16,7 +16,8 @@ import java.util.Optional;
  * value, separated by tabs.
  *
  * <p>Values of different machines cannot be compared. What counts is by which factor Starling is
- * better than another library in the same run.
+ * better than another library in the same run. Even that factor depends on the processor, so runs
+ * on the same one are preferred.
  */
 final class History {
   private static final String HEADER = "date\tcommit\tmachine\tmetric\tcontender\tvalue\n";
@@ -26,7 +27,9 @@ final class History {
 
   private final List<Entry> entries;
 
-  private record Entry(String run, String metric, String contender, double value) {}
+  private record Run(String date, String commit, String machine) {}
+
+  private record Entry(Run run, String metric, String contender, double value) {}
 
   private History(List<Entry> entries) {
     this.entries = entries;
@@ -38,7 +41,7 @@ final class History {
     if (Files.exists(file)) {
       for (String line : Files.readAllLines(file).stream().skip(1).toList()) {
         String[] cells = line.split("\t", -1);
-        String run = cells[0] + " (" + cells[1] + ")";
+        Run run = new Run(cells[0], cells[1], cells[2]);
         entries.add(new Entry(run, cells[3], cells[4], Double.parseDouble(cells[5])));
       }
     }
@@ -70,11 +73,11 @@ final class History {
 
   /**
    * Compares each metric with the last run that has measured it for Starling and for the library
-   * that is the best one now.
+   * that is the best one now. Uses a run on another machine only if there is none on this one.
    *
    * @return a line for each metric in which Starling has lost a fifth or more of its lead
    */
-  List<String> regressions(Measurements now) {
+  List<String> regressions(Measurements now, String machine) {
     List<String> found = new ArrayList<>();
     for (Metric metric : Metric.values()) {
       Map<Contender, Double> medians = now.medians(metric);
@@ -83,18 +86,22 @@ final class History {
       if (ours != null && best.isPresent()) {
         Contender peer = best.get();
         double factor = metric.timesBetter(ours, medians.getOrDefault(peer, Double.NaN));
-        earlier(metric, peer)
+        earlier(metric, peer, machine)
             .filter(lead -> factor < REGRESSION * lead.factor)
-            .ifPresent(lead -> found.add(describe(metric, peer, factor, lead)));
+            .ifPresent(lead -> found.add(describe(metric, peer, factor, lead, machine)));
       }
     }
     return found;
   }
 
-  private static String describe(Metric metric, Contender peer, double now, Lead earlier) {
-    return "worse than on %s: %s: %s times as good as %s, was %s"
+  private static String describe(
+      Metric metric, Contender peer, double now, Lead earlier, String machine) {
+    Run run = earlier.run;
+    return "worse than on %s (%s%s): %s: %s times as good as %s, was %s"
         .formatted(
-            earlier.run,
+            run.date,
+            run.commit,
+            run.machine.equals(machine) ? "" : ", on another machine",
             metric.title(),
             Numbers.format(now),
             peer.title(),
@@ -102,23 +109,25 @@ final class History {
   }
 
   /** By which factor Starling was better than another library. */
-  private record Lead(String run, double factor) {}
+  private record Lead(Run run, double factor) {}
 
-  private Optional<Lead> earlier(Metric metric, Contender peer) {
-    Map<String, Double> ours = values(metric, Contender.STARLING);
+  private Optional<Lead> earlier(Metric metric, Contender peer, String machine) {
+    Map<Run, Double> ours = values(metric, Contender.STARLING);
     Lead last = null;
-    for (Map.Entry<String, Double> theirs : values(metric, peer).entrySet()) {
+    Lead lastHere = null;
+    for (Map.Entry<Run, Double> theirs : values(metric, peer).entrySet()) {
       Double own = ours.get(theirs.getKey());
       if (own != null) {
         last = new Lead(theirs.getKey(), metric.timesBetter(own, theirs.getValue()));
+        lastHere = last.run.machine.equals(machine) ? last : lastHere;
       }
     }
-    return Optional.ofNullable(last);
+    return Optional.ofNullable(lastHere == null ? last : lastHere);
   }
 
   /** Returns the value of each run, the oldest first. */
-  private Map<String, Double> values(Metric metric, Contender contender) {
-    Map<String, Double> values = new LinkedHashMap<>();
+  private Map<Run, Double> values(Metric metric, Contender contender) {
+    Map<Run, Double> values = new LinkedHashMap<>();
     for (Entry entry : entries) {
       if (entry.metric.equals(id(metric)) && entry.contender.equals(contender.id())) {
         values.put(entry.run, entry.value);

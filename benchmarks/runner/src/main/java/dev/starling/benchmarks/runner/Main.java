@@ -73,7 +73,7 @@ final class Main implements Callable<Integer> {
       description =
           "For daily use: one pair with less work, in under 15 minutes; no table written. Unless"
               + " you name them, omits cluster-of-9, swarm-of-300, simulation, map-access, writes,"
-              + " starling-c1, starling-warm, and pekko in the cluster rows.")
+              + " starling-c1, starling-warm, pekko-map, and pekko in the rows on messages and clusters.")
   private boolean brief;
 
   @Option(
@@ -165,7 +165,7 @@ final class Main implements Callable<Integer> {
   }
 
   private void printRegressions(History history) {
-    List<String> regressions = history.regressions(measurements);
+    List<String> regressions = history.regressions(measurements, Machine.processor());
     regressions.forEach(System.out::println);
     if (brief && !regressions.isEmpty()) {
       System.out.println(
@@ -195,9 +195,10 @@ final class Main implements Callable<Integer> {
     if (!brief || isGiven("--contenders")) {
       return contenders;
     }
-    EnumSet<Contender> omitted = EnumSet.of(Contender.STARLING_C1, Contender.STARLING_WARM);
-    if (row.kind() == Kind.CLUSTER) {
-      omitted.add(Contender.PEKKO); // Its starts and failovers take almost two minutes.
+    EnumSet<Contender> omitted =
+        EnumSet.of(Contender.STARLING_C1, Contender.STARLING_WARM, Contender.PEKKO_MAP);
+    if (row.kind() == Kind.CLUSTER || row.kind() == Kind.MESSAGES) {
+      omitted.add(Contender.PEKKO); // Its starts, failovers and warm-ups take three minutes.
     }
     return EnumSet.complementOf(omitted);
   }

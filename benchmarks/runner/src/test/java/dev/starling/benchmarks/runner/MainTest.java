@@ -20,6 +20,8 @@ class MainTest {
     assertFalse(main.selectedContenders(Row.CLUSTER).contains(Contender.STARLING_C1));
     assertFalse(main.selectedContenders(Row.CLUSTER).contains(Contender.PEKKO));
     assertFalse(main.selectedContenders(Row.REPLICATION).contains(Contender.STARLING_WARM));
+    assertFalse(main.selectedContenders(Row.REPLICATION).contains(Contender.PEKKO_MAP));
+    assertFalse(main.selectedContenders(Row.ONE_WAY).contains(Contender.PEKKO));
     assertTrue(main.selectedContenders(Row.REPLICATION).contains(Contender.PEKKO));
   }
 
