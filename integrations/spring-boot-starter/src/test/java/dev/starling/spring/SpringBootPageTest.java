@@ -42,6 +42,44 @@ class SpringBootPageTest {
 
   @Test
   void anotherInstanceContinuesAfterAKill() throws Exception {
+    compileApplication();
+    int port = freePort();
+    Path a = start("a", port);
+    await(a, ".*a@127.0.0.1 commands and runs the methods with @CommanderOnly");
+    await(a, "sending invoices");
+    Path b = start("b", port);
+    await(b, "met a@127.0.0.1");
+    assertFalse(Files.readString(b).contains("sending"), "only one instance runs the job");
+    processes.get(0).destroyForcibly().onExit().join();
+    await(b, "sending invoices");
+  }
+
+  @Test
+  void anInstanceWithoutAQuorumLogsWhyTheJobDoesNotRun() throws Exception {
+    compileApplication();
+    Path alone = start("a", freePort(), "--starling.voters=3");
+    await(
+        alone,
+        ".*there is no commander, so methods with @CommanderOnly do not run; a commander needs 2 votes.*");
+  }
+
+  @Test
+  void thePageHasAllProperties() throws IOException {
+    String page = Files.readString(PAGE);
+    try (InputStream metadata =
+        SwarmProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
+      assertNotNull(metadata, "the annotation processor of Spring Boot has run");
+      String text = new String(metadata.readAllBytes(), StandardCharsets.UTF_8);
+      List<String> properties =
+          PROPERTY.matcher(text).results().map(each -> each.group(1)).distinct().toList();
+      assertTrue(properties.contains("starling.cookie-file"), text);
+      for (String property : properties) {
+        assertTrue(page.contains("`" + property), property + " is not on the page");
+      }
+    }
+  }
+
+  private void compileApplication() throws IOException {
     Matcher program =
         Pattern.compile("```java\n(package .*?)```", Pattern.DOTALL)
             .matcher(Files.readString(PAGE));
@@ -61,36 +99,9 @@ class SpringBootPageTest {
                 folder.toString(),
                 source.toString());
     assertEquals(0, compiled);
-
-    int port = freePort();
-    Path a = start("a", port);
-    await(a, ".*there is no commander, so methods with @CommanderOnly do not run");
-    await(a, ".*a@127.0.0.1 commands and runs the methods with @CommanderOnly");
-    await(a, "sending invoices");
-    Path b = start("b", port);
-    await(b, "met a@127.0.0.1");
-    assertFalse(Files.readString(b).contains("sending"), "only one instance runs the job");
-    processes.get(0).destroyForcibly().onExit().join();
-    await(b, "sending invoices");
   }
 
-  @Test
-  void thePageHasAllProperties() throws IOException {
-    String page = Files.readString(PAGE);
-    try (InputStream metadata =
-        SwarmProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
-      assertNotNull(metadata, "the annotation processor of Spring Boot has run");
-      String text = new String(metadata.readAllBytes(), StandardCharsets.UTF_8);
-      List<String> properties =
-          PROPERTY.matcher(text).results().map(each -> each.group(1)).distinct().toList();
-      assertTrue(properties.contains("starling.cookie-file"), text);
-      for (String property : properties) {
-        assertTrue(page.contains("`" + property), property + " is not on the page");
-      }
-    }
-  }
-
-  private Path start(String name, int epmdPort) throws IOException {
+  private Path start(String name, int epmdPort, String... options) throws IOException {
     Path output = folder.resolve(name + ".log");
     ProcessBuilder builder =
         new ProcessBuilder(
@@ -105,6 +116,7 @@ class SpringBootPageTest {
                 "--spring.main.log-startup-info=false")
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
+    builder.command().addAll(List.of(options));
     builder.environment().put("ERL_EPMD_PORT", Integer.toString(epmdPort));
     processes.add(builder.start());
     return output;
