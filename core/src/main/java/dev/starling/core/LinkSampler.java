@@ -1,6 +1,7 @@
 package dev.starling.core;
 
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.monitor.Membership;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
@@ -15,14 +16,14 @@ final class LinkSampler implements Timed {
   /** Number of round-trip times from which the quality of a link is computed. */
   private static final int RTTS_PER_SAMPLE = 5;
 
-  private final NodeMonitor monitor;
+  private final Membership members;
   private final CommsManager comms;
 
   /** Nodes that were pinged since the last {@link #advance}. */
   private final Set<String> pinged = new LinkedHashSet<>();
 
-  LinkSampler(NodeMonitor monitor, CommsManager comms) {
-    this.monitor = monitor;
+  LinkSampler(Membership members, CommsManager comms) {
+    this.members = members;
     this.comms = comms;
   }
 
@@ -55,9 +56,6 @@ final class LinkSampler implements Timed {
 
   private void sample(Now now, String node) {
     comms.handleSample(
-        now,
-        node,
-        monitor.members().medianNanos(node, RTTS_PER_SAMPLE),
-        monitor.members().loss(now, node));
+        now, node, members.medianNanos(node, RTTS_PER_SAMPLE), members.loss(now, node));
   }
 }

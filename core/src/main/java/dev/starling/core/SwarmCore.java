@@ -150,7 +150,7 @@ public final class SwarmCore implements Timed {
             new Effects());
     comms.preferRelays(topology::isRelay);
 
-    this.links = new LinkSampler(monitor, comms);
+    this.links = new LinkSampler(monitor.members(), comms);
     Protocols protocols = new Protocols(connector, monitor, overlay, comms, topology);
     this.incarnation =
         new OwnIncarnation(config, incarnation, random, transport, peers, durability, protocols);
