@@ -1,6 +1,7 @@
 package dev.starling.server.http;
 
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.EnumMap;
+import java.util.Map;
 
 /** Counts how often clients have exceeded each limit of the HTTP interface. Thread-safe. */
 final class LimitCounters {
@@ -12,13 +13,13 @@ final class LimitCounters {
     EVENT_STREAMS
   }
 
-  private final AtomicLongArray counts = new AtomicLongArray(Limit.values().length);
+  private final Map<Limit, Long> counts = new EnumMap<>(Limit.class);
 
-  void increment(Limit limit) {
-    counts.incrementAndGet(limit.ordinal());
+  synchronized void increment(Limit limit) {
+    counts.put(limit, get(limit) + 1);
   }
 
-  long get(Limit limit) {
-    return counts.get(limit.ordinal());
+  synchronized long get(Limit limit) {
+    return counts.getOrDefault(limit, 0L);
   }
 }
