@@ -156,6 +156,7 @@ final class DeltaSender {
    * send.
    */
   private boolean send(Now now, SyncPeer peer) {
+    int changes = peer.unsentChanges;
     peer.unsentChanges = 0;
     Predicate<String> origins = fanout.originsFor(peer.node);
     DeltaLog.Batch batch =
@@ -176,7 +177,7 @@ final class DeltaSender {
       return false;
     }
     peer.expect(delta, replica.vector());
-    peer.sentNanos = now.nanos();
+    flow.sent(now, peer, changes);
     sendLives(peer.node, replica.expiry.lives(now, delta));
     effects.send(peer.node, new OverlayMessage.Changes(++peer.number, batch.more(), delta));
     return true;

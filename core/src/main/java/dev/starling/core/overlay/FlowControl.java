@@ -15,6 +15,15 @@ final class FlowControl {
   private static final int BUSY = 20;
   private static final long BUSY_WINDOW_NANOS = 500_000_000;
 
+  /**
+   * The long gap is suspended after this many deltas in a row with only one change. The writer
+   * probably waits for a reaction to each change, so there is nothing to merge.
+   */
+  private static final int FAILED_MERGES = 2;
+
+  /** The long gap is tried again after this many such deltas. */
+  private static final int RETRY_MERGING = 256;
+
   /** This many changes are sent without a gap, since waiting for more would save little. */
   private static final int MANY_CHANGES = 128;
 
@@ -53,7 +62,18 @@ final class FlowControl {
     if (peer.hasMore || peer.unsentChanges >= MANY_CHANGES) {
       return 0;
     }
-    return (rate.last(now) > BUSY ? BUSY_GAP_NANOS : MIN_GAP_NANOS) - sinceNanos;
+    boolean merges = isBusy(now) && peer.singleChanges < FAILED_MERGES;
+    return (merges ? BUSY_GAP_NANOS : MIN_GAP_NANOS) - sinceNanos;
+  }
+
+  /** A delta with that many new changes was sent to the member. */
+  void sent(Now now, SyncPeer peer, int changes) {
+    peer.sentNanos = now.nanos();
+    peer.singleChanges = changes == 1 && isBusy(now) ? (peer.singleChanges + 1) % RETRY_MERGING : 0;
+  }
+
+  private boolean isBusy(Now now) {
+    return rate.last(now) > BUSY;
   }
 
   /** Returns how many messages to the member may be unacknowledged. */

@@ -82,6 +82,9 @@ final class SyncPeer {
   /** Number of changes since the last delta that was sent to this member. */
   int unsentChanges;
 
+  /** Number of consecutive deltas that had only one change, although changes were frequent. */
+  int singleChanges;
+
   long sentNanos;
 
   /** Whether its link is slow. It gets only one message with changes per sync interval. */

@@ -129,6 +129,25 @@ class SynchronizerTest {
     assertTrue(bench.isConverged());
   }
 
+  /** Such a writer has only one change at a time, so a longer pause would merge nothing. */
+  @Test
+  void aWriterThatWaitsForEachChangeIsNotSlowedDown() {
+    bench.startConnected("a", "b", "c");
+    int slow = 0;
+    for (int i = 0; i < 1_000; i++) {
+      long startNanos = bench.now("a").nanos();
+      bench.put("a", "x", "v" + i);
+      assertTrue(bench.converges(SOON));
+      slow += bench.now("a").nanos() - startNanos > Duration.ofMillis(18).toNanos() ? 1 : 0;
+    }
+    assertTrue(slow <= 10, slow + " of 1,000 changes were delayed");
+
+    deltasOf(300, Duration.ofMillis(20));
+    long merged = deltasOf(100, Duration.ofMillis(20));
+    assertTrue(
+        merged < 100, merged + " deltas to two members after the writer has stopped waiting");
+  }
+
   @Test
   void aFullBatchDoesNotWaitForMoreChanges() {
     bench.startConnected("a", "b", "c");
