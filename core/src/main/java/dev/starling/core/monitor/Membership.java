@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Answers questions about the members of a {@link NodeMonitor}. Not thread-safe. */
+/** A read-only view of the members of a {@link NodeMonitor}. Not thread-safe. */
 public final class Membership implements MembershipView {
   private final MemberList members;
   private final WatchSchedule schedule;
@@ -48,7 +48,7 @@ public final class Membership implements MembershipView {
             || member.isProven(now.nanos(), deadlines.suspectAfterNanos));
   }
 
-  /** Returns whether a member answers this node itself, and is not about to become suspect. */
+  /** Returns whether a member answers direct pings, and is not about to become suspect. */
   public boolean answersPings(Now now, String node) {
     MonitoredNode member = members.get(node);
     return member != null

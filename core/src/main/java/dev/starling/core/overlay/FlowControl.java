@@ -16,13 +16,14 @@ final class FlowControl {
   private static final long BUSY_WINDOW_NANOS = 500_000_000;
 
   /**
-   * The long gap is suspended after this many deltas in a row with only one change. The writer
-   * probably waits for a reaction to each change, so there is nothing to merge.
+   * After this many consecutive deltas with one change, {@link #MIN_GAP_NANOS} applies even if
+   * changes are frequent. The writer probably waits for a response to each change, so batching only
+   * adds latency.
    */
-  private static final int FAILED_MERGES = 2;
+  private static final int MAX_FAILED_MERGES = 2;
 
-  /** The long gap is tried again after this many such deltas. */
-  private static final int RETRY_MERGING = 256;
+  /** After this many such deltas, the sender tries {@link #BUSY_GAP_NANOS} again. */
+  private static final int DELTAS_UNTIL_RETRY = 256;
 
   /** This many changes are sent without a gap, since waiting for more would save little. */
   private static final int MANY_CHANGES = 128;
@@ -62,14 +63,15 @@ final class FlowControl {
     if (peer.hasMore || peer.unsentChanges >= MANY_CHANGES) {
       return 0;
     }
-    boolean merges = isBusy(now) && peer.singleChanges < FAILED_MERGES;
+    boolean merges = isBusy(now) && peer.singleChanges < MAX_FAILED_MERGES;
     return (merges ? BUSY_GAP_NANOS : MIN_GAP_NANOS) - sinceNanos;
   }
 
-  /** A delta with that many new changes was sent to the member. */
+  /** Records that this node has sent the member a delta with {@code changes} new changes. */
   void sent(Now now, SyncPeer peer, int changes) {
     peer.sentNanos = now.nanos();
-    peer.singleChanges = changes == 1 && isBusy(now) ? (peer.singleChanges + 1) % RETRY_MERGING : 0;
+    peer.singleChanges =
+        changes == 1 && isBusy(now) ? (peer.singleChanges + 1) % DELTAS_UNTIL_RETRY : 0;
   }
 
   private boolean isBusy(Now now) {

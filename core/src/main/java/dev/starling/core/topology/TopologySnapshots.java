@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Builds immutable snapshots of the topology. They share their list of nodes until it changes. */
+/** Builds immutable snapshots of the topology. Caches the list of nodes until it changes. */
 final class TopologySnapshots {
   private final Electorate electorate;
   private final Election election;

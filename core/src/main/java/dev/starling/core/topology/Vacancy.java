@@ -4,8 +4,8 @@ import dev.starling.core.port.Now;
 import java.util.random.RandomGenerator;
 
 /**
- * Tracks the period in which neither this node nor a reachable member knows a commander, and
- * decides when this node may become a candidate. A node starts in such a period.
+ * Holds the election timers: decides when this node may become a candidate. A vacancy is open while
+ * neither this node nor a reachable member knows a commander. One is open when the node starts.
  */
 final class Vacancy {
   /** The pause after a failed candidacy doubles at most this often. */
@@ -18,7 +18,7 @@ final class Vacancy {
   private boolean open = true;
   private long sinceNanos;
 
-  /** From this time on, the node does not wait for a candidate that comes before it. */
+  /** After this time, the node may become a candidate even if a higher-ranked node is reachable. */
   private long takeOverNanos;
 
   /** The node does not become a candidate before this time. */
@@ -59,7 +59,7 @@ final class Vacancy {
     return open;
   }
 
-  /** Returns whether the best candidate has had the time for one candidacy. */
+  /** Returns whether one election timeout has passed, so this node may vote for any candidate. */
   boolean allowsAnyCandidate(Now now) {
     return now.nanos() - sinceNanos >= candidacyNanos;
   }
@@ -69,7 +69,7 @@ final class Vacancy {
     return open && now.nanos() - nextCandidacyNanos >= 0;
   }
 
-  /** Returns whether this node has waited long enough for candidates that come before it. */
+  /** Returns whether this node has stopped waiting for higher-ranked nodes. */
   boolean allowsTakeOver(Now now) {
     return now.nanos() - takeOverNanos >= 0;
   }
@@ -89,7 +89,7 @@ final class Vacancy {
   /**
    * This node has stopped commanding.
    *
-   * @param forSuccessor whether it has made way for another node, which needs time to win
+   * @param forSuccessor whether it stepped down for a promoted node, which needs time to win
    */
   void steppedDown(Now now, boolean forSuccessor) {
     nextCandidacyNanos = now.nanos() + (forSuccessor ? 2 * candidacyNanos : shortPauseNanos);

@@ -28,7 +28,8 @@ final class TimestampCheck {
   }
 
   /**
-   * A node continues from the timestamps of its earlier processes, even if their clock was wrong.
+   * After a restart, a node resumes its hybrid clock from its stored timestamps, even if they are
+   * in the future.
    */
   private void resumeAfter(Write<OverlayKey, Value.Dictionary> kept) {
     if (kept.dot().replica().node().equals(self.node())) {
