@@ -17,7 +17,6 @@
 
   <modules>
     <module>bom</module>
-    <module>desugar</module>
     <module>crdt</module>
     <module>erldist</module>
     <module>journal</module>
@@ -41,7 +40,6 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
     <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.9.1</asm.version>
     <errorprone.version>2.42.0</errorprone.version>
     <jackson.version>3.2.2</jackson.version>
     <jline.version>3.30.16</jline.version>
@@ -187,7 +185,7 @@
             <!-- The default contains the year of the build. -->
             <bottom>Apache License 2.0</bottom>
             <!-- Programs, tests and the library, which have no API, and the starter, which is not a Java module. -->
-            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-desugar,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
+            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
           </configuration>
         </plugin>
         <plugin>
@@ -201,36 +199,6 @@
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
-        </plugin>
-        <plugin>
-          <!-- Turns lambda expressions into classes, in each module that lists this plugin. See docs/decisions. -->
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
-          <dependencies>
-            <dependency>
-              <groupId>dev.starling</groupId>
-              <artifactId>starling-desugar</artifactId>
-              <version>${project.version}</version>
-            </dependency>
-          </dependencies>
-          <executions>
-            <execution>
-              <id>desugar</id>
-              <phase>process-classes</phase>
-              <goals>
-                <goal>java</goal>
-              </goals>
-              <configuration>
-                <mainClass>dev.starling.desugar.Desugar</mainClass>
-                <arguments>
-                  <argument>${project.build.outputDirectory}</argument>
-                </arguments>
-                <includePluginDependencies>true</includePluginDependencies>
-                <includeProjectDependencies>false</includeProjectDependencies>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -80,11 +80,6 @@
       <artifactId>jackson-databind</artifactId>
       <version>${jackson.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-commons</artifactId>
-      <version>${asm.version}</version>
-    </dependency>
   </dependencies>
 
   <build>
@@ -97,7 +92,6 @@
             <id>default-compile</id>
             <configuration>
               <compileSourceRoots>
-                <root>${project.basedir}/../desugar/src/main/java/dev</root>
                 <root>${project.basedir}/../crdt/src/main/java/dev</root>
                 <root>${project.basedir}/../erldist/src/main/java/dev</root>
                 <root>${project.basedir}/../journal/src/main/java/dev</root>

@@ -86,7 +86,6 @@ class CoreRulesTest {
     assertEquals(0, CRDT.stream().filter(c -> c.getName().endsWith("Test")).count());
   }
 
-  /** The build rewrites lambda expressions, which must not hide their bodies from the rules. */
   @Test
   void callsInLambdaExpressionsAreChecked() {
     assertTrue(
