@@ -1,9 +1,11 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.internal.Pages;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -62,6 +64,24 @@ public interface Overlay {
 
   /** Returns the current state. The snapshot is immutable and cheap to take. */
   OverlaySnapshot snapshot();
+
+  /** Returns some entries of a kind, by id. The time depends on the page, not on their number. */
+  default Page<Map.Entry<String, Value.Dictionary>> page(OverlayKind kind, PageQuery query) {
+    return Pages.ofAll(all(kind).entrySet(), Map.Entry::getKey, query);
+  }
+
+  /** Returns the number of entries of a kind. Takes constant time. */
+  default int size(OverlayKind kind) {
+    return all(kind).size();
+  }
+
+  private Map<String, Value.Dictionary> all(OverlayKind kind) {
+    return switch (kind) {
+      case ENTITY -> snapshot().entities();
+      case WAYPOINT -> snapshot().waypoints();
+      case ANNOTATION -> snapshot().annotations();
+    };
+  }
 
   /**
    * Calls {@code listener} for every change from now on, including local ones. A listener that is

@@ -1,6 +1,8 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.swarm.internal.Pages;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +48,12 @@ public interface SharedMap<K, V> {
   /** Returns a copy of all entries, in the order of their keys as text. */
   Map<K, V> entries();
 
-  /** Returns the number of entries. Takes time linear in it. */
+  /** Returns some of the entries. The time depends on the page, not on the size of the map. */
+  default Page<Map.Entry<K, V>> page(PageQuery query) {
+    return Pages.ofAll(entries().entrySet(), entry -> SharedKey.textOf(entry.getKey()), query);
+  }
+
+  /** Returns the number of entries. Takes constant time. */
   int size();
 
   /** Adds or replaces the value of a key. */

@@ -1,6 +1,8 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.swarm.internal.Pages;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -32,7 +34,12 @@ public interface SharedSet<E> {
   /** Returns a copy of all elements, in the order of their text. */
   Set<E> elements();
 
-  /** Returns the number of elements. Takes time linear in it. */
+  /** Returns some of the elements. The time depends on the page, not on the size of the set. */
+  default Page<E> page(PageQuery query) {
+    return Pages.ofAll(elements(), SharedKey::textOf, query);
+  }
+
+  /** Returns the number of elements. Takes constant time. */
   int size();
 
   /** Adds an element. If it is there already, it no longer expires. */

@@ -5,6 +5,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.internal.Pages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,16 @@ public interface Swarm extends AutoCloseable {
 
   /** Returns the names of all maps, sets or counters that have an entry, sorted. */
   SortedSet<String> names(SharedKind kind);
+
+  /** Returns some of these names. The time depends on the page, not on their number. */
+  default Page<String> names(SharedKind kind, PageQuery query) {
+    return Pages.ofAll(names(kind), name -> name, query);
+  }
+
+  /** Returns the number of maps, sets or counters that have an entry. Takes constant time. */
+  default int count(SharedKind kind) {
+    return names(kind).size();
+  }
 
   /** Returns the message service, which sends and receives messages by priority. */
   Comms comms();

@@ -31,9 +31,11 @@ final class EventHubs {
     final VirtualCalls calls;
     final SharedIndex shared = new SharedIndex();
     final CommanderTasks tasks;
+    private final SimulatedProcess process;
     private final Runnable forget;
 
     Listeners(SimulatedProcess process, VirtualCalls calls, Runnable forget) {
+      this.process = process;
       this.calls = calls;
       this.tasks =
           new CommanderTasks(
@@ -69,6 +71,7 @@ final class EventHubs {
      */
     @Override
     public void afterInput() {
+      shared.afterInput(process.core(), process.now());
       calls.checkConnections();
       while (!due.isEmpty()) {
         due.remove().run();
@@ -79,6 +82,7 @@ final class EventHubs {
     public void died() {
       forget.run();
       calls.end();
+      shared.close();
     }
   }
 

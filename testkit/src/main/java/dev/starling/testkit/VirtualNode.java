@@ -8,6 +8,8 @@ import dev.starling.core.api.Value;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Overlay;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.SharedCounter;
@@ -115,6 +117,16 @@ public final class VirtualNode implements Swarm {
   @Override
   public SortedSet<String> names(SharedKind kind) {
     return shared().names(kind);
+  }
+
+  @Override
+  public Page<String> names(SharedKind kind, PageQuery query) {
+    return shared().names(kind, query);
+  }
+
+  @Override
+  public int count(SharedKind kind) {
+    return shared().count(kind);
   }
 
   private SharedData shared() {

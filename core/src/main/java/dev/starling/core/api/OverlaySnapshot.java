@@ -6,11 +6,15 @@ import dev.starling.crdt.Write;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of the shared state. It can be read from any thread. Taking one is cheap,
  * since snapshots share the entries that did not change between them.
+ *
+ * <p>The entities, waypoints and annotations of a node's snapshot include its writes that are not
+ * complete yet. {@link #store} and {@link #vector} include only complete ones.
  */
 public final class OverlaySnapshot {
   /** A snapshot without entries. */
@@ -18,9 +22,29 @@ public final class OverlaySnapshot {
 
   private final CausalStore<OverlayKey, Value.Dictionary> store;
 
+  private final @Nullable Function<OverlayKind, Map<String, Value.Dictionary>> index;
+  private final int size;
+
   /** Creates a snapshot of a store. */
   public OverlaySnapshot(CausalStore<OverlayKey, Value.Dictionary> store) {
     this.store = store;
+    this.index = null;
+    this.size = store.size();
+  }
+
+  /**
+   * Creates a snapshot that reads entities, waypoints and annotations from an index.
+   *
+   * @param index returns the immutable entries of a kind, by id
+   * @param size see {@link #size}
+   */
+  public OverlaySnapshot(
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      Function<OverlayKind, Map<String, Value.Dictionary>> index,
+      int size) {
+    this.store = store;
+    this.index = index;
+    this.size = size;
   }
 
   /** Returns the entity with that id, or null if there is none. */
@@ -40,7 +64,8 @@ public final class OverlaySnapshot {
 
   /** Returns the entry of that kind and id, or null if there is none. */
   public Value.@Nullable Dictionary get(OverlayKind kind, String id) {
-    return store.get(new OverlayKey(kind, id));
+    OverlayKey key = new OverlayKey(kind, id);
+    return index == null || SharedKey.isShared(key) ? store.get(key) : index.apply(kind).get(id);
   }
 
   /** Returns a copy of all entities by id, in no particular order. */
@@ -59,6 +84,9 @@ public final class OverlaySnapshot {
   }
 
   private Map<String, Value.Dictionary> all(OverlayKind kind) {
+    if (index != null) {
+      return new LinkedHashMap<>(index.apply(kind));
+    }
     Map<String, Value.Dictionary> all = new LinkedHashMap<>();
     forEach(
         (key, value) -> {
@@ -71,6 +99,12 @@ public final class OverlaySnapshot {
 
   /** Calls {@code action} for each entity, waypoint and annotation, in no particular order. */
   public void forEach(BiConsumer<OverlayKey, Value.Dictionary> action) {
+    if (index != null) {
+      for (OverlayKind kind : OverlayKind.values()) {
+        index.apply(kind).forEach((id, value) -> action.accept(new OverlayKey(kind, id), value));
+      }
+      return;
+    }
     store.forEach(
         (Write<OverlayKey, Value.Dictionary> write) -> {
           if (!SharedKey.isShared(write.key())) {
@@ -81,12 +115,12 @@ public final class OverlaySnapshot {
 
   /** Returns the total number of entries, including those of named maps, sets and counters. */
   public int size() {
-    return store.size();
+    return size;
   }
 
   /**
    * Returns the version vector of the changes in this snapshot. Snapshots with equal vectors have
-   * equal entries, also on different nodes.
+   * equal entries, also on different nodes, apart from writes that are not complete.
    */
   public VersionVector vector() {
     return store.vector();

@@ -8,6 +8,8 @@ import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.swarm.Overlay;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Subscription;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.function.Consumer;
 /** Implements {@link Overlay}: passes writes to the core, and reads its latest snapshot. */
 public final class OverlayView implements Overlay {
   private final CoreAccess loop;
+  private final SharedIndex index;
   private final EventHub events;
   private final OverlayWrites writes;
 
@@ -27,6 +30,7 @@ public final class OverlayView implements Overlay {
    */
   public OverlayView(CoreAccess loop, EventHub events, PendingCalls calls) {
     this.loop = loop;
+    this.index = loop.shared();
     this.events = events;
     this.writes = new OverlayWrites(loop, calls);
   }
@@ -78,6 +82,16 @@ public final class OverlayView implements Overlay {
   @Override
   public OverlaySnapshot snapshot() {
     return loop.overlay();
+  }
+
+  @Override
+  public Page<Map.Entry<String, Value.Dictionary>> page(OverlayKind kind, PageQuery query) {
+    return Pages.of(index.entries(kind), query, Map::entry);
+  }
+
+  @Override
+  public int size(OverlayKind kind) {
+    return index.entries(kind).size();
   }
 
   @Override

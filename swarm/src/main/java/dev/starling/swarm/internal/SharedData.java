@@ -8,6 +8,8 @@ import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -59,7 +62,15 @@ public final class SharedData {
   }
 
   public SortedSet<String> names(SharedKind kind) {
-    return index.names(kind);
+    return new TreeSet<>(index.names(kind).keySet());
+  }
+
+  public Page<String> names(SharedKind kind, PageQuery query) {
+    return Pages.of(index.names(kind), query, (name, present) -> name);
+  }
+
+  public int count(SharedKind kind) {
+    return index.names(kind).size();
   }
 
   private CompletionStage<Void> put(SharedKey key, SharedEntry entry) {
@@ -93,18 +104,16 @@ public final class SharedData {
 
   /** Passes the key, without its prefix, and the value of each entry to {@code action}. */
   private void forEach(SharedKind kind, String name, BiConsumer<String, Value> action) {
-    int prefix = SharedKey.prefix(kind, name).length();
-    index
-        .all(kind, name)
-        .forEach(
-            (id, value) -> {
-              String key = id.substring(prefix);
-              try {
-                action.accept(key, value);
-              } catch (ValueException e) {
-                throw e.under(key).under(name);
-              }
-            });
+    for (String key : index.keys(kind, name).keySet()) {
+      Value value = index.get(kind, name, key);
+      try {
+        if (value != null) {
+          action.accept(key, value);
+        }
+      } catch (ValueException e) {
+        throw e.under(key).under(name);
+      }
+    }
   }
 
   private final class MapView<K, V> implements SharedMap<K, V> {
@@ -145,7 +154,20 @@ public final class SharedData {
 
     @Override
     public int size() {
-      return index.all(SharedKind.MAP, name).size();
+      return index.keys(SharedKind.MAP, name).size();
+    }
+
+    @Override
+    public Page<Map.Entry<K, V>> page(PageQuery query) {
+      return Pages.of(
+          index.keys(SharedKind.MAP, name),
+          query,
+          (key, present) -> {
+            Value value = index.get(SharedKind.MAP, name, key);
+            return value == null
+                ? null
+                : Map.entry(SharedKey.keyOf(key, keyType), value.as(valueType));
+          });
     }
 
     @Override
@@ -226,7 +248,13 @@ public final class SharedData {
 
     @Override
     public int size() {
-      return index.all(SharedKind.SET, name).size();
+      return index.keys(SharedKind.SET, name).size();
+    }
+
+    @Override
+    public Page<E> page(PageQuery query) {
+      return Pages.of(
+          index.keys(SharedKind.SET, name), query, (key, present) -> SharedKey.keyOf(key, type));
     }
 
     @Override
@@ -272,9 +300,7 @@ public final class SharedData {
 
     @Override
     public long value() {
-      return index.all(SharedKind.COUNTER, name).values().stream()
-          .mapToLong(share -> share.as(Long.class))
-          .sum();
+      return index.counterValue(name);
     }
 
     @Override

@@ -1,90 +1,300 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.SwarmEvent.OverlayChanged;
+import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.CounterShare;
-import java.util.NavigableMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
+import dev.starling.core.port.Now;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of named maps, sets and counters, sorted by collection and key. The store itself is
- * sorted by hash codes, so listing a collection would have to read all of it.
+ * The shared data as the program reads it: sorted by collection and key, and with this node's
+ * writes that are not stored yet. The store itself is sorted by hash codes, so listing a collection
+ * would have to read all of it.
  *
- * <p>Changed on the event loop only; can be read from any thread.
+ * <p>A write enters as a {@link Draft} in the call that makes it. A key shows its latest draft, or
+ * the stored value if it has none. The draft is dropped once the write is stored or refused. If it
+ * was stored, the core has reported the change by then, so readers see no gap.
+ *
+ * <p>Changes of the overlay and of counters become visible together at the end of an input. Readers
+ * therefore never see half of {@code updateEntities}, or an amount both as a draft and as stored.
+ *
+ * <p>Readers take no lock. Writers and the event loop hold the monitor of this object briefly.
  */
 public final class SharedIndex {
-  /** U+0020, the character after the one that ends the name of a collection. */
-  private static final char AFTER_NAME = ' ';
+  /** A write that readers see before it is stored. */
+  interface Draft {
+    /** Shows the write. Called once, with the monitor held. */
+    void show();
 
-  private final NavigableMap<String, Value> values = new ConcurrentSkipListMap<>();
+    /** Takes the write back. Called once after {@link #show}, with the monitor held. */
+    void drop();
+  }
 
-  /** Adds all entries of a snapshot. */
-  public void load(OverlaySnapshot snapshot) {
+  /** A key with drafts, oldest first, and the stored value that they hide. */
+  private static final class Hidden {
+    final Deque<EntryDraft> drafts = new ArrayDeque<>(1);
+    @Nullable Value stored;
+
+    Hidden(@Nullable Value stored) {
+      this.stored = stored;
+    }
+  }
+
+  private final TextTable<TextTable<Value>> maps = new TextTable<>();
+  private final TextTable<TextTable<Value>> sets = new TextTable<>();
+  private final TextTable<CounterTotal> counters = new TextTable<>();
+  private final OverlayIndex overlay = new OverlayIndex();
+
+  /** By {@link SharedKey} or {@link OverlayKey}. The {@link Backlog} limits their number. */
+  private final Map<Object, Hidden> hidden = new HashMap<>();
+
+  // What the current input has done. Only for the event loop.
+  private List<SwarmEvent> changes = new ArrayList<>();
+  private final List<Draft> ended = new ArrayList<>();
+
+  /** Adds all entries of a snapshot. Call it before anything else. */
+  public synchronized void load(OverlaySnapshot snapshot) {
     snapshot
         .store()
         .forEach(
             write -> {
               SharedKey key = SharedKey.of(write.key());
-              if (key != null) {
-                put(write.key().id(), valueOf(key, write.key(), write.value(), snapshot));
+              SharedEntry entry = key == null ? null : SharedEntry.of(write.value());
+              if (key != null && key.kind() == SharedKind.COUNTER) {
+                long total = CounterShare.of(snapshot.store().writes(write.key())).total();
+                counter(key.collection()).setShare(key.key(), total);
+              } else if (key != null && entry != null) {
+                table(key).load(key.key(), entry.value());
               }
             });
-  }
-
-  private static @Nullable Value valueOf(
-      SharedKey key, OverlayKey place, Value.Dictionary stored, OverlaySnapshot snapshot) {
-    if (key.kind() == SharedKind.COUNTER) {
-      return Value.of(CounterShare.of(snapshot.store().writes(place)).total());
+    for (TextTable<TextTable<Value>> tables : List.of(maps, sets)) {
+      tables.keys().keySet().forEach(name -> requireTable(tables, name).sort());
     }
-    SharedEntry entry = SharedEntry.of(stored);
-    return entry == null ? null : entry.value();
+    counters.keys().keySet().forEach(this::publishCounter);
+    overlay.load(snapshot);
   }
 
-  /** Applies a change that the core has reported. */
+  /** Takes a change that the core has reported. Only for the event loop. */
   public void apply(SwarmEvent event) {
-    if (event instanceof SwarmEvent.SharedChanged change) {
-      put(SharedKey.prefix(change.kind(), change.collection()) + change.key(), change.after());
+    if (event instanceof SharedChanged change && change.kind() != SharedKind.COUNTER) {
+      synchronized (this) {
+        setStored(new SharedKey(change.kind(), change.collection(), change.key()), change.after());
+      }
+    } else if (event instanceof SharedChanged || event instanceof OverlayChanged) {
+      changes.add(event);
+      publish(overlay.stored());
     }
   }
 
-  private void put(String id, @Nullable Value value) {
-    if (value == null) {
-      values.remove(id);
+  /** Shows what an input has changed. Only for the event loop. */
+  public void afterInput(SwarmCore core, Now now) {
+    publish(core.overlay().snapshot());
+  }
+
+  /** The node has ended. */
+  public void close() {}
+
+  void publish(OverlaySnapshot stored) {
+    if (changes.isEmpty() && ended.isEmpty() && stored == overlay.stored()) {
+      return;
+    }
+    List<SwarmEvent> changed = changes;
+    changes = new ArrayList<>(); // A cleared list would keep the size of the largest transfer.
+    synchronized (this) {
+      for (SwarmEvent event : changed) {
+        if (event instanceof SharedChanged share) {
+          Value total = share.after();
+          counter(share.collection())
+              .setShare(share.key(), total == null ? null : total.as(Long.class));
+        } else if (event instanceof OverlayChanged change) {
+          overlay.countStored(change);
+          setStored(new OverlayKey(change.kind(), change.id()), change.after());
+        }
+      }
+      ended.forEach(Draft::drop);
+      ended.clear();
+      for (SwarmEvent event : changed) {
+        if (event instanceof SharedChanged share) {
+          publishCounter(share.collection());
+        }
+      }
+      overlay.publish(stored);
+    }
+  }
+
+  /** Shows drafts, all at once as far as they belong to the overlay. */
+  synchronized void show(List<Draft> drafts) {
+    drafts.forEach(Draft::show);
+    overlay.publish(overlay.stored());
+  }
+
+  /** Drops the drafts of a write that has not reached the event loop. */
+  synchronized void drop(List<Draft> drafts) {
+    drafts.forEach(Draft::drop);
+    overlay.publish(overlay.stored());
+  }
+
+  /** Drops drafts at the end of the current input. Only for the event loop. */
+  void dropAfterInput(List<Draft> drafts) {
+    ended.addAll(drafts);
+  }
+
+  /** Returns the draft of a write to a map or set; of a removal if the value is null. */
+  Draft draft(SharedKey key, @Nullable Value value) {
+    return new EntryDraft(key, value);
+  }
+
+  /** Returns the draft of a write to the overlay; of a removal if the value is null. */
+  Draft draft(OverlayKey key, Value.@Nullable Dictionary value) {
+    return new EntryDraft(key, value);
+  }
+
+  /** Returns the draft of an addition to a counter; of its removal if the amount is null. */
+  Draft counterDraft(String name, @Nullable Long amount) {
+    return new Draft() {
+      private int epoch;
+
+      @Override
+      public void show() {
+        epoch = counter(name).addDraft(amount);
+        publishCounter(name);
+      }
+
+      @Override
+      public void drop() {
+        counter(name).dropDraft(amount, epoch);
+        publishCounter(name);
+      }
+    };
+  }
+
+  private final class EntryDraft implements Draft {
+    private final Object key;
+    private final @Nullable Value value;
+
+    EntryDraft(Object key, @Nullable Value value) {
+      this.key = key;
+      this.value = value;
+    }
+
+    @Override
+    public void show() {
+      Value before = setVisible(key, value);
+      hidden.computeIfAbsent(key, unused -> new Hidden(before)).drafts.add(this);
+    }
+
+    @Override
+    public void drop() {
+      Hidden place = Objects.requireNonNull(hidden.get(key));
+      boolean wasVisible = place.drafts.peekLast() == this;
+      place.drafts.remove(this);
+      EntryDraft latest = place.drafts.peekLast();
+      if (latest == null) {
+        hidden.remove(key);
+      }
+      Value visible = latest == null ? place.stored : latest.value;
+      @SuppressWarnings("ReferenceEquality") // A stored write has the value of its draft.
+      boolean differs = visible != value;
+      if (wasVisible && differs) {
+        setVisible(key, visible);
+      }
+    }
+  }
+
+  private void setStored(Object key, @Nullable Value value) {
+    Hidden place = hidden.isEmpty() ? null : hidden.get(key);
+    if (place == null) {
+      setVisible(key, value);
     } else {
-      values.put(id, value);
+      place.stored = value;
     }
   }
 
-  @Nullable Value get(SharedKind kind, String collection, String key) {
-    return values.get(SharedKey.prefix(kind, collection) + key);
+  /** Returns the value that was visible before. */
+  private @Nullable Value setVisible(Object place, @Nullable Value value) {
+    if (!(place instanceof SharedKey key)) {
+      return overlay.set((OverlayKey) place, (Value.Dictionary) value);
+    }
+    if (value == null && tables(key.kind()).get(key.collection()) == null) {
+      return null;
+    }
+    TextTable<Value> table = table(key);
+    Value before = table.set(key.key(), value);
+    if (table.keys().isEmpty()) {
+      tables(key.kind()).set(key.collection(), null);
+    }
+    return before;
   }
 
-  /** Returns the entries of a collection, by key with {@link SharedKey#prefix}. */
-  NavigableMap<String, Value> all(SharedKind kind, String collection) {
-    String prefix = SharedKey.prefix(kind, collection);
-    String end = prefix.substring(0, prefix.length() - 1) + AFTER_NAME;
-    return values.subMap(prefix, true, end, false);
+  private TextTable<TextTable<Value>> tables(SharedKind kind) {
+    return kind == SharedKind.MAP ? maps : sets;
+  }
+
+  private TextTable<Value> table(SharedKey key) {
+    return requireTable(tables(key.kind()), key.collection());
+  }
+
+  private static TextTable<Value> requireTable(TextTable<TextTable<Value>> tables, String name) {
+    return tables.getOrAdd(name, TextTable::new);
+  }
+
+  private CounterTotal counter(String name) {
+    return counters.getOrAdd(name, CounterTotal::new);
+  }
+
+  private void publishCounter(String name) {
+    CounterTotal counter = counters.get(name);
+    if (counter != null) {
+      counter.publish();
+      if (counter.isUnused()) {
+        counters.set(name, null);
+      }
+    }
+  }
+
+  /** Returns the value of a key of a map, or of an element of a set. */
+  @Nullable Value get(SharedKind kind, String collection, String key) {
+    TextTable<Value> table = tables(kind).get(collection);
+    return table == null ? null : table.get(key);
+  }
+
+  /** Returns the keys of a map or the elements of a set. */
+  TextTree<Boolean> keys(SharedKind kind, String collection) {
+    TextTable<Value> table = tables(kind).get(collection);
+    return table == null ? TextTree.empty() : table.keys();
+  }
+
+  long counterValue(String name) {
+    CounterTotal counter = counters.get(name);
+    return counter == null ? 0 : counter.value();
   }
 
   /** Returns the names of all collections of a kind that have an entry. */
-  SortedSet<String> names(SharedKind kind) {
-    SortedSet<String> names = new TreeSet<>();
-    String start = SharedKey.prefix(kind, "");
-    start = start.substring(0, start.length() - 1);
-    String id = values.ceilingKey(start);
-    while (id != null && id.startsWith(start)) {
-      String name = id.substring(start.length(), id.indexOf(start.charAt(0), start.length()));
-      names.add(name);
-      id = values.ceilingKey(start + name + AFTER_NAME);
-    }
-    return names;
+  TextTree<Boolean> names(SharedKind kind) {
+    return kind == SharedKind.COUNTER ? counters.keys() : tables(kind).keys();
+  }
+
+  TextTree<Value.Dictionary> entries(OverlayKind kind) {
+    return overlay.entries(kind);
+  }
+
+  OverlaySnapshot snapshot() {
+    return overlay.snapshot();
   }
 }

@@ -1,0 +1,18 @@
+package dev.starling.swarm;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A part of a collection, selected by a {@link PageQuery}. Successive pages contain each key that
+ * exists all the time exactly once, whatever else is added or removed meanwhile.
+ *
+ * @param items in the order of their keys as text
+ * @param next selects the following page; empty if this is the last one. The number of items does
+ *     not tell whether there are more
+ */
+public record Page<T>(List<T> items, Optional<PageQuery> next) {
+  public Page {
+    items = List.copyOf(items);
+  }
+}
