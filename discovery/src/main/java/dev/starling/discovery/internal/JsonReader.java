@@ -99,6 +99,14 @@ public final class JsonReader {
     return texts;
   }
 
+  /** Returns an integer of 32 bits, or {@code absent} if the value is anything else. */
+  public int integer(int absent) {
+    return parser.currentToken() == JsonToken.VALUE_NUMBER_INT
+            && parser.getNumberType() == JsonParser.NumberType.INT
+        ? parser.getIntValue()
+        : absent;
+  }
+
   /** Returns a boolean, or {@code absent} if the value has another type. */
   public boolean bool(boolean absent) {
     return switch (parser.currentToken()) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,11 +93,13 @@ public final class Kubernetes implements DiscoveryStrategy {
   }
 
   private URI server() throws DiscoveryException {
-    if (apiServer != null) {
-      return apiServer;
-    }
-    String host = System.getenv("KUBERNETES_SERVICE_HOST");
-    String port = System.getenv("KUBERNETES_SERVICE_PORT");
+    return apiServer != null ? apiServer : server(System.getenv());
+  }
+
+  /** Returns the API server that the environment of a pod names. */
+  static URI server(Map<String, String> environment) throws DiscoveryException {
+    String host = environment.get("KUBERNETES_SERVICE_HOST");
+    String port = environment.get("KUBERNETES_SERVICE_PORT");
     if (host == null || port == null) {
       throw new DiscoveryException(
           "KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set: this process does not"

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists objects of the Kubernetes API page by page, with the credentials of the pod's service
- * account. Not safe for use by multiple threads.
+ * Sends requests to the Kubernetes API, and lists objects page by page, with the credentials of the
+ * pod's service account. Thread-safe.
  */
 final class KubernetesClient {
   /** Maximum number of objects per page. A pod takes about 10 KB. */
@@ -98,24 +98,31 @@ final class KubernetesClient {
 
   private byte[] get(URI uri, long deadlineNanos, Duration limit)
       throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(uri)
-            .header("Authorization", "Bearer " + account.token())
-            .header("Accept", "application/json")
-            .build();
+    HttpResponse<byte[]> response =
+        send(HttpRequest.newBuilder(uri), MAX_PAGE_BYTES, deadlineNanos, limit);
+    if (response.statusCode() != OK) {
+      String resource = uri.getPath().substring(uri.getPath().lastIndexOf('/') + 1);
+      throw refusal(response, "list " + resource);
+    }
+    return response.body();
+  }
+
+  /**
+   * Sends a request with the present token, and returns the response whatever its status is.
+   *
+   * @param limit the timeout from which the deadline was computed, for the error message
+   * @throws IOException if there is no complete response of at most {@code maxBytes} in time
+   */
+  HttpResponse<byte[]> send(
+      HttpRequest.Builder request, int maxBytes, long deadlineNanos, Duration limit)
+      throws IOException, InterruptedException {
+    request
+        .header("Authorization", "Bearer " + account.token())
+        .header("Accept", "application/json");
     CompletableFuture<HttpResponse<byte[]>> answer =
-        client().sendAsync(request, response -> new BoundedBody(MAX_PAGE_BYTES));
+        client().sendAsync(request.build(), response -> new BoundedBody(maxBytes));
     try {
-      HttpResponse<byte[]> response =
-          answer.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-      if (response.statusCode() != OK) {
-        throw new IOException(
-            "the API server answers "
-                + response.statusCode()
-                + reason(response.body())
-                + hint(response.statusCode(), uri));
-      }
-      return response.body();
+      return answer.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       throw new IOException(
           "the API server at " + server + " took longer than " + limit.toMillis() + " ms", e);
@@ -128,7 +135,7 @@ final class KubernetesClient {
   }
 
   /** Returns the HTTP client. Creates a new one if the CA certificates have changed. */
-  private HttpClient client() throws IOException {
+  private synchronized HttpClient client() throws IOException {
     byte[] current = account.caCertificates();
     HttpClient made = client;
     if (made == null || !Arrays.equals(current, authorities)) {
@@ -144,11 +151,21 @@ final class KubernetesClient {
     return made;
   }
 
-  private static String hint(int status, URI uri) {
-    String resource = uri.getPath().substring(uri.getPath().lastIndexOf('/') + 1);
+  /**
+   * Describes an error response in one line.
+   *
+   * @param permission what a Role must allow, such as {@code list pods}
+   */
+  static IOException refusal(HttpResponse<byte[]> response, String permission) {
+    int status = response.statusCode();
+    return new IOException(
+        "the API server answers " + status + reason(response.body()) + hint(status, permission));
+  }
+
+  private static String hint(int status, String permission) {
     return switch (status) {
       case 401 -> "; is the token of the service account one of this cluster?";
-      case 403 -> "; allow the service account of this pod to list " + resource + ", by a Role";
+      case 403 -> "; allow the service account of this pod to " + permission + ", by a Role";
       default -> "";
     };
   }

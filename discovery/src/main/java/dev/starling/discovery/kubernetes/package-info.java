@@ -1,2 +1,2 @@
-/** Discovery of Kubernetes pods. */
+/** Discovery of Kubernetes pods, and the commander's lease in the Kubernetes API. */
 package dev.starling.discovery.kubernetes;
