@@ -214,6 +214,7 @@ final class CoreLoop implements CoreAccess {
     Now now = now();
     guard(() -> core.handle(now, input));
     guard(() -> snapshots.updateUrgent(now));
+    guard(() -> shared.afterInput(core, now));
   }
 
   /** Runs a step. If it throws, even an error, the following steps still run. */

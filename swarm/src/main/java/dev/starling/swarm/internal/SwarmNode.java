@@ -15,6 +15,8 @@ import dev.starling.swarm.Comms;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Overlay;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.SharedCounter;
@@ -173,6 +175,16 @@ public final class SwarmNode implements Swarm {
   }
 
   @Override
+  public Page<String> names(SharedKind kind, PageQuery query) {
+    return views.shared.names(kind, query);
+  }
+
+  @Override
+  public int count(SharedKind kind) {
+    return views.shared.count(kind);
+  }
+
+  @Override
   public Comms comms() {
     return views.comms;
   }
@@ -286,6 +298,7 @@ public final class SwarmNode implements Swarm {
     if (parts.disk != null) {
       parts.disk.close();
     }
+    loop.shared().close();
     views.events.close();
     parts.beamViews.events.close();
     parts.executor.close();
