@@ -28,10 +28,12 @@ import dev.starling.core.view.PartialView;
 import dev.starling.core.view.Protocols;
 import dev.starling.crdt.Replica;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +77,7 @@ public final class SwarmCore implements Timed {
   private final OwnIncarnation incarnation;
   private final SessionManager sessions;
   private final JournalStatus storage;
+  private final WriteMajority majority;
 
   /**
    * Everything with timers, in the order in which it advances. Only the topology is missing, which
@@ -126,6 +129,7 @@ public final class SwarmCore implements Timed {
     this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects());
     this.connector = new Connector(self, random, new ConnectorEffects(transport, events, problems));
     this.durability = new Durability(journal, this::image);
+    this.majority = new WriteMajority(self, config.topology().quorum(), monitor.members());
     this.overlay =
         new TacticalOverlay(
             config.overlay(),
@@ -186,6 +190,7 @@ public final class SwarmCore implements Timed {
     }
     for (SwarmEvent event = monitorEvents.poll(); event != null; event = monitorEvents.poll()) {
       topology.handleEvent(now, event);
+      majority.handleEvent(now, event, sessions.rights());
       if (event instanceof SwarmEvent.StatusChange change) {
         comms.handleReachabilityChanged(now, change.node());
       } else if (event instanceof SwarmEvent.NodeDown down) {
@@ -193,6 +198,7 @@ public final class SwarmCore implements Timed {
       }
     }
     topology.advance(now);
+    overlay.settle(now);
     memoryWarning.update(now, overlay.memory());
   }
 
@@ -283,6 +289,11 @@ public final class SwarmCore implements Timed {
     return incarnation.micros();
   }
 
+  /** Returns the voters of a swarm with a fixed number of them; otherwise none. */
+  private Collection<String> voterNames() {
+    return List.of();
+  }
+
   /** Returns the complete state that the journal contains. */
   private StateJournal.Image image() {
     return new StateJournal.Image(incarnation.micros(), vote, overlay.staged());
@@ -371,6 +382,26 @@ public final class SwarmCore implements Timed {
     }
 
     @Override
+    public boolean isMajority(Now now, Predicate<String> has) {
+      return majority.isReached(voterNames(), has);
+    }
+
+    @Override
+    public boolean isEveryMember(Now now, Predicate<String> has) {
+      return monitor.members().snapshot(now).stream()
+          .allMatch(
+              member ->
+                  member.kind() != PeerKind.STARLING
+                      || member.status() == NodeStatus.DOWN
+                      || has.test(member.node()));
+    }
+
+    @Override
+    public void memberConnected(Now now, String node) {
+      majority.handleMember(now, node, sessions.rights());
+    }
+
+    @Override
     public boolean isMemberDown(Now now) {
       return monitor.members().snapshot(now).stream()
           .anyMatch(
@@ -417,6 +448,7 @@ public final class SwarmCore implements Timed {
     @Override
     public boolean needsAllMembers() {
       return connectsToAll
+          || overlay.awaitsManyAcks()
           || topology.votes()
           || (overlay.awaitsConfirmations() && topology.commands());
     }

@@ -168,8 +168,13 @@ public sealed interface OverlayMessage extends Message {
    *
    * @param goOn false if the sender of this message is receiving state from another member; it will
    *     send its {@link State} when it is ready for more
+   * @param dropped true if they were not applied, because their sender has no right to write
    */
-  record Ack(long number, boolean goOn) implements OverlayMessage {
+  record Ack(long number, boolean goOn, boolean dropped) implements OverlayMessage {
+    public Ack(long number, boolean goOn) {
+      this(number, goOn, false);
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.count("seq", number);

@@ -6,6 +6,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,7 @@ final class DeltaSender {
   void handleAck(Now now, SyncPeer peer, OverlayMessage.Ack ack) {
     if (ack.number() > peer.acknowledged && ack.number() <= peer.number) {
       peer.acknowledged = ack.number();
+      peer.answered(ack.number(), !ack.dropped());
       peer.recentAcks.count(now);
       peer.waits |= !ack.goOn();
       sendTo(now, peer);
@@ -81,6 +83,8 @@ final class DeltaSender {
       peer.acknowledged = Math.max(peer.acknowledged, nack.number());
       peer.restarted = peer.number;
       peer.expectedVector = nack.vector();
+      peer.answered(nack.number(), false);
+      peer.confirmedVector = peer.confirmedVector.join(nack.vector());
       peer.wantsAll = true;
       sendTo(now, peer);
     }
@@ -105,6 +109,35 @@ final class DeltaSender {
         if (pending.add(peer)) {
           pump(now, peer);
         }
+      }
+    }
+  }
+
+  /**
+   * Sends the writes of this node without a pause.
+   *
+   * @param toAll whether members that usually receive them through others get them directly, too
+   */
+  void hurryOwnWrites(Now now, boolean toAll) {
+    long written = replica.vector().get(replica.self());
+    for (String node : toAll ? peers.keySet() : fanout.targets(replica.node())) {
+      SyncPeer peer = peers.get(node);
+      if (peer != null && !peer.urgent && peer.expectedVector.get(replica.self()) < written) {
+        peer.urgent = true;
+        sendTo(now, peer);
+      }
+    }
+  }
+
+  /**
+   * Sends all that they lack to the members that lack a part of {@code wanted}, without a pause.
+   */
+  void hurryAll(Now now, VersionVector wanted) {
+    for (SyncPeer peer : peers.values()) {
+      if (peer.known && !peer.waits && !peer.expectedVector.covers(wanted)) {
+        peer.urgent = true;
+        peer.wantsAll = true;
+        sendTo(now, peer);
       }
     }
   }
@@ -143,6 +176,7 @@ final class DeltaSender {
       peer.unsentChanges = 0;
       peer.hasMore = false;
       peer.wantsAll = false;
+      peer.urgent = false;
       pending.remove(peer);
     } else if (!peer.known || peer.waits) {
       pending.remove(peer);
@@ -163,7 +197,10 @@ final class DeltaSender {
         replica.records.lacking(
             replica.vector(),
             peer.expectedVector,
-            origin -> peer.wantsAll || origins.test(origin.node()),
+            origin ->
+                peer.wantsAll
+                    || origins.test(origin.node())
+                    || (peer.urgent && origin.node().equals(replica.node())),
             MAX_BATCH_BYTES);
     if (batch.behind()) {
       peer.waits = true;
@@ -173,13 +210,14 @@ final class DeltaSender {
     Delta<OverlayKey, Value.Dictionary> delta = batch.delta();
     peer.hasMore = batch.more();
     peer.wantsAll &= batch.more();
+    peer.urgent &= batch.more();
     if (delta == null) {
       return false;
     }
     peer.expect(delta, replica.vector());
     flow.sent(now, peer, changes);
     sendLives(peer.node, replica.expiry.lives(now, delta));
-    effects.send(peer.node, new OverlayMessage.Changes(++peer.number, batch.more(), delta));
+    effects.send(peer.node, new OverlayMessage.Changes(peer.numberFor(delta), batch.more(), delta));
     return true;
   }
 

@@ -57,10 +57,11 @@ final class FlowControl {
       return 0;
     }
     long sinceNanos = now.nanos() - peer.sentNanos;
-    if (peer.number - peer.acknowledged >= window(now, peer) || (peer.slow && !peer.hasMore)) {
+    if (peer.number - peer.acknowledged >= window(now, peer)
+        || (peer.slow && !peer.hasMore && !peer.urgent)) {
       return syncNanos - sinceNanos;
     }
-    if (peer.hasMore || peer.unsentChanges >= MANY_CHANGES) {
+    if (peer.hasMore || peer.urgent || peer.unsentChanges >= MANY_CHANGES) {
       return 0;
     }
     boolean merges = isBusy(now) && peer.singleChanges < MAX_FAILED_MERGES;

@@ -316,6 +316,53 @@ final class OverlayReplica {
   }
 
   /**
+   * Merges a store from a backup.
+   *
+   * @throws OverlayException if it is too large, or if the merge would lose changes of this swarm
+   */
+  void mergeSaved(Now now, CausalStore<OverlayKey, Value.Dictionary> saved) {
+    VersionVector theirs = saved.vector();
+    if (theirs.get(self) > store.vector().get(self)) {
+      throw endsTooEarly(self);
+    }
+    // Behind a retirement, a write that the backup never saw looks like one that it has removed.
+    if (!store.vector().coversRetired(theirs)) {
+      store.forEachDifference(
+          saved,
+          key -> {
+            for (Write<OverlayKey, Value.Dictionary> write : store.writes(key)) {
+              Replica writer = write.dot().replica();
+              if (theirs.get(writer) == VersionVector.ALL
+                  && store.vector().get(writer) != VersionVector.ALL
+                  && saved.writes(key).stream()
+                      .noneMatch(other -> other.dot().equals(write.dot()))) {
+                throw endsTooEarly(writer);
+              }
+            }
+          });
+    }
+    try {
+      merge(now, saved);
+    } catch (StoreLimits.NoMemoryException e) {
+      throw new OverlayException(
+          OverlayException.Reason.FULL,
+          limits.memory().describe(store.heapBytes())
+              + ", but the backup takes "
+              + saved.heapBytes()
+              + " bytes; start the nodes with more store-memory");
+    }
+  }
+
+  private static OverlayException endsTooEarly(Replica writer) {
+    return new OverlayException(
+        OverlayException.Reason.BAD_VALUE,
+        "the backup comes from a later process named "
+            + writer.node()
+            + " than the one that has written here, and would"
+            + " erase these writes; restore it into a new swarm, or restore only its values");
+  }
+
+  /**
    * Journals writes that the merge removed although the other member may never have seen them. That
    * member has retired an incarnation, so it no longer knows single changes of it. A write of that
    * incarnation that it lacks was usually removed there. But if the last member that knew the write

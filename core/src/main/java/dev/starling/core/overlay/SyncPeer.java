@@ -2,11 +2,20 @@ package dev.starling.core.overlay;
 
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.VersionVector;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /** The state of synchronization with one connected member. */
 final class SyncPeer {
   /** Minimum time between two pulls of a store because of undecodable messages. */
   private static final long PULL_AGAIN_NANOS = 10_000_000_000L;
+
+  /** Older deltas are confirmed by a later one, or by the next version vector of the member. */
+  private static final int MAX_UNACKNOWLEDGED = 2_048;
+
+  private record Sent(long number, List<Delta.Span> spans) {}
 
   final String node;
 
@@ -15,6 +24,17 @@ final class SyncPeer {
 
   /** What it will have seen once all sent messages have arrived. */
   VersionVector expectedVector = VersionVector.EMPTY;
+
+  /** What it has for certain: its states, its deltas, and the deltas that it has acknowledged. */
+  VersionVector confirmedVector = VersionVector.EMPTY;
+
+  /** Its first version vector on this connection; null before it, and once this node covers it. */
+  @Nullable VersionVector firstVector;
+
+  /** Whether somebody waits until it has the changes, so that they are sent without a pause. */
+  boolean urgent;
+
+  private final Queue<Sent> unacknowledged = new ArrayDeque<>(2);
 
   /** The version vector of this node that was last sent to it. */
   VersionVector sentVector = VersionVector.EMPTY;
@@ -117,6 +137,32 @@ final class SyncPeer {
     // Comparing a vector with itself takes no time, however long it is.
     if (expectedVector.equals(ours)) {
       expectedVector = ours;
+    }
+  }
+
+  /** Returns the number of the next message with changes, and remembers what it contains. */
+  long numberFor(Delta<?, ?> delta) {
+    if (unacknowledged.size() == MAX_UNACKNOWLEDGED) {
+      unacknowledged.remove();
+    }
+    unacknowledged.add(new Sent(++number, delta.spans()));
+    return number;
+  }
+
+  /** The member has answered the message with that number. Earlier ones may have been refused. */
+  void answered(long answer, boolean applied) {
+    while (!unacknowledged.isEmpty() && unacknowledged.element().number() <= answer) {
+      Sent sent = unacknowledged.remove();
+      if (applied && sent.number() == answer) {
+        confirm(sent.spans());
+      }
+    }
+  }
+
+  /** The member has these changes, and so all earlier ones of their replicas. */
+  void confirm(List<Delta.Span> spans) {
+    for (Delta.Span span : spans) {
+      confirmedVector = confirmedVector.with(span.replica(), span.upTo());
     }
   }
 }

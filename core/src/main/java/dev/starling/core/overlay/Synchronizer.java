@@ -95,6 +95,51 @@ final class Synchronizer {
                         && peer.expectedVector.get(replica.self()) >= written);
   }
 
+  /** Returns the names of the connected members. */
+  Set<String> members() {
+    return peers.keySet();
+  }
+
+  /** See {@link TacticalOverlay#hasDataOf}. */
+  boolean hasDataOf(String member) {
+    SyncPeer peer = peers.get(member);
+    if (peer == null || !peer.known) {
+      return false;
+    }
+    if (peer.firstVector != null && replica.vector().covers(peer.firstVector)) {
+      peer.firstVector = null;
+    }
+    return peer.firstVector == null;
+  }
+
+  /** Returns whether a connected member has confirmed the changes of a replica up to a counter. */
+  boolean hasConfirmed(String member, Replica writer, long counter) {
+    SyncPeer peer = peers.get(member);
+    return peer != null && peer.known && peer.confirmedVector.get(writer) >= counter;
+  }
+
+  /** Returns whether a connected member has confirmed all changes of a vector. */
+  boolean hasConfirmed(String member, VersionVector changes) {
+    SyncPeer peer = peers.get(member);
+    return peer != null && peer.known && peer.confirmedVector.covers(changes);
+  }
+
+  /** See {@link DeltaSender#hurryOwnWrites}. */
+  void hurryOwnWrites(Now now, boolean toAll) {
+    deltas.hurryOwnWrites(now, toAll);
+  }
+
+  /** See {@link DeltaSender#hurryAll}. */
+  void hurryAll(Now now, VersionVector wanted) {
+    deltas.hurryAll(now, wanted);
+  }
+
+  /** This node has merged a store that did not come from a member. */
+  void handleMerged(Now now) {
+    deltas.hurryAll(now, replica.vector());
+    changed(now);
+  }
+
   /** Deltas rejected because a causal predecessor was missing. */
   long nacks() {
     return nacks;
@@ -202,7 +247,7 @@ final class Synchronizer {
     SyncPeer peer = peers.get(from);
     if (peer != null) {
       peer.expect(changes.delta(), replica.vector());
-      effects.send(from, new OverlayMessage.Ack(changes.number(), true));
+      effects.send(from, new OverlayMessage.Ack(changes.number(), true, true));
     }
   }
 
@@ -289,6 +334,7 @@ final class Synchronizer {
     Delta<OverlayKey, Value.Dictionary> delta = changes.delta();
     VersionVector before = replica.vector();
     peer.expect(delta, before);
+    peer.confirm(delta.spans());
     if (!replica.receive(now, delta)) {
       nacks++;
       effects.send(peer.node, new OverlayMessage.Nack(changes.number(), replica.vector()));
@@ -317,6 +363,10 @@ final class Synchronizer {
     VersionVector heardBefore = peer.known ? peer.theirVector : null;
     peer.theirVector = state.full() ? theirs : peer.theirVector.join(theirs);
     peer.theirVectorNanos = now.nanos();
+    peer.confirmedVector = peer.theirVector.join(peer.confirmedVector);
+    if (!peer.known) {
+      peer.firstVector = peer.theirVector;
+    }
     if (heardBefore != null && mayWrite) {
       adopt(now, heardBefore, theirs);
     }

@@ -1,5 +1,6 @@
 package dev.starling.core.overlay;
 
+import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
@@ -15,6 +16,8 @@ import dev.starling.core.port.Timed;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -22,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +48,11 @@ public final class TacticalOverlay implements Timed {
   private final OverlayReplica replica;
   private final Synchronizer synchronizer;
   private final OwnShares shares;
+  private final AwaitedAcks acks;
+  private final Effects effects;
+
+  /** What other members must have before this node leaves; null until it begins to leave. */
+  private @Nullable VersionVector handover;
 
   /** Whether the expiry of stored entries is known. */
   private boolean started;
@@ -57,6 +66,19 @@ public final class TacticalOverlay implements Timed {
     default boolean areMembersComplete(Now now) {
       return false;
     }
+
+    /** Returns whether this node and the members that {@code has} accepts are a majority. */
+    default boolean isMajority(Now now, Predicate<String> has) {
+      return false;
+    }
+
+    /** Returns whether {@code has} accepts every Starling member that is not down. */
+    default boolean isEveryMember(Now now, Predicate<String> has) {
+      return false;
+    }
+
+    /** A connected node has turned out to be a Starling node that shares the state. */
+    default void memberConnected(Now now, String node) {}
 
     /** Returns whether a Starling member is down. */
     default boolean isMemberDown(Now now) {
@@ -117,6 +139,8 @@ public final class TacticalOverlay implements Timed {
         new OverlayReplica(config, limits, self, kept, durability, expiry, effects::emit);
     this.shares = new OwnShares(replica);
     this.synchronizer = new Synchronizer(config, replica, random, effects);
+    this.acks = new AwaitedAcks(replica, synchronizer, effects);
+    this.effects = effects;
   }
 
   /**
@@ -209,6 +233,75 @@ public final class TacticalOverlay implements Timed {
     write(now, share, counted, outcome);
   }
 
+  /**
+   * Waits until enough nodes have all writes that this node has made so far, including those that
+   * are not on its disk yet. These writes are sent without the usual pause.
+   */
+  public void awaitAck(Now now, Ack ack, Duration timeout, AckCallback outcome) {
+    acks.add(now, ack, timeout, outcome);
+  }
+
+  /**
+   * Returns whether a write waits for more than one other node, so that all should be connected.
+   */
+  public boolean awaitsManyAcks() {
+    return acks.needsManyMembers();
+  }
+
+  /**
+   * Merges a store from a backup, like the store of a member. Changes that this node already knows
+   * have no effect, so merging twice is the same as merging once. The result is visible at once,
+   * and {@code outcome} is called when it is on disk.
+   *
+   * @throws OverlayException if the store is not accepted; nothing is changed then
+   */
+  public void merge(
+      Now now, CausalStore<OverlayKey, Value.Dictionary> saved, WriteCallback outcome) {
+    String refusal = durability.refusal(now);
+    if (refusal != null) {
+      throw notKept(refusal);
+    }
+    replica.mergeSaved(now, saved);
+    synchronizer.handleMerged(now);
+    durability.store(now, new StateJournal.Changes(List.of()), new Write(List.of(), outcome));
+  }
+
+  /**
+   * Returns whether this node has everything that a connected member had when it connected. The
+   * result stays true until the connection ends.
+   */
+  public boolean hasDataOf(String member) {
+    return synchronizer.hasDataOf(member);
+  }
+
+  /**
+   * This node begins to leave. Marks what it has now, and sends it to every member that lacks a
+   * part of it. A later call moves the mark.
+   */
+  public void markForHandover(Now now) {
+    handover = replica.staged().vector();
+    settle(now);
+  }
+
+  /**
+   * Returns whether a connected member has confirmed everything up to the {@linkplain
+   * #markForHandover mark}, or everything that this node has. False for a member without the right
+   * to write, from which no other node would accept the data.
+   */
+  public boolean isDataHeldBy(String member) {
+    return effects.mayWrite(member)
+        && ((handover != null && synchronizer.hasConfirmed(member, handover))
+            || synchronizer.hasConfirmed(member, replica.staged().vector()));
+  }
+
+  /** Serves those who wait for other nodes. Must be called at the end of each input. */
+  public void settle(Now now) {
+    acks.settle(now);
+    if (handover != null) {
+      synchronizer.hurryAll(now, handover);
+    }
+  }
+
   /** Removes what has expired. */
   private void removeExpired(Now now) {
     if (!started) {
@@ -282,6 +375,7 @@ public final class TacticalOverlay implements Timed {
     public void refused(Now now, String why) {
       replica.unstage();
       outcome.refused(notKept(why));
+      acks.handleUnstaged();
     }
   }
 
@@ -297,6 +391,7 @@ public final class TacticalOverlay implements Timed {
 
   /** A member that supports shared state is connected. */
   public void handleConnected(Now now, String node) {
+    effects.memberConnected(now, node);
     synchronizer.handleConnected(now, node);
   }
 
@@ -349,6 +444,7 @@ public final class TacticalOverlay implements Timed {
     if (!moved.isEmpty() && durability.refusal(now) == null) {
       write(now, moved, true, WriteCallback.IGNORED);
     }
+    acks.handleRepeated();
     synchronizer.handleWritten(now, 1);
   }
 
@@ -382,17 +478,20 @@ public final class TacticalOverlay implements Timed {
   /** Sends all remaining changes to the members, since this node leaves. */
   public void handleLeave(Now now) {
     synchronizer.handleLeave(now);
+    acks.handleLeave(now);
   }
 
   @Override
   public void advance(Now now) {
     removeExpired(now);
     synchronizer.advance(now);
+    acks.advance(now);
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    return Math.min(synchronizer.untilNextNanos(now), expiry.untilNextNanos(now));
+    long until = Math.min(synchronizer.untilNextNanos(now), expiry.untilNextNanos(now));
+    return Math.min(until, acks.untilNextNanos(now));
   }
 
   /**

@@ -96,8 +96,15 @@ final class OverlayCodec {
               (ack, out) -> {
                 out.put("seq", ack.number());
                 out.put("go_on", ack.goOn());
+                if (ack.dropped()) {
+                  out.put("dropped", true);
+                }
               },
-              in -> new OverlayMessage.Ack(in.integer("seq"), in.bool("go_on"))),
+              in ->
+                  new OverlayMessage.Ack(
+                      in.integer("seq"),
+                      in.bool("go_on"),
+                      in.get("dropped") != null && in.bool("dropped"))),
           MessageType.of(
               OverlayMessage.Nack.class,
               "overlay_nack",

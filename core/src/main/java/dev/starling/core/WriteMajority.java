@@ -1,0 +1,95 @@
+package dev.starling.core;
+
+import dev.starling.core.api.DownReason;
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.monitor.Membership;
+import dev.starling.core.port.Now;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides which nodes are a majority for a write, see {@link Ack#MAJORITY}.
+ *
+ * <p>Without voters, the list of members is not the size of the swarm: it also has the instances
+ * that crashed and were replaced. The size is the most members that were healthy at one time. A
+ * partition does not lower it, and neither does a replacement raise it.
+ */
+final class WriteMajority {
+  private final String self;
+  private final Quorum quorum;
+  private final Membership members;
+
+  /** The healthy Starling members that have the right to write. */
+  private final Set<String> healthy = new HashSet<>();
+
+  /** The same, including those that are suspect or down. */
+  private final Set<String> listed = new HashSet<>();
+
+  /** The size of the swarm without this node. */
+  private int others;
+
+  WriteMajority(String self, Quorum quorum, Membership members) {
+    this.self = self;
+    this.quorum = quorum;
+    this.members = members;
+  }
+
+  /** Follows an event of the monitor. */
+  void handleEvent(Now now, SwarmEvent event, Rights rights) {
+    if (event instanceof SwarmEvent.StatusChange change) {
+      handleMember(now, change.node(), rights);
+    } else if (event instanceof SwarmEvent.NodeDown down && down.reason() == DownReason.LEFT) {
+      others -= listed.remove(down.node()) ? 1 : 0;
+    } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
+      listed.remove(forgotten.node());
+    }
+    others = Math.max(healthy.size(), Math.min(others, listed.size()));
+  }
+
+  /** The status, the kind or the rights of a member may have changed. */
+  void handleMember(Now now, String node, Rights rights) {
+    NodeHealth member = members.health(now, node);
+    healthy.remove(node);
+    if (member == null) {
+      return;
+    }
+    if (member.kind() != PeerKind.STARLING || !rights.allows(node, Right.WRITE)) {
+      listed.remove(node);
+      return;
+    }
+    listed.add(node);
+    if (member.status() == NodeStatus.HEALTHY) {
+      healthy.add(node);
+      others = Math.max(others, healthy.size());
+    }
+  }
+
+  /**
+   * Returns whether this node and the members that {@code has} accepts are a majority.
+   *
+   * @param voters the voters of a swarm with {@link Quorum#majorityOf}; empty before it has any
+   */
+  boolean isReached(Collection<String> voters, Predicate<String> has) {
+    if (voters.isEmpty()) {
+      return 1 + count(listed, has) >= Math.max(quorum.size(), (others + 1) / 2 + 1);
+    }
+    int copies = count(voters, node -> node.equals(self) || has.test(node));
+    return 2 * copies > voters.size() && (copies > 1 || quorum.size() == 1);
+  }
+
+  private static int count(Collection<String> nodes, Predicate<String> condition) {
+    int count = 0;
+    for (String node : nodes) {
+      count += condition.test(node) ? 1 : 0;
+    }
+    return count;
+  }
+}

@@ -1,0 +1,30 @@
+package dev.starling.core.api;
+
+/**
+ * How many nodes must have a write before it completes. A write takes effect on its own node at
+ * once, whatever is chosen here. If too few nodes confirm it in time, it fails with {@link
+ * OutcomeUnknownException}.
+ *
+ * <p>Another node confirms a write when it has applied it in memory. If it has a data directory, it
+ * stores the write right afterwards.
+ */
+public enum Ack {
+  /** This node has the write, on its disk if it has a data directory. */
+  LOCAL,
+
+  /** This node and one other node have the write. It survives the loss of any one node. */
+  ONE,
+
+  /**
+   * This node and a majority have the write. It survives the loss of any minority.
+   *
+   * <p>With {@link Quorum#majorityOf}, this is a majority of the voters. Otherwise it is a majority
+   * of the most members that this node has seen healthy at one time, less those that have left or
+   * were forgotten, and at least {@link Quorum#size} nodes. Without a quorum, a node that knows no
+   * other member is a majority by itself.
+   */
+  MAJORITY,
+
+  /** The same as {@link #MAJORITY}, and every Starling member that is not down has the write. */
+  ALL
+}

@@ -1,0 +1,203 @@
+package dev.starling.core.overlay;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** The callers that wait until other nodes have the writes of this one. */
+final class AwaitedAcks {
+  static final int MAX_WAITING = 65_536;
+
+  private static final Duration LONGEST = Duration.ofDays(365);
+
+  private static final class Waiter {
+    final long number;
+    final Ack ack;
+    final Duration timeout;
+    final long deadlineNanos;
+    final AckCallback callback;
+
+    /** The last awaited change is that of this replica with this counter. */
+    Replica replica;
+
+    long counter;
+
+    Waiter(long number, Now now, Ack ack, Duration timeout, Dot next, AckCallback callback) {
+      this.number = number;
+      this.ack = ack;
+      this.timeout = timeout;
+      this.deadlineNanos = now.nanos() + timeout.toNanos();
+      this.callback = callback;
+      awaitAllBefore(next);
+    }
+
+    void awaitAllBefore(Dot next) {
+      replica = next.replica();
+      counter = next.counter() - 1;
+    }
+  }
+
+  private final OverlayReplica replica;
+  private final Synchronizer synchronizer;
+  private final TacticalOverlay.Effects effects;
+
+  /** In the order of the calls. A later one never completes before an earlier one. */
+  private final Map<Ack, Set<Waiter>> byAck = new EnumMap<>(Ack.class);
+
+  private final NavigableSet<Waiter> byDeadline = new TreeSet<>(AwaitedAcks::compare);
+  private long calls;
+  private boolean left;
+
+  AwaitedAcks(OverlayReplica replica, Synchronizer synchronizer, TacticalOverlay.Effects effects) {
+    this.replica = replica;
+    this.synchronizer = synchronizer;
+    this.effects = effects;
+  }
+
+  private static int compare(Waiter a, Waiter b) {
+    int order = Long.signum(a.deadlineNanos - b.deadlineNanos);
+    return order != 0 ? order : Long.compare(a.number, b.number);
+  }
+
+  void add(Now now, Ack ack, Duration timeout, AckCallback callback) {
+    if (left) {
+      callback.unknown(unknown("this node has left the swarm"));
+    } else if (byDeadline.size() >= MAX_WAITING) {
+      callback.unknown(unknown(MAX_WAITING + " other writes already wait for acknowledgements"));
+    } else {
+      Duration bounded = timeout.compareTo(LONGEST) > 0 ? LONGEST : timeout;
+      Waiter waiter = new Waiter(calls++, now, ack, bounded, nextDot(), callback);
+      byAck.computeIfAbsent(ack, none -> new LinkedHashSet<>()).add(waiter);
+      byDeadline.add(waiter);
+    }
+  }
+
+  private Dot nextDot() {
+    return replica.staged().next(replica.self());
+  }
+
+  /** Returns whether a caller waits for more than one other node. */
+  boolean needsManyMembers() {
+    return isAwaited(Ack.MAJORITY) || isAwaited(Ack.ALL);
+  }
+
+  private boolean isAwaited(Ack ack) {
+    return !byAck.getOrDefault(ack, Set.of()).isEmpty();
+  }
+
+  /** Completes the calls whose writes enough nodes have, and sends the writes of the others. */
+  void settle(Now now) {
+    if (byDeadline.isEmpty()) {
+      return;
+    }
+    List<Waiter> done = new ArrayList<>();
+    for (Set<Waiter> waiters : byAck.values()) {
+      for (Waiter waiter : waiters) {
+        if (!isAcknowledged(now, waiter)) {
+          break;
+        }
+        done.add(waiter);
+      }
+    }
+    done.forEach(this::remove);
+    if (needsManyMembers() || isAwaited(Ack.ONE)) {
+      synchronizer.hurryOwnWrites(now, needsManyMembers());
+    }
+    done.forEach(waiter -> waiter.callback.acknowledged());
+  }
+
+  private boolean isAcknowledged(Now now, Waiter waiter) {
+    if (replica.vector().get(waiter.replica) < waiter.counter) {
+      return false;
+    }
+    Predicate<String> has = node -> synchronizer.hasConfirmed(node, waiter.replica, waiter.counter);
+    // Nobody would accept the write from a member without the right to write.
+    Predicate<String> keeps = node -> has.test(node) && effects.mayWrite(node);
+    return switch (waiter.ack) {
+      case LOCAL -> true;
+      case ONE -> synchronizer.members().stream().anyMatch(keeps);
+      case MAJORITY -> effects.isMajority(now, keeps);
+      case ALL -> effects.isMajority(now, keeps) && effects.isEveryMember(now, has);
+    };
+  }
+
+  private void remove(Waiter waiter) {
+    byDeadline.remove(waiter);
+    Objects.requireNonNull(byAck.get(waiter.ack)).remove(waiter);
+  }
+
+  /** The awaited writes were repeated under another incarnation, and count only as such. */
+  void handleRepeated() {
+    byDeadline.forEach(waiter -> waiter.awaitAllBefore(nextDot()));
+  }
+
+  /** Pending writes were refused. Later calls must not wait behind calls that cannot complete. */
+  void handleUnstaged() {
+    for (Waiter waiter : List.copyOf(byDeadline)) {
+      if (replica.vector().get(waiter.replica) < waiter.counter) {
+        fail(waiter, "the disk of this node has failed");
+      }
+    }
+  }
+
+  void handleLeave(Now now) {
+    settle(now);
+    left = true;
+    List.copyOf(byDeadline).forEach(waiter -> fail(waiter, "this node has left the swarm"));
+  }
+
+  void advance(Now now) {
+    if (untilNextNanos(now) <= 0) {
+      settle(now);
+    }
+    while (untilNextNanos(now) <= 0) {
+      Waiter late = byDeadline.first();
+      fail(late, describe(late));
+    }
+  }
+
+  private String describe(Waiter late) {
+    String time = " within " + late.timeout.toMillis() + " ms";
+    if (replica.vector().get(late.replica) < late.counter) {
+      return "the disk of this node has not stored the write" + time;
+    }
+    long confirmed =
+        synchronizer.members().stream()
+            .filter(node -> synchronizer.hasConfirmed(node, late.replica, late.counter))
+            .count();
+    return confirmed
+        + " of "
+        + synchronizer.members().size()
+        + " connected members confirmed the write"
+        + time
+        + ", too few for "
+        + late.ack;
+  }
+
+  private void fail(Waiter waiter, String why) {
+    remove(waiter);
+    waiter.callback.unknown(unknown(why));
+  }
+
+  private static OutcomeUnknownException unknown(String why) {
+    return new OutcomeUnknownException(
+        "outcome unknown: " + why + "; the write may still reach all nodes");
+  }
+
+  long untilNextNanos(Now now) {
+    return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadlineNanos - now.nanos();
+  }
+}

@@ -1,0 +1,201 @@
+package dev.starling.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.api.Value;
+import dev.starling.core.overlay.AckCallback;
+import dev.starling.core.overlay.CounterShare;
+import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.WriteCallback;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.CausalStore;
+import dev.starling.testkit.world.CoreInput;
+import dev.starling.testkit.world.World;
+import dev.starling.testkit.world.WorldSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated swarm, and the calls of a program that shares data in it. */
+final class DataWorld {
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** The result of a write that waits for other nodes. */
+  static final class Outcome implements AckCallback {
+    boolean acknowledged;
+    @Nullable String unknown;
+
+    @Override
+    public void acknowledged() {
+      acknowledged = true;
+    }
+
+    @Override
+    public void unknown(OutcomeUnknownException why) {
+      unknown = why.getMessage();
+    }
+
+    boolean isDone() {
+      return acknowledged || unknown != null;
+    }
+  }
+
+  final World world;
+
+  DataWorld(long seed, OverlayConfig overlay, Quorum quorum, boolean disks) {
+    world =
+        new World(
+            new WorldSettings(
+                seed,
+                true,
+                false,
+                overlay,
+                TopologyConfig.DEFAULT.withQuorum(quorum),
+                false,
+                disks,
+                List.of()));
+    world.setStaticHosts(List.of());
+  }
+
+  DataWorld(long seed) {
+    this(seed, OverlayConfig.DEFAULT, Quorum.ONE, false);
+  }
+
+  /** Starts a node that is told the names of all running ones. */
+  void start(String node) {
+    world.add(node);
+    world.start(node);
+    introduce(node);
+  }
+
+  void introduce(String node) {
+    for (String other : running()) {
+      if (!other.equals(node)) {
+        input(node, (core, now) -> core.connector().handleRequested(now, other));
+      }
+    }
+  }
+
+  /** Starts nodes, and waits until each has the data of all running ones. */
+  void join(String... nodes) {
+    for (String node : nodes) {
+      start(node);
+    }
+    awaitMesh();
+  }
+
+  void awaitMesh() {
+    await(
+        "a full mesh",
+        () ->
+            running().stream()
+                .allMatch(
+                    a -> running().stream().allMatch(b -> a.equals(b) || overlay(a).hasDataOf(b))));
+  }
+
+  /** Hands the data over to any member, and leaves. */
+  void leave(String node) {
+    input(node, (core, now) -> core.overlay().markForHandover(now));
+    await(
+        "the handover of " + node, () -> running().stream().anyMatch(overlay(node)::isDataHeldBy));
+    world.leave(node);
+  }
+
+  List<String> running() {
+    return world.nodes().stream().filter(node -> world.process(node) != null).toList();
+  }
+
+  void await(String what, BooleanSupplier condition) {
+    assertTrue(world.advanceUntil(condition, PATIENCE), what);
+  }
+
+  void awaitEqual() {
+    await("equal stores", () -> running().stream().map(this::store).distinct().count() == 1);
+  }
+
+  void input(String node, BiConsumer<SwarmCore, Now> action) {
+    world.requireProcess(node).input(CoreInput.of(CoreInput.Kind.WRITE, node), action);
+  }
+
+  TacticalOverlay overlay(String node) {
+    return world.requireProcess(node).core().overlay();
+  }
+
+  CausalStore<OverlayKey, Value.Dictionary> store(String node) {
+    return overlay(node).snapshot().store();
+  }
+
+  void put(String node, String id) {
+    input(
+        node, (core, now) -> core.overlay().put(now, OverlayKind.ENTITY, id, Value.map(Map.of())));
+  }
+
+  Outcome put(String node, String id, Ack ack, Duration timeout) {
+    Outcome outcome = new Outcome();
+    input(
+        node,
+        (core, now) -> {
+          core.overlay().put(now, OverlayKind.ENTITY, id, Value.map(Map.of()));
+          core.overlay().awaitAck(now, ack, timeout, outcome);
+        });
+    return outcome;
+  }
+
+  boolean has(String node, String id) {
+    return overlay(node).snapshot().entity(id) != null;
+  }
+
+  void count(String node, String counter, long amount) {
+    input(node, (core, now) -> core.overlay().count(now, counter, amount, WriteCallback.IGNORED));
+  }
+
+  /** Returns the shares of a counter that a node has. */
+  List<CounterShare> shares(String node, String counter) {
+    List<CounterShare> shares = new ArrayList<>();
+    String prefix = SharedKey.prefix(SharedKind.COUNTER, counter);
+    store(node)
+        .forEach(
+            write -> {
+              if (write.key().id().startsWith(prefix)) {
+                shares.add(CounterShare.of(store(node).writes(write.key())));
+              }
+            });
+    return shares;
+  }
+
+  long value(String node, String counter) {
+    return shares(node, counter).stream().mapToLong(CounterShare::total).sum();
+  }
+
+  void restore(String node, CausalStore<OverlayKey, Value.Dictionary> backup) {
+    input(node, (core, now) -> core.overlay().merge(now, backup, WriteCallback.IGNORED));
+  }
+
+  /** Cuts all links between these nodes and the others. */
+  void isolate(Collection<String> side) {
+    for (String other : running()) {
+      if (!side.contains(other)) {
+        side.forEach(node -> world.cut(node, other));
+      }
+    }
+  }
+
+  void heal() {
+    running().forEach(a -> running().forEach(b -> world.heal(a, b)));
+  }
+}
