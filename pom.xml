@@ -32,6 +32,7 @@
     <module>integrations/spring-boot-starter</module>
     <module>app</module>
     <module>beam-tests</module>
+    <module>compat-tests</module>
   </modules>
 
   <properties>
@@ -50,8 +51,10 @@
     <nullaway.version>0.13.8</nullaway.version>
     <playwright.version>1.61.0</playwright.version>
     <picocli.version>4.7.7</picocli.version>
+    <shedlock.version>7.5.0</shedlock.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
 
     <!-- The module lint runs Error Prone for most others. The rest set compiler.checks to errorprone.checks. -->
     <errorprone.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.starling -Xep:NullAway:ERROR</errorprone.checks>
@@ -75,8 +78,6 @@
     <test.forks>2</test.forks>
     <!-- A method that takes longer is interrupted and fails, so that it does not block the others. -->
     <test.timeout>10 m</test.timeout>
-    <!-- Many tests wait for real time, and a busy machine can stop for seconds. ./test lists what was repeated. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
   </properties>
 
   <dependencyManagement>
@@ -185,7 +186,7 @@
             <!-- The default contains the year of the build. -->
             <bottom>Apache License 2.0</bottom>
             <!-- Programs, tests and the library, which have no API, and the starter, which is not a Java module. -->
-            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
+            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-compat-tests,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
           </configuration>
         </plugin>
         <plugin>
@@ -353,6 +354,29 @@
                 <goals>
                   <goal>cmp</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Writes the class paths that lint/run needs. -->
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-classpath</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test.classpath</outputFile>
+                </configuration>
               </execution>
             </executions>
           </plugin>

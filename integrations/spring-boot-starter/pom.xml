@@ -15,8 +15,6 @@
 
   <properties>
     <compiler.checks>${errorprone.checks}</compiler.checks>
-    <shedlock.version>7.5.0</shedlock.version>
-    <spring-boot.version>4.1.3</spring-boot.version>
   </properties>
 
   <!-- Without the BOM of Spring Boot, which would also change the versions of Netty and JUnit. -->

@@ -1,0 +1,163 @@
+package dev.starling.compat;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.app.cli.Cli;
+import dev.starling.core.api.Token;
+import dev.starling.server.SwarmServer;
+import dev.starling.swarm.Fence;
+import dev.starling.swarm.StaleTokenException;
+import dev.starling.swarm.Swarm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Opens the files that earlier builds have written with {@code write-stored-data.sh}. Each folder
+ * is named after the commit of its build. Its {@code expected.json} holds that build's responses.
+ */
+class StoredDataTest {
+  private static final Path STORED = Path.of("src", "test", "resources", "stored");
+  private static final JsonMapper JSON = JsonMapper.shared();
+
+  @TempDir private Path folder;
+
+  @ParameterizedTest
+  @CsvSource({"c20cec6a, clean", "c20cec6a, killed", "df483cd7, clean", "df483cd7, killed"})
+  void aDataDirectoryOpensWholeAndAcceptsWrites(String build, String name) throws Exception {
+    Path directory = copy(build, name);
+    try (Nodes nodes = new Nodes()) {
+      SwarmServer node = nodes.start("a", settings -> settings.dataDirectory(directory));
+      assertEquals(expected(build), responses(build, node));
+      node.swarm().counter("hits").add(10).toCompletableFuture().get(1, TimeUnit.MINUTES);
+    }
+    try (Nodes nodes = new Nodes()) {
+      SwarmServer node = nodes.start("a", settings -> settings.dataDirectory(directory));
+      long hits = expected(build).at("/counters/hits").asLong(0);
+      assertEquals(hits + 10, node.swarm().counter("hits").value());
+      assertEquals(expected(build).get("overlay"), responses(build, node).get("overlay"));
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      String setAside = ".*(torn|damaged|superseded|stale|before-repair)-\\d+";
+      assertEquals(List.of(), files.filter(file -> file.toString().matches(setAside)).toList());
+    }
+  }
+
+  @Test
+  void theComparisonNoticesALostRecord() throws Exception {
+    Path directory = copy("df483cd7", "killed");
+    Path log = directory.resolve("log-2");
+    byte[] records = Files.readAllBytes(log);
+    Files.write(log, Arrays.copyOf(records, records.length / 2));
+    try (Nodes nodes = new Nodes()) {
+      SwarmServer node = nodes.start("a", settings -> settings.dataDirectory(directory));
+      assertNotEquals(expected("df483cd7"), responses("df483cd7", node));
+    }
+  }
+
+  /** The voters had clocks in 2090, so the next term is higher only if they remember their vote. */
+  @ParameterizedTest
+  @ValueSource(strings = "df483cd7")
+  void votersRememberTheirVoteAndAnEntryThatExpires(String build) throws Exception {
+    Token last = token(build);
+    assertTrue(last.term() > System.currentTimeMillis());
+    try (Nodes nodes = new Nodes()) {
+      List<Swarm> voters = new ArrayList<>();
+      for (String name : List.of("a", "b", "c")) {
+        Path directory = copy(build, "voters/" + name);
+        Map<String, String> hosts = Map.of("hosts", "a@127.0.0.1,b@127.0.0.1,c@127.0.0.1");
+        SwarmServer node =
+            nodes.start(
+                name, it -> it.dataDirectory(directory).quorumSize(2).discovery("epmd", hosts));
+        voters.add(node.swarm());
+        assertEquals(
+            Map.of("s1", "expires"),
+            node.swarm().map("sessions", String.class, String.class).entries());
+      }
+      List<Token> tokens = new ArrayList<>();
+      Nodes.await(
+          "a commander",
+          () -> {
+            voters.forEach(
+                it -> it.topology().commander().ifPresent(one -> tokens.add(one.token())));
+            return !tokens.isEmpty();
+          });
+      assertTrue(tokens.get(0).term() > last.term(), tokens + " after " + last);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "df483cd7")
+  void aBackupIsRestoredWhole(String build) throws Exception {
+    try (Nodes nodes = new Nodes()) {
+      SwarmServer node = nodes.start("new", settings -> settings);
+      String backup = STORED.resolve(build).resolve("backup").toString();
+      String[] restore = {"restore", backup, "--url", node.url().toString()};
+
+      assertEquals(0, Cli.commandLine(Map.of(), restore).execute(restore));
+      assertEquals(expected(build), responses(build, node));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "df483cd7")
+  void aFenceKeepsItsToken(String build) throws Exception {
+    Token last = token(build);
+    Token earlier = new Token(last.term() - 1, last.birth(), last.node());
+    Fence fence = Fence.inFile(copy(build, "fence"));
+    List<Token> admitted = new ArrayList<>();
+
+    assertThrows(StaleTokenException.class, () -> fence.run(earlier, () -> admitted.add(earlier)));
+    fence.run(last, () -> admitted.add(last));
+
+    assertEquals(List.of(last), admitted);
+  }
+
+  private static Token token(String build) throws IOException {
+    return Token.parse(Files.readString(STORED.resolve(build).resolve("token.txt")).strip());
+  }
+
+  private static JsonNode expected(String build) {
+    JsonNode expected = JSON.readTree(STORED.resolve(build).resolve("expected.json"));
+    assertFalse(expected.at("/overlay/entities").isEmpty());
+    return expected;
+  }
+
+  /** Repeats the requests of {@code expected.json}. */
+  private static JsonNode responses(String build, SwarmServer node) throws Exception {
+    ObjectNode responses = JSON.createObjectNode();
+    for (String path : expected(build).propertyNames()) {
+      responses.set(path, JSON.readTree(Nodes.get(node, "/api/v1/" + path)));
+    }
+    return responses;
+  }
+
+  private Path copy(String build, String name) throws IOException {
+    Path from = STORED.resolve(build).resolve(name);
+    Path to = folder.resolve(from.getFileName().toString());
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+    return to;
+  }
+}

@@ -1,0 +1,123 @@
+#!/usr/bin/env bash
+# Lets a build write data directories, a backup and a fence, for StoredDataTest. Run it with each release that changes a
+# format, and commit the folder. It needs root for a network of its own, and the Debian packages curl and libfaketime.
+# usage: write-stored-data.sh STARLING_APP_JAR FOLDER
+set -euo pipefail
+
+if [ -z "${ISOLATED:-}" ]; then
+  ISOLATED=yes exec unshare -n "$0" "$@"
+fi
+ip link set lo up
+jar=$(readlink -f "$1")
+mkdir "$2"
+cd "$2"
+work=$(mktemp -d)
+trap 'jobs -p | xargs -r kill -9; rm -rf "$work"' EXIT
+export STARLING_COOKIE=compat
+declare -A pid port=([a]=4041 [b]=4042 [c]=4043)
+
+# await COMMAND...: repeats the command for up to two minutes.
+await() {
+  for _ in $(seq 240); do
+    "$@" >/dev/null 2>&1 && return
+    sleep 0.5
+  done
+  echo "waited in vain for: $*" >&2
+  return 1
+}
+
+# call NODE METHOD PATH [BODY]
+call() {
+  curl -fsS --noproxy '*' -X "$2" ${4:+-H Content-Type:application/json -d "$4"} "http://127.0.0.1:${port[$1]}/api/v1/$3"
+}
+
+# start NODE DIRECTORY OPTION...
+start() {
+  java -XX:TieredStopAtLevel=1 -jar "$jar" node --name "$1@127.0.0.1" --data-dir "$2" --http "127.0.0.1:${port[$1]}" \
+    --strategy epmd --hosts a@127.0.0.1,b@127.0.0.1,c@127.0.0.1 "${@:3}" >>"$work/log" 2>&1 &
+  pid[$1]=$!
+  await call "$1" GET node
+}
+
+# stop SIGNAL NODE...
+stop() {
+  local node
+  for node in "${@:2}"; do kill "-$1" "${pid[$node]}"; done
+  for node in "${@:2}"; do wait "${pid[$node]}" 2>/dev/null || true; done
+}
+
+shows() { call "$1" GET "$2" | grep -q "$3"; }
+
+# record NODE FILE PATH...: saves the responses of the node as one JSON object, by path.
+record() {
+  local path separator='{'
+  for path in "${@:3}"; do
+    printf '%s"%s":%s\n' "$separator" "$path" "$(call "$1" GET "$path")"
+    separator=,
+  done >"$2"
+  echo '}' >>"$2"
+}
+
+# The first process ends with kill -9, so that the second one writes a snapshot. Another node adds writes of its own.
+start a clean
+call a PUT overlay/entities/unit-1 '{"label":"Größe ✓","position":[48.2082,16.3738],"count":9007199254740993,"on":true}'
+call a PUT overlay/entities/removed '{"label":"removed in the snapshot"}'
+call a PUT overlay/entities/later '{"label":"removed in the log"}'
+call a DELETE overlay/entities/removed
+call a POST overlay/waypoints '{"id":"w1","position":[1.5,-2.0],"label":"first"}' >/dev/null
+paths=(overlay)
+collections=false
+if call a GET maps >/dev/null 2>&1; then
+  collections=true
+  paths+=(maps maps/prices sets sets/blocked counters)
+  call a PUT maps/prices/ACME '{"cents":1250,"tags":["x","y"]}'
+  call a PUT maps/prices/removed 1
+  call a PUT sets/blocked/203.0.113.7
+  call a PUT sets/blocked/removed
+  call a POST counters/hits '{"add":5}' >/dev/null
+fi
+stop KILL a
+start a clean
+start b "$work/b"
+call a DELETE overlay/entities/later
+call a PUT overlay/annotations/note '{"text":"line 1\nline 2","nested":{"empty":[]}}'
+if [ $collections = true ]; then
+  call a DELETE maps/prices/removed
+  call a DELETE sets/blocked/removed
+  call b PUT maps/prices/text '"of b"'
+  call b POST counters/hits '{"add":-2}' >/dev/null
+fi
+call b PUT overlay/entities/unit-2 '{"label":"written by b"}'
+await shows a overlay unit-2
+stop TERM b
+record a expected.json "${paths[@]}"
+[ $collections = false ] || java -jar "$jar" backup backup --url "http://127.0.0.1:${port[a]}"
+cp -r clean killed
+stop TERM a
+
+if [ $collections = true ]; then
+  # A term is at least the time of its election. With clocks in 2090, only the stored vote leads to a higher one.
+  faketime=(/usr/lib/*/faketime/libfaketimeMT.so.1)
+  offset=$(($(date -d 2090-01-01 +%s) - $(date +%s)))
+  mkdir voters
+  for node in a b c; do
+    LD_PRELOAD=${faketime[0]} FAKETIME=+$offset FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 \
+      start "$node" "voters/$node" --quorum-size 2
+  done
+  for node in a b c; do await shows "$node" topology '"token":"'; done
+  call a PUT 'maps/sessions/s1?ttlMs=315360000000' '"expires"'
+  for node in b c; do await call "$node" GET maps/sessions/s1; done
+  token=$(call a GET topology | sed 's/.*"token":"\([^"]*\)".*/\1/')
+  stop KILL a b c
+
+  cat >"$work/Raise.java" <<JAVA
+class Raise {
+  public static void main(String[] arguments) {
+    dev.starling.swarm.Fence.inFile(java.nio.file.Path.of("fence")).run(dev.starling.core.api.Token.parse("$token"), () -> {});
+  }
+}
+JAVA
+  java -cp "$jar" "$work/Raise.java"
+  echo "$token" >token.txt
+fi
+find . -name lock -delete
