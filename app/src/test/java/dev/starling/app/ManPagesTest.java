@@ -25,7 +25,7 @@ class ManPagesTest {
         Files.readString(folder.resolve("starling.1")).contains("starling\\-node(1)"),
         "the first page lists the others");
 
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/man")), "man is installed");
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/man")), "man is not installed");
     String page = man("starling-node.1");
     assertFalse(page.contains("warning: "), page);
     for (OptionSpec option :

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Takes the pictures for the documentation. Run by {@code scripts/screenshots.sh}. */
-@EnabledIfSystemProperty(named = "starling.screenshots", matches = ".+")
+@EnabledIfSystemProperty(
+    named = "starling.screenshots",
+    matches = ".+",
+    disabledReason = "scripts/screenshots.sh runs it")
 class ScreenshotsTest {
   /** Number of samples that the charts need to look realistic. */
   private static final int SAMPLES = Integer.getInteger("starling.samples", 40);

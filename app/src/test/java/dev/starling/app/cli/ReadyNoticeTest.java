@@ -28,8 +28,8 @@ class ReadyNoticeTest {
 
   @Test
   void systemdLearnsThatTheNodeHasStarted() throws Exception {
-    assumeTrue(Epoll.isAvailable(), "Linux with epoll");
-    assumeTrue(Files.exists(Path.of("/usr/bin/systemd-notify")), "systemd is installed");
+    assumeTrue(Epoll.isAvailable(), "epoll is not available on this machine");
+    assumeTrue(Files.exists(Path.of("/usr/bin/systemd-notify")), "systemd is not installed");
     BlockingQueue<String> received = new LinkedBlockingQueue<>();
     Path socket = folder.resolve("notify");
     MultiThreadIoEventLoopGroup loop =

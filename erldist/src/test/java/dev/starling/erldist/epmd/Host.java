@@ -36,7 +36,7 @@ final class Host implements AutoCloseable {
   /** Skips the test if this machine has no IPv6. */
   static void assumeIpv6() {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("::1"))) {
-      Assumptions.assumeTrue(socket.isBound());
+      Assumptions.assumeTrue(socket.isBound(), "this machine has no IPv6 loopback");
     } catch (IOException e) {
       Assumptions.abort("this machine has no IPv6 loopback: " + e.getMessage());
     }

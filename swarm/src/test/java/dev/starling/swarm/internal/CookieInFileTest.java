@@ -49,7 +49,9 @@ class CookieInFileTest {
   @Test
   void aPipeIsReadOnce() throws Exception {
     Path pipe = directory.resolve("pipe");
-    assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0);
+    assumeTrue(
+        new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0,
+        "mkfifo cannot create a named pipe");
     CompletableFuture<Void> written =
         CompletableFuture.runAsync(() -> assertDoesNotThrow(() -> write(pipe, "first")));
     CookieInFile cookie = new CookieInFile(pipe, System::nanoTime);

@@ -17,7 +17,7 @@ class DirectoryCopyTest {
   @Test
   void leavesNothingIfAFileCannotBeCopied() throws Exception {
     Path unreadable = Path.of("/proc/self/mem");
-    assumeTrue(Files.isRegularFile(unreadable));
+    assumeTrue(Files.isRegularFile(unreadable), "there is no /proc/self/mem");
     Files.writeString(directory.resolve("a"), "text");
     Files.createSymbolicLink(directory.resolve("b"), unreadable);
     Files.writeString(directory.resolve("c"), "text");

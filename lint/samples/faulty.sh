@@ -1,0 +1,3 @@
+#!/bin/sh
+# This file must be reported: the variable is not quoted.
+ls $1
