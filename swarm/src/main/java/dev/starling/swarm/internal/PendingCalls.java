@@ -51,13 +51,18 @@ public final class PendingCalls {
     return call;
   }
 
+  /** Returns the executor for functions that depend on the calls. */
+  Executor callbacks() {
+    return callbacks;
+  }
+
   /** Fails all future calls. Pending ones may still complete. */
   void refuseNew() {
     ended = true;
   }
 
   /** Fails all pending and future calls. */
-  void end() {
+  public void end() {
     refuseNew();
     pending().forEach(this::fail);
   }
