@@ -362,6 +362,7 @@ public final class SwarmCore implements Timed {
     public void forgotten(String node) {
       connector.handleForgotten(node);
       comms.handleForgotten(node);
+      overlay.handleForgotten(node);
     }
 
     @Override
@@ -399,6 +400,23 @@ public final class SwarmCore implements Timed {
     @Override
     public void memberConnected(Now now, String node) {
       majority.handleMember(now, node, sessions.rights());
+    }
+
+    @Override
+    public boolean isListed(String node) {
+      return monitor.members().isMember(node);
+    }
+
+    @Override
+    public boolean mayInherit(String node) {
+      return peers.supports(node, Feature.WILLS)
+          && mayWrite(node)
+          && monitor.members().isReachable(node);
+    }
+
+    @Override
+    public boolean mayWriteItself() {
+      return sessions.ownRights().contains(Right.WRITE);
     }
 
     @Override

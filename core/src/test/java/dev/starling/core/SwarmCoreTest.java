@@ -69,6 +69,7 @@ class SwarmCoreTest {
                     "expiry",
                     "packed",
                     "summaries",
+                    "wills",
                     "comms",
                     "batches",
                     "topology"))),

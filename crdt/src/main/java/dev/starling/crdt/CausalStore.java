@@ -409,6 +409,15 @@ public final class CausalStore<K, V> {
   }
 
   /**
+   * Passes the key of each live write to {@code action}, so a key with concurrent writes several
+   * times.
+   */
+  @SuppressWarnings("unchecked") // Leaves are made of keys of this type only.
+  public void forEachKey(Consumer<K> action) {
+    live.forEach(leaf -> action.accept((K) leaf.key));
+  }
+
+  /**
    * Passes each key whose live writes differ between the two stores to {@code action}. Skips
    * subtrees with equal digests.
    */

@@ -133,17 +133,12 @@ enum PlantedBug implements LongFunction<@Nullable String> {
       new Patch("comms/Routes", "&& !self.equals(link.via())", ""),
       new Patch("comms/Routes", "&& !back", "")),
 
-  /** Concurrent writes of a node's share in a counter are added up. */
+  /** A share that is folded into another one is not removed. */
   COUNTED_TWICE(
       new Patch(
-          "overlay/CounterShare",
-          "all.merge(incarnation, sum, Sums::merge)",
-          """
-          all.merge(
-              incarnation,
-              sum,
-              (a, b) -> new Sums(a.added() + b.added(), a.subtracted() + b.subtracted()))
-          """)),
+          "overlay/Counters",
+          "changes.put(ShareIndex.shareKey(counter, holder), null); writer.write(now, changes);",
+          "writer.write(now, changes);")),
 
   /** A node that receives an entry starts its expiry time again. */
   LIVES_AGAIN(

@@ -33,7 +33,7 @@ class PlantedBugsTest {
           PlantedBug.RELAY_LOOP,
           14,
           PlantedBug.COUNTED_TWICE,
-          25);
+          0);
 
   @TempDir Path directory;
 

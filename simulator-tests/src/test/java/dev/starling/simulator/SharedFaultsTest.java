@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedKey;
-import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.CounterShare;
 import dev.starling.core.overlay.WriteCallback;
+import dev.starling.crdt.CausalStore;
 import dev.starling.testkit.scenario.SharedScenario;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.World;
@@ -78,18 +77,16 @@ class SharedFaultsTest {
       count(world, 1);
       expected += early + 1;
       world.advance(Duration.ofSeconds(2));
-      assertEquals(expected, share(world, "a").total(), "after " + i + " restarts");
+      assertEquals(expected, total(world, "a"), "after " + i + " restarts");
       world.kill("c");
       long stepMillis = i % 50 == 20 ? -DAY_MILLIS : i % 50 == 21 ? DAY_MILLIS : 0;
       world.clockOf("c").step(stepMillis);
       world.start("c");
     }
 
-    assertEquals(expected, share(world, "b").total());
-    Value.Dictionary stored = share(world, "a").toStored();
-    int sums = stored.get("sums").asList(Value.class).size();
-    assertTrue(sums < restarts / 2, sums + " incarnations are not combined");
-    assertTrue(stored.integer("through") > 0);
+    assertEquals(expected, total(world, "b"));
+    int shares = store(world, "a").size();
+    assertTrue(shares < restarts / 2, shares + " incarnations are not combined");
   }
 
   private static void count(World world, long amount) {
@@ -100,10 +97,14 @@ class SharedFaultsTest {
             (core, now) -> core.overlay().count(now, "hits", amount, WriteCallback.IGNORED));
   }
 
-  /** Returns what a node knows of the share of the node c. */
-  private static CounterShare share(World world, String node) {
-    OverlayKey key = new SharedKey(SharedKind.COUNTER, "hits", "c").toOverlayKey();
-    return CounterShare.of(
-        world.requireProcess(node).core().overlay().snapshot().store().writes(key));
+  private static CausalStore<OverlayKey, Value.Dictionary> store(World world, String node) {
+    return world.requireProcess(node).core().overlay().snapshot().store();
+  }
+
+  private static long total(World world, String node) {
+    var store = store(world, node);
+    long[] total = {0};
+    store.forEach(write -> total[0] += CounterShare.of(store.writes(write.key())).total());
+    return total[0];
   }
 }

@@ -68,7 +68,7 @@ public sealed interface SwarmEvent {
    * @param collection the name of the map, set or counter
    * @param key the key in a map, the element of a set as text, or the node that counted
    * @param before the previous value; null if there was none. {@code true} for an element of a set;
-   *     for a counter the share of that node
+   *     for a counter the share of that node. The share of a node that leaves passes to another one
    * @param after the new value; null after a removal
    */
   record SharedChanged(

@@ -19,6 +19,9 @@ public enum Feature {
   PACKED,
   /** Reads {@linkplain OverlayMessage.Summary summaries} of version vectors. */
   SUMMARIES,
+  /** Takes over the shares in counters that a member leaves to it. */
+  WILLS,
+
   /** Receives and relays messages of users. */
   COMMS,
   /** Reads several {@linkplain CommsMessage.Critical critical messages} in one. */

@@ -11,17 +11,22 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * What the processes of one node have added to a counter and subtracted from it. The counter is the
- * sum of the shares of all nodes.
+ * A part of a counter: what has been added and subtracted under one key. The counter is the sum of
+ * its shares.
  *
- * <p>This is a PN-counter whose replicas are the incarnations of a node. Only an incarnation itself
- * changes its two sums, and they never decrease, so {@link #merge} takes the higher one of each.
- * Concurrent writes of a share therefore neither lose nor repeat anything, for example if a node
- * starts without its data while others still have them.
+ * <p>This is a PN-counter: numbered pairs of sums that never decrease, of which {@link #merge}
+ * takes the higher ones. Concurrent writes of a share therefore neither lose nor repeat anything.
+ * There are two kinds of shares:
  *
- * <p>Ended incarnations are combined into one sum once they are retired: then every node has all of
- * their changes, so that everybody who combines them gets the same sum. {@link #merge} ignores the
- * single sums of incarnations that are in the combined one.
+ * <ul>
+ *   <li>That of one process, see {@link Counters}. The process adds under an even number. Whoever
+ *       removes the counter writes the opposite sums under the next number, which cancels what it
+ *       has seen and nothing more.
+ *   <li>That under the bare name of a node. It has the combined sum of the retired incarnations up
+ *       to a highest one. Everybody who combines them gets the same sum, so {@link #merge} takes
+ *       the one that reaches further. Earlier releases also add here, under the number of their
+ *       incarnation.
+ * </ul>
  *
  * <p>Source: M. Shapiro et al., A Comprehensive Study of Convergent and Commutative Replicated Data
  * Types, 2011 (PN-counter).
@@ -37,6 +42,10 @@ public final class CounterShare {
   private record Sums(long added, long subtracted) {
     long total() {
       return added - subtracted;
+    }
+
+    Sums opposite() {
+      return new Sums(subtracted, added);
     }
 
     Sums merge(Sums that) {
@@ -144,14 +153,54 @@ public final class CounterShare {
     return new CounterShare(last, total, others);
   }
 
-  /** Moves what one incarnation has counted to a later one of the same process. */
-  CounterShare move(long from, long to) {
+  /** Returns the name of the node in the key of a share, see {@link SharedKey#key}. */
+  public static String nodeOf(String key) {
+    Tally tally = Tally.parse(key);
+    return tally == null ? key : tally.node();
+  }
+
+  /**
+   * Returns whether a removal has canceled all of this share. A counter with only such shares is
+   * absent.
+   */
+  public boolean isRemoved() {
+    return through == 0 && combined == 0 && sums.keySet().stream().allMatch(this::isCanceled);
+  }
+
+  private boolean isCanceled(long number) {
+    Sums own = sums.get(number & ~1L);
+    return own != null && own.opposite().equals(sums.get(number | 1));
+  }
+
+  /** Returns this share of a process after a removal of the counter. */
+  CounterShare canceled() {
     NavigableMap<Long, Sums> all = new TreeMap<>(sums);
-    Sums moved = all.remove(from);
-    if (moved != null) {
-      all.merge(
-          to, moved, (a, b) -> new Sums(a.added() + b.added(), a.subtracted() + b.subtracted()));
-    }
+    sums.forEach(
+        (number, sum) -> {
+          if (number % 2 == 0) {
+            all.put(number + 1, sum.opposite());
+          }
+        });
     return new CounterShare(through, combined, all);
+  }
+
+  /**
+   * Returns this share of a process after it has counted. Canceled sums are dropped, and their
+   * numbers are not used again, because a late removal may repeat them.
+   *
+   * @param change a number that rises with each call of this process
+   */
+  CounterShare count(long change, long amount) {
+    NavigableMap<Long, Sums> open = new TreeMap<>(sums);
+    open.keySet().removeIf(this::isCanceled);
+    return new CounterShare(through, combined, open)
+        .add(open.isEmpty() ? 2 * change : open.lastKey() & ~1L, amount);
+  }
+
+  /**
+   * Returns this share under the name of a node with the total of a retired incarnation combined.
+   */
+  CounterShare absorb(long incarnation, long total) {
+    return new CounterShare(Math.max(through, incarnation), combined + total, sums);
   }
 }

@@ -36,6 +36,7 @@ final class OverlayReplica {
 
   final DeltaLog records;
   final WallClocks clocks = new WallClocks();
+  final ShareIndex shares = new ShareIndex();
   final Expiry expiry;
   private final StoreLimits limits;
   private final EventSink events;
@@ -74,6 +75,12 @@ final class OverlayReplica {
     this.store = store;
     this.staged = store;
     this.snapshot = new OverlaySnapshot(store);
+    store.forEachKey(
+        key -> {
+          if (ShareIndex.covers(key)) {
+            shares.update(0, key, store.writes(key), true);
+          }
+        });
   }
 
   CausalStore<OverlayKey, Value.Dictionary> store() {
@@ -157,6 +164,7 @@ final class OverlayReplica {
       setStore(store.withRetired(entry.getKey(), entry.getValue()));
     }
     records.forgetRetired(store.vector());
+    shares.setChanged(true);
   }
 
   /** Switches to another replica of the same node. Earlier writes stay as they are. */
@@ -304,6 +312,7 @@ final class OverlayReplica {
     after.vector().forEachNewerThan(before.vector(), (replica, known, upTo) -> jumped.add(replica));
     records.forget(jumped);
     records.forgetRetired(after.vector());
+    shares.setChanged(true);
     staged = waiting.isEmpty() ? after : staged.merge(that);
     setStore(after);
     durability.storeEverything();
@@ -404,7 +413,10 @@ final class OverlayReplica {
     if (SharedKey.isShared(key)) {
       expiry.changed(now, key, store.write(key), self, wallMillis);
     }
-    SwarmEvent event = ChangeEvents.of(now, key, before, store);
+    SwarmEvent event =
+        ShareIndex.covers(key)
+            ? shares.update(now.epochMillis(), key, store.writes(key), staged.get(key) != null)
+            : ChangeEvents.of(now, key, before, store);
     if (event != null) {
       events.emit(event);
     }

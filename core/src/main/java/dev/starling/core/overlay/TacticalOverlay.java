@@ -47,7 +47,7 @@ public final class TacticalOverlay implements Timed {
   private final Expiry expiry;
   private final OverlayReplica replica;
   private final Synchronizer synchronizer;
-  private final OwnShares shares;
+  private final Counters counters;
   private final AwaitedAcks acks;
   private final Effects effects;
 
@@ -79,6 +79,21 @@ public final class TacticalOverlay implements Timed {
 
     /** A connected node has turned out to be a Starling node that shares the state. */
     default void memberConnected(Now now, String node) {}
+
+    /** Returns whether another node is in the list of members, even if it is down. */
+    default boolean isListed(String node) {
+      return false;
+    }
+
+    /** Returns whether a connected member answers, may write, and has {@link Feature#WILLS}. */
+    default boolean mayInherit(String node) {
+      return false;
+    }
+
+    /** Returns whether this node has the right to write. */
+    default boolean mayWriteItself() {
+      return true;
+    }
 
     /** Returns whether a Starling member is down. */
     default boolean isMemberDown(Now now) {
@@ -137,7 +152,12 @@ public final class TacticalOverlay implements Timed {
     this.expiry = new Expiry(random);
     this.replica =
         new OverlayReplica(config, limits, self, kept, durability, expiry, effects::emit);
-    this.shares = new OwnShares(replica);
+    this.counters =
+        new Counters(
+            replica,
+            durability,
+            effects,
+            (now, values) -> write(now, values, true, WriteCallback.IGNORED));
     this.synchronizer = new Synchronizer(config, replica, random, effects);
     this.acks = new AwaitedAcks(replica, synchronizer, effects);
     this.effects = effects;
@@ -226,11 +246,29 @@ public final class TacticalOverlay implements Timed {
    * @throws OverlayException if the change is not accepted; nothing is changed then
    */
   public void count(Now now, String counter, long amount, WriteCallback outcome) {
-    Map<OverlayKey, Value.Dictionary> share = shares.add(counter, amount);
+    Map<OverlayKey, Value.Dictionary> share = counters.add(counter, amount);
     boolean counted = share.keySet().stream().allMatch(key -> replica.staged().get(key) != null);
     limits.check(share, replica.staged());
     // What a node has counted hardly grows with further calls.
     write(now, share, counted, outcome);
+    counters.added(counter);
+  }
+
+  /**
+   * Removes a counter. What other members add concurrently is kept.
+   *
+   * @return false if there is none, taking pending writes into account
+   * @throws OverlayException if the removal cannot be stored; nothing is changed then
+   */
+  public boolean removeCounter(Now now, String counter, WriteCallback outcome) {
+    boolean existed = counters.exists(counter);
+    write(now, counters.remove(counter), true, outcome);
+    return existed;
+  }
+
+  /** A node was removed from the list of members. */
+  public void handleForgotten(String node) {
+    counters.handleForgotten(node);
   }
 
   /**
@@ -276,9 +314,11 @@ public final class TacticalOverlay implements Timed {
 
   /**
    * This node begins to leave. Marks what it has now, and sends it to every member that lacks a
-   * part of it. A later call moves the mark.
+   * part of it. The shares of this process in counters pass to an heir. A later call moves the
+   * mark.
    */
   public void markForHandover(Now now) {
+    counters.bequeath(now, synchronizer.members(), true);
     handover = replica.staged().vector();
     settle(now);
   }
@@ -298,6 +338,9 @@ public final class TacticalOverlay implements Timed {
   public void settle(Now now) {
     acks.settle(now);
     if (handover != null) {
+      if (counters.bequeath(now, synchronizer.members(), false)) {
+        handover = handover.with(replica.self(), replica.staged().vector().get(replica.self()));
+      }
       synchronizer.hurryAll(now, handover);
     }
   }
@@ -438,20 +481,17 @@ public final class TacticalOverlay implements Timed {
    * Writes everything again that the current incarnation has written, in one step.
    */
   public void handleIncarnationChanged(Now now, Replica self) {
-    long former = replica.self().incarnation();
     replica.changeIncarnation(now, self);
-    Map<OverlayKey, Value.Dictionary> moved = shares.move(former);
-    if (!moved.isEmpty() && durability.refusal(now) == null) {
-      write(now, moved, true, WriteCallback.IGNORED);
-    }
+    counters.handleRenamed();
+    counters.advance(now);
     acks.handleRepeated();
     synchronizer.handleWritten(now, 1);
   }
 
   /** Switches to another replica. Earlier writes stay as they are. */
   public void handleRenamed(Replica self) {
-    shares.handleRenamed();
     replica.rename(self);
+    counters.handleRenamed();
   }
 
   /**
@@ -477,6 +517,7 @@ public final class TacticalOverlay implements Timed {
 
   /** Sends all remaining changes to the members, since this node leaves. */
   public void handleLeave(Now now) {
+    counters.bequeath(now, synchronizer.members(), true);
     synchronizer.handleLeave(now);
     acks.handleLeave(now);
   }
@@ -485,13 +526,14 @@ public final class TacticalOverlay implements Timed {
   public void advance(Now now) {
     removeExpired(now);
     synchronizer.advance(now);
+    counters.advance(now);
     acks.advance(now);
   }
 
   @Override
   public long untilNextNanos(Now now) {
     long until = Math.min(synchronizer.untilNextNanos(now), expiry.untilNextNanos(now));
-    return Math.min(until, acks.untilNextNanos(now));
+    return Math.min(until, Math.min(acks.untilNextNanos(now), counters.untilNextNanos(now)));
   }
 
   /**

@@ -75,12 +75,15 @@ class CounterShareTest {
   }
 
   @Test
-  void whatAProcessHasCountedMovesToItsHigherIncarnation() {
-    CounterShare retired = CounterShare.EMPTY.add(5, 1).combineRetired(each -> true);
-    CounterShare early = CounterShare.EMPTY.add(3, 7);
+  void aRemovalCancelsWhatItHasSeenHoweverLateItArrives() {
+    CounterShare seen = CounterShare.EMPTY.count(1, 7).count(2, -2);
+    CounterShare removal = seen.canceled();
+    assertEquals(List.of(false, true), List.of(seen.isRemoved(), removal.isRemoved()));
+    assertEquals(1, merged(List.of(removal, seen.count(3, 1), removal)).total());
 
-    assertEquals(1, merged(List.of(retired, early)).total(), "other shares ignore it");
-    assertEquals(8, merged(List.of(retired, early.move(3, 6))).total());
+    CounterShare afterwards = removal.count(3, 1);
+    assertEquals(1, afterwards.toStored().get("sums").asList(Value.class).size());
+    assertEquals(3, merged(List.of(afterwards, removal)).count(4, 2).total());
   }
 
   @Test

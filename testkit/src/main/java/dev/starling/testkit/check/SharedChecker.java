@@ -43,13 +43,18 @@ final class SharedChecker implements Observer {
 
   /** Adds an entry that an earlier process has stored. */
   private void load(OverlayKey key, Value.Dictionary stored) {
-    SharedKey place = Objects.requireNonNull(SharedKey.of(key));
-    Value value =
-        place.kind() == SharedKind.COUNTER
-            ? Value.of(
-                CounterShare.of(self.core().overlay().snapshot().store().writes(key)).total())
-            : Objects.requireNonNull(SharedEntry.of(stored)).value();
-    state.put(key.id(), value);
+    SharedKey place = SharedKey.of(key);
+    if (place == null) {
+      return;
+    }
+    if (place.kind() != SharedKind.COUNTER) {
+      state.put(key.id(), Objects.requireNonNull(SharedEntry.of(stored)).value());
+      return;
+    }
+    state.merge(
+        SharedKey.prefix(place.kind(), place.collection()) + CounterShare.nodeOf(place.key()),
+        Value.of(CounterShare.of(self.core().overlay().snapshot().store().writes(key)).total()),
+        (one, other) -> Value.of(one.as(Long.class) + other.as(Long.class)));
   }
 
   /** Returns the state without shares of zero, for which there may have been no event. */
@@ -79,6 +84,7 @@ final class SharedChecker implements Observer {
         before);
     check(
         change.after() != null
+            || change.kind() == SharedKind.COUNTER
             || log.mayDisappear(
                 new OverlayKey(OverlayKind.ANNOTATION, id), vector(), self.world().nowNanos()),
         "removed without a removal, before its expiry: %s",
@@ -155,7 +161,9 @@ final class SharedChecker implements Observer {
         .forEach(
             write ->
                 check(
-                    state.containsKey(write.key().id()) || isCounter(write.key()),
+                    state.containsKey(write.key().id())
+                        || isCounter(write.key())
+                        || SharedKey.of(write.key()) == null,
                     "%s is stored, but not visible",
                     write.key().id()));
   }
