@@ -32,7 +32,7 @@ final class Heartbeats {
     }
     if (!process.isPaused()) {
       for (String other : world.nodes()) {
-        if (!world.network().wire(process.node, other).isCut()) {
+        if (!world.network().wire(process.host, other).isCut()) {
           datagram(other, process.node);
         }
       }

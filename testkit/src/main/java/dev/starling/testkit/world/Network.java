@@ -74,8 +74,11 @@ final class Network {
             TICK_TIMEOUT_NANOS,
             () -> {
               SimulatedProcess listener = world.process(to);
-              if (wire.isCut() && wire.cuts() == cut && listener != null) {
-                connectionFailed(listener, from);
+              if (wire.isCut()
+                  && wire.cuts() == cut
+                  && listener != null
+                  && connection(to, from) != null) {
+                connectionFailed(listener, world.nodeOn(from));
               }
             });
   }
@@ -136,7 +139,8 @@ final class Network {
 
   private @Nullable VirtualConnection connection(String end, String other) {
     SimulatedProcess process = world.process(end);
-    return process == null ? null : process.connections.get(other);
+    VirtualConnection open = process == null ? null : process.connections.get(world.nodeOn(other));
+    return process != null && open != null && open.other(process).host.equals(other) ? open : null;
   }
 
   void dial(SimulatedProcess dialer, String target) {
@@ -150,18 +154,23 @@ final class Network {
     VirtualDial dial = new VirtualDial(dialer, target, world.nowNanos());
     dialer.dials.put(target, dial);
     world.eventQueue().after(DIAL_TIMEOUT_NANOS, () -> settle(dial, DialFailure.TIMEOUT));
-    boolean cut = wire(dialer.node, target).isCut() || wire(target, dialer.node).isCut();
+    Wire out = wire(dialer.host, dial.targetHost);
+    if (out.rejects()) {
+      world.eventQueue().after(RESET_SPREAD_NANOS, () -> settle(dial, DialFailure.REFUSED));
+      return;
+    }
+    boolean cut = out.isCut() || wire(dial.targetHost, dialer.host).isCut();
     if (cut && random.nextBoolean()) {
       world
           .eventQueue()
           .after(random.nextLong(200_000_000), () -> settle(dial, DialFailure.UNREACHABLE));
       return;
     }
-    wire(dialer.node, target).send(() -> dialArrived(dial));
+    out.send(() -> dialArrived(dial));
   }
 
   private void dialArrived(VirtualDial dial) {
-    SimulatedProcess target = world.process(dial.target);
+    SimulatedProcess target = world.process(dial.targetHost);
     if (target == null) {
       refuse(dial);
     } else {
@@ -178,7 +187,7 @@ final class Network {
 
   private void refuse(VirtualDial dial) {
     DialFailure failure = random.nextBoolean() ? DialFailure.REFUSED : DialFailure.NAME_GONE;
-    wire(dial.target, dial.dialer.node).send(() -> settle(dial, failure));
+    wire(dial.targetHost, dial.dialer.host).send(() -> settle(dial, failure));
   }
 
   private void accept(VirtualDial dial, SimulatedProcess acceptor) {
@@ -186,7 +195,7 @@ final class Network {
     if (dial.settled || dialer.isDead()) {
       return;
     }
-    Wire back = wire(acceptor.node, dialer.node);
+    Wire back = wire(acceptor.host, dialer.host);
     VirtualDial own = acceptor.dials.get(dialer.node);
     // Applies even if the other node has accepted our dial: an earlier process of it may have done
     // so, whose answer is late.
@@ -206,7 +215,7 @@ final class Network {
     }
     VirtualConnection connection =
         new VirtualConnection(
-            dialer, acceptor, back.newLane(), wire(dialer.node, acceptor.node).newLane());
+            dialer, acceptor, back.newLane(), wire(dialer.host, acceptor.host).newLane());
     dial.accepted = connection;
     connection.from(acceptor).send(() -> established(dial, connection));
     open(acceptor, connection, 0);
@@ -411,7 +420,7 @@ final class Network {
   /** Answers data on a closed connection with a reset. */
   private void refuseFrame(
       VirtualConnection connection, SimulatedProcess from, SimulatedProcess to) {
-    wire(to.node, from.node).send(() -> dropNow(connection, from));
+    wire(to.host, from.host).send(() -> dropNow(connection, from));
   }
 
   /** Sends a ping that the other end answers without its core, like {@code net_kernel}. */

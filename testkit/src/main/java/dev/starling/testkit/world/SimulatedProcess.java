@@ -36,6 +36,7 @@ public final class SimulatedProcess implements Transport {
 
   private record PendingInput(CoreInput input, BiConsumer<SwarmCore, Now> action) {}
 
+  final String host;
   final String node;
   final long creation;
   final SwarmCore core;
@@ -70,20 +71,21 @@ public final class SimulatedProcess implements Transport {
 
   SimulatedProcess(
       World world,
-      String node,
+      String host,
       boolean visible,
       long creation,
       StateJournal.Image kept,
       @Nullable ProcessJournal journal,
       SplittableRandom random) {
     this.world = world;
-    this.node = node;
+    this.host = host;
+    this.node = world.nodeOn(host);
     this.visible = visible;
     this.creation = creation;
-    this.clock = world.clockOf(node);
+    this.clock = world.clockOf(host);
     this.random = random;
-    this.turns = world.turnsOf(node);
-    this.timer = new WakeTimer(world, node, this::wake);
+    this.turns = world.turnsOf(host);
+    this.timer = new WakeTimer(world, host, this::wake);
     // Some monotonic clocks overflow within the first minutes.
     this.originNanos =
         random.nextBoolean()
@@ -105,7 +107,7 @@ public final class SimulatedProcess implements Transport {
                 world.healthConfig(),
                 world.overlayConfig(),
                 world.commsConfig(),
-                world.topologyConfig(node),
+                world.topologyConfig(host),
                 world.viewConfig(node),
                 world.rights()),
             incarnation,
@@ -123,6 +125,11 @@ public final class SimulatedProcess implements Transport {
 
   public String node() {
     return node;
+  }
+
+  /** Returns the name under which the world knows this process. Only twins have another one. */
+  public String host() {
+    return host;
   }
 
   /** Returns the number of this process. No other process has the same one. */

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class VirtualDial {
   final SimulatedProcess dialer;
   final String target;
+  final String targetHost;
   final long startedNanos;
 
   /** Whether the dialer knows the result. */
@@ -17,6 +18,7 @@ final class VirtualDial {
   VirtualDial(SimulatedProcess dialer, String target, long startedNanos) {
     this.dialer = dialer;
     this.target = target;
+    this.targetHost = dialer.world().resolve(dialer.host, target);
     this.startedNanos = startedNanos;
   }
 }

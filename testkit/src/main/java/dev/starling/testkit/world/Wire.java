@@ -27,6 +27,7 @@ final class Wire {
   private long leastNanos = LEAST_NANOS;
   private long spreadNanos = SPREAD_NANOS;
   private boolean cut;
+  private boolean rejects;
   private long cuts;
 
   Wire(EventQueue eventQueue, Turns receiver, RandomGenerator random) {
@@ -60,7 +61,17 @@ final class Wire {
     }
   }
 
+  /** Until the link is healed, attempts to connect are refused. */
+  void reject() {
+    rejects = true;
+  }
+
+  boolean rejects() {
+    return rejects;
+  }
+
   void heal() {
+    rejects = false;
     cut = false;
     List.copyOf(waiting).forEach(Lane::flush);
   }

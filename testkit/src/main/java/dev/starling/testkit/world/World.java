@@ -46,6 +46,7 @@ public final class World {
   private final Map<String, Turns> turns = new HashMap<>();
   private long turnNanos = 1;
   private final Map<String, @Nullable SimulatedProcess> processes = new TreeMap<>();
+  private final Map<String, String> twins = new TreeMap<>();
   private final Set<String> hidden = new TreeSet<>();
   private final Map<String, HostClock> clocks = new HashMap<>();
   private final Map<String, Role> roles = new HashMap<>();
@@ -219,6 +220,32 @@ public final class World {
     }
   }
 
+  /**
+   * Adds a second host whose process has the name of {@code node}. All other methods take {@code
+   * host} as its name. A dial reaches whichever of them the network allows, the original first.
+   */
+  public void addTwin(String host, String node) {
+    twins.put(host, node);
+    add(host);
+  }
+
+  /** Returns the node name of the processes of a host. */
+  public String nodeOn(String host) {
+    return twins.getOrDefault(host, host);
+  }
+
+  /** Returns the host that a dial from {@code from} to a node name arrives at. */
+  String resolve(String from, String node) {
+    if (twins.isEmpty() || (processes.get(node) != null && !network.wire(from, node).isCut())) {
+      return node;
+    }
+    return twins.keySet().stream()
+        .filter(host -> node.equals(twins.get(host)) && processes.get(host) != null)
+        .filter(host -> !network.wire(from, host).isCut())
+        .findFirst()
+        .orElse(node);
+  }
+
   /** Makes the node hidden in the sense of the Erlang distribution, from its next start on. */
   public void hide(String node) {
     hidden.add(node);
@@ -359,6 +386,14 @@ public final class World {
   public void cutOneWay(String from, String to) {
     log("cut", from + " to " + to);
     network.cut(from, to);
+  }
+
+  /** Cuts a link with a firewall that resets the connection, and refuses new ones. */
+  public void reject(String a, String b) {
+    reset(a, b);
+    cut(a, b);
+    network.wire(a, b).reject();
+    network.wire(b, a).reject();
   }
 
   public void heal(String a, String b) {
