@@ -1,6 +1,9 @@
 package dev.starling.app.client;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -10,17 +13,17 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** HTTP client for one running node. */
 public final class ApiClient {
   private static final String JSON = "application/json";
-  private static final JsonMapper MAPPER = AnyJson.MAPPER;
   private static final byte[] NO_BODY = {};
 
   private final NodeUrl url;
@@ -72,7 +75,7 @@ public final class ApiClient {
       if (call.status() / 100 != 2) {
         throw refusal(call, body);
       }
-      return MAPPER.readTree(body);
+      return AnyJson.MAPPER.readTree(body);
     } catch (IOException e) {
       throw notReachable(e);
     } catch (JacksonException e) {
@@ -89,13 +92,57 @@ public final class ApiClient {
    */
   public void download(String path, Path file)
       throws NotReachableException, ApiException, IOException {
+    download(path, file, bytes -> {});
+  }
+
+  /** Same as {@link #download(String, Path)}, and reports how many bytes have arrived. */
+  public void download(String path, Path file, LongConsumer received)
+      throws NotReachableException, ApiException, IOException {
     try (OutputStream out = Files.newOutputStream(file);
         HttpCall call = open(path)) {
       if (call.status() / 100 != 2) {
         throw refusal(call, new String(call.body().readAllBytes(), StandardCharsets.UTF_8));
       }
-      call.body().transferTo(out);
+      HttpCall.copy(call.body(), out, received);
     }
+  }
+
+  /**
+   * Sends a stream as the body of a POST request, and passes each line of JSON in the response to
+   * {@code lines}.
+   *
+   * @param sent receives the number of bytes that were sent so far
+   * @throws NotReachableException if no node answers, or the connection breaks
+   * @throws ApiException if the node refuses
+   * @throws java.io.UncheckedIOException if {@code body} cannot be read
+   */
+  public void upload(String path, InputStream body, LongConsumer sent, Consumer<JsonNode> lines)
+      throws NotReachableException, ApiException {
+    Map<String, String> headers = new LinkedHashMap<>();
+    headers.put("Content-Type", "application/x-ndjson");
+    try (HttpCall call = call("POST", path, headers, HttpCall.chunked(body, sent))) {
+      if (call.status() / 100 != 2) {
+        throw refusal(call, new String(call.body().readAllBytes(), StandardCharsets.UTF_8));
+      }
+      BufferedReader response =
+          new BufferedReader(new InputStreamReader(call.body(), StandardCharsets.UTF_8));
+      for (String line = response.readLine(); line != null; line = response.readLine()) {
+        lines.accept(AnyJson.MAPPER.readTree(line));
+      }
+    } catch (IOException e) {
+      throw notReachable(e);
+    } catch (JacksonException e) {
+      throw new ApiException("the server at " + url + " is not a Starling node");
+    }
+  }
+
+  /**
+   * Checks that the node has a path, and that this client may use it.
+   *
+   * @throws ApiException with the status 404 if it has not
+   */
+  public void requirePath(String path) throws NotReachableException, ApiException {
+    send("OPTIONS", path, NO_BODY);
   }
 
   private HttpCall open(String path) throws NotReachableException {
@@ -134,6 +181,12 @@ public final class ApiClient {
 
   private HttpCall call(String method, String path, Map<String, String> headers, byte[] body)
       throws IOException {
+    return call(method, path, headers, HttpCall.whole(body, !method.equals("GET")));
+  }
+
+  private HttpCall call(
+      String method, String path, Map<String, String> headers, HttpCall.Content body)
+      throws IOException {
     String userInfo = url.userInfo();
     if (token != null) {
       headers.put("Authorization", "Bearer " + token);
@@ -143,8 +196,7 @@ public final class ApiClient {
               .getBytes(StandardCharsets.UTF_8);
       headers.put("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
     }
-    SSLSocketFactory factory = tls == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : tls;
-    return new HttpCall(url, factory, method, path, headers, body);
+    return new HttpCall(url, tls, method, path, headers, body);
   }
 
   private NotReachableException notReachable(IOException cause) {
@@ -165,13 +217,12 @@ public final class ApiClient {
       return new ApiException(
           "the server redirects to " + location + "; use this address with --url");
     }
-    // Reverse proxies answer 502 or 504 while the node restarts.
-    boolean temporary = call.status() >= 502 && call.status() <= 504;
     String status = "HTTP status " + call.status();
     try {
-      return new ApiException(MAPPER.readTree(body).path("detail").asString(status), temporary);
+      return new ApiException(
+          AnyJson.MAPPER.readTree(body).path("detail").asString(status), call.status());
     } catch (JacksonException e) {
-      return new ApiException(status, temporary);
+      return new ApiException(status, call.status());
     }
   }
 }

@@ -2,10 +2,13 @@ package dev.starling.app.client;
 
 import dev.starling.erldist.connection.Causes;
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -35,6 +39,7 @@ final class HttpCall implements AutoCloseable {
 
   private static final int MAX_LINE_BYTES = 1 << 16;
   private static final int MAX_HEADERS = 200;
+  private static final int PIECE_BYTES = 1 << 16;
   private static final int NO_CONTENT = 204;
 
   private final Socket socket;
@@ -45,32 +50,26 @@ final class HttpCall implements AutoCloseable {
   /**
    * Sends a request and waits for the head of the response.
    *
-   * @param body may be empty
+   * @param tls null for the defaults of this JVM
    * @throws IOException if there is no response, or it is not HTTP
    */
   HttpCall(
       NodeUrl url,
-      SSLSocketFactory tls,
+      @Nullable SSLSocketFactory tls,
       String method,
       String path,
       Map<String, String> requestHeaders,
-      byte[] body)
+      Content body)
       throws IOException {
     socket = connect(url, tls);
     try {
       socket.setSoTimeout((int) ANSWER_TIMEOUT.toMillis());
-      ByteArrayOutputStream request = new ByteArrayOutputStream();
       StringBuilder head = new StringBuilder();
       head.append(method).append(' ').append(url.prefix()).append(path).append(" HTTP/1.1\r\n");
       head.append("Host: ").append(url.authority()).append("\r\nConnection: close\r\n");
       requestHeaders.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
-      if (body.length > 0 || !method.equals("GET")) {
-        head.append("Content-Length: ").append(body.length).append("\r\n");
-      }
-      request.writeBytes(head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-      request.writeBytes(body);
       InputStream in = new BufferedInputStream(socket.getInputStream());
-      IOException broken = send(request.toByteArray());
+      IOException broken = send(head.toString(), body);
       status = readHead(in, broken);
       this.body = body(in);
     } catch (IOException | RuntimeException e) {
@@ -83,17 +82,78 @@ final class HttpCall implements AutoCloseable {
    * Sends the request. Returns the error instead of throwing it: a server that refuses a large body
    * may respond and close the connection before it has read all of it.
    */
-  private @Nullable IOException send(byte[] request) {
+  private @Nullable IOException send(String head, Content content) {
     try {
-      socket.getOutputStream().write(request);
-      socket.getOutputStream().flush();
+      OutputStream out = new BufferedOutputStream(socket.getOutputStream(), PIECE_BYTES);
+      writeText(out, head);
+      content.writeTo(out);
+      out.flush();
       return null;
     } catch (IOException e) {
       return e;
     }
   }
 
-  private static Socket connect(NodeUrl url, SSLSocketFactory tls) throws IOException {
+  /** Writes the last header of a request, the empty line, and the body. */
+  interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /**
+   * Returns a body of known length.
+   *
+   * @param expected whether the method has a body, so that an empty one is announced, too
+   */
+  static Content whole(byte[] body, boolean expected) {
+    return out -> {
+      writeText(
+          out,
+          body.length > 0 || expected ? "Content-Length: " + body.length + "\r\n\r\n" : "\r\n");
+      out.write(body);
+    };
+  }
+
+  /** Returns a body that is sent while it is read. A failure to read it is unchecked. */
+  static Content chunked(InputStream body, LongConsumer sent) {
+    return out -> {
+      writeText(out, "Transfer-Encoding: chunked\r\n\r\n");
+      byte[] piece = new byte[PIECE_BYTES];
+      long total = 0;
+      for (int length = fill(piece, body); length > 0; length = fill(piece, body)) {
+        writeText(out, Integer.toHexString(length) + "\r\n");
+        out.write(piece, 0, length);
+        writeText(out, "\r\n");
+        total += length;
+        sent.accept(total);
+      }
+      writeText(out, "0\r\n\r\n");
+    };
+  }
+
+  private static int fill(byte[] piece, InputStream in) {
+    try {
+      return in.readNBytes(piece, 0, piece.length);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Copies a stream, and reports the number of bytes so far after each piece. */
+  static void copy(InputStream in, OutputStream out, LongConsumer copied) throws IOException {
+    byte[] piece = new byte[PIECE_BYTES];
+    long total = 0;
+    for (int length = in.read(piece); length >= 0; length = in.read(piece)) {
+      out.write(piece, 0, length);
+      total += length;
+      copied.accept(total);
+    }
+  }
+
+  private static void writeText(OutputStream out, String text) throws IOException {
+    out.write(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private static Socket connect(NodeUrl url, @Nullable SSLSocketFactory tls) throws IOException {
     IOException last = null;
     for (InetAddress address : InetAddress.getAllByName(url.host())) {
       Socket plain = new Socket();
@@ -104,7 +164,11 @@ final class HttpCall implements AutoCloseable {
         last = e;
         continue;
       }
-      return url.secure() ? secure(plain, url, tls) : plain;
+      if (!url.secure()) {
+        return plain;
+      }
+      return secure(
+          plain, url, tls == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : tls);
     }
     throw last == null ? new IOException(url.host() + " has no address") : last;
   }

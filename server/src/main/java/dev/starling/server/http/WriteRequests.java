@@ -177,7 +177,8 @@ final class WriteRequests {
     }
   }
 
-  private static RuntimeException refusal(@Nullable Throwable cause) {
+  /** Returns the error for a write that has failed. */
+  static RuntimeException refusal(@Nullable Throwable cause) {
     if (cause instanceof OverlayException refused) {
       return new ApiError(
           switch (refused.reason()) {
