@@ -21,9 +21,11 @@ final class CounterCommand extends CommandGroup {
   static final class List extends SharedCommand {
     @Mixin private final JsonOption json = new JsonOption();
 
+    @Mixin private final PageOptions pages = new PageOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      printEntries(get(path(COUNTERS)), "NAME", json.isSet());
+      printEntries(path(COUNTERS), pages, "NAME", json.isSet());
       return ExitCode.DONE;
     }
   }

@@ -23,9 +23,11 @@ final class MapCommand extends CommandGroup {
 
   @Command(name = "ls", description = "Lists the names of all maps that have an entry.")
   static final class List extends SharedCommand {
+    @Mixin private final PageOptions pages = new PageOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      printLines(get(path(MAPS)));
+      printLines(path(MAPS), pages);
       return ExitCode.DONE;
     }
   }
@@ -49,10 +51,12 @@ final class MapCommand extends CommandGroup {
 
     @Mixin private final JsonOption json = new JsonOption();
 
+    @Mixin private final PageOptions pages = new PageOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
       if (key == null) {
-        printEntries(get(path(MAPS, name)), "KEY", json.isSet());
+        printEntries(path(MAPS, name), pages, "KEY", json.isSet());
       } else {
         out().println(get(path(MAPS, name, key)));
         out().flush();

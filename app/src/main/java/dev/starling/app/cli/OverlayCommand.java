@@ -6,6 +6,8 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(
     name = "overlay",
@@ -14,27 +16,51 @@ import tools.jackson.databind.JsonNode;
       "The table truncates long values, --json does not."
     })
 final class OverlayCommand extends AppCommand {
+  private static final String PATH = "/api/v1/overlay";
   private static final int MAX_VALUE_CHARS = 100;
 
   @Mixin private final ClientOptions client = new ClientOptions();
 
   @Mixin private final JsonOption json = new JsonOption();
 
+  @Mixin private final PageOptions pages = new PageOptions();
+
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    JsonNode overlay = client.client().get("/api/v1/overlay");
     PrintWriter out = out();
     if (json.isSet()) {
-      out.println(overlay);
+      out.println(pages.selectsAPart() ? joinPages() : client.client().get(PATH));
     } else {
-      print(overlay, out);
+      TextTable table = new TextTable(ansi(), "KIND", "ID", "VALUE");
+      pages.read(client.client(), PATH, err(), page -> print(page, table));
+      if (table.isEmpty()) {
+        out.println(pages.selectsAPart() ? "nothing matches" : "nothing is shared yet");
+      }
     }
     out.flush();
     return ExitCode.DONE;
   }
 
-  private void print(JsonNode overlay, PrintWriter out) {
-    TextTable table = new TextTable(ansi(), "KIND", "ID", "VALUE");
+  private JsonNode joinPages() throws NotReachableException, ApiException {
+    ObjectNode all = JsonNodeFactory.instance.objectNode();
+    pages.read(
+        client.client(),
+        PATH,
+        err(),
+        page -> {
+          page.path("entities").forEachEntry(all.withObjectProperty("entities")::set);
+          page.path("waypoints").forEach(all.withArrayProperty("waypoints")::add);
+          page.path("annotations").forEachEntry(all.withObjectProperty("annotations")::set);
+          return size(page);
+        });
+    return all;
+  }
+
+  private static int size(JsonNode page) {
+    return page.valueStream().mapToInt(JsonNode::size).sum();
+  }
+
+  private int print(JsonNode overlay, TextTable table) {
     overlay.path("entities").forEachEntry((id, value) -> table.row("entity", id, shorten(value)));
     for (JsonNode waypoint : overlay.path("waypoints")) {
       table.row("waypoint", waypoint.path("id").asString(""), shorten(waypoint));
@@ -42,11 +68,8 @@ final class OverlayCommand extends AppCommand {
     overlay
         .path("annotations")
         .forEachEntry((id, value) -> table.row("annotation", id, shorten(value)));
-    if (table.isEmpty()) {
-      out.println("nothing is shared yet");
-    } else {
-      table.print(out);
-    }
+    table.printNewRows(out());
+    return size(overlay);
   }
 
   private static String shorten(JsonNode value) {

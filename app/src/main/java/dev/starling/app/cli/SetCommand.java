@@ -22,9 +22,11 @@ final class SetCommand extends CommandGroup {
 
   @Command(name = "ls", description = "Lists the names of all sets that have an element.")
   static final class List extends SharedCommand {
+    @Mixin private final PageOptions pages = new PageOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      printLines(get(path(SETS)));
+      printLines(path(SETS), pages);
       return ExitCode.DONE;
     }
   }
@@ -34,9 +36,11 @@ final class SetCommand extends CommandGroup {
     @Parameters(paramLabel = "NAME", description = NAME)
     private String name = "";
 
+    @Mixin private final PageOptions pages = new PageOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      printLines(get(path(SETS, name)));
+      printLines(path(SETS, name), pages);
       return ExitCode.DONE;
     }
   }

@@ -34,25 +34,45 @@ abstract class SharedCommand extends AppCommand {
     return client.client().send(method, path, json);
   }
 
-  /** Prints each element of an array in a line of its own. */
-  final void printLines(JsonNode array) {
+  /** Prints each element of the array at {@code path} in a line of its own. */
+  final void printLines(String path, PageOptions pages) throws NotReachableException, ApiException {
     PrintWriter out = out();
-    array.forEach(element -> out.println(Printable.of(element.asString(""))));
-    out.flush();
+    pages.read(
+        client.client(),
+        path,
+        err(),
+        array -> {
+          array.forEach(element -> out.println(Printable.of(element.asString(""))));
+          out.flush();
+          return array.size();
+        });
   }
 
-  /** Prints an object as a table, or as JSON. */
-  final void printEntries(JsonNode object, String key, boolean isJson) {
+  /** Prints the object at {@code path} as a table, or as JSON. */
+  final void printEntries(String path, PageOptions pages, String key, boolean isJson)
+      throws NotReachableException, ApiException {
     PrintWriter out = out();
+    TextTable table = new TextTable(ansi(), key, "VALUE");
+    String[] before = {"{"};
+    pages.read(
+        client.client(),
+        path,
+        err(),
+        object -> {
+          if (!isJson) {
+            object.forEachEntry(
+                (name, value) ->
+                    table.row(name, Printable.shorten(value.toString(), MAX_VALUE_CHARS)));
+            table.printNewRows(out);
+          } else if (!object.isEmpty()) {
+            String json = object.toString();
+            out.print(before[0] + json.substring(1, json.length() - 1));
+            before[0] = ",";
+          }
+          return object.size();
+        });
     if (isJson) {
-      out.println(object);
-    } else {
-      TextTable table = new TextTable(ansi(), key, "VALUE");
-      object.forEachEntry(
-          (name, value) -> table.row(name, Printable.shorten(value.toString(), MAX_VALUE_CHARS)));
-      if (!table.isEmpty()) {
-        table.print(out);
-      }
+      out.println(before[0].equals("{") ? "{}" : "}");
     }
     out.flush();
   }

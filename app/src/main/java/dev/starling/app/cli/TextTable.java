@@ -21,6 +21,7 @@ final class TextTable {
 
   private final Ansi ansi;
   private final List<Row> rows = new ArrayList<>();
+  private boolean hasPrinted;
 
   private static final class Row {
     private final List<String> cells;
@@ -48,12 +49,21 @@ final class TextTable {
   }
 
   boolean isEmpty() {
-    return rows.size() == 1;
+    return rows.size() == 1 && !hasPrinted;
+  }
+
+  /** Prints and forgets the rows so far. Only the first call that has rows prints the headings. */
+  void printNewRows(PrintWriter out) {
+    if (!isEmpty()) {
+      print(out);
+      rows.subList(1, rows.size()).clear();
+      hasPrinted = true;
+    }
   }
 
   void print(PrintWriter out) {
     int[] widths = IntStream.range(0, rows.get(0).cells.size()).map(this::width).toArray();
-    for (Row row : rows) {
+    for (Row row : rows.subList(hasPrinted ? 1 : 0, rows.size())) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < widths.length; column++) {
         String cell = row.cells.get(column);

@@ -65,6 +65,25 @@ public final class ApiClient {
    */
   public JsonNode send(String method, String path, byte[] json)
       throws NotReachableException, ApiException {
+    return request(method, path, json).body();
+  }
+
+  /**
+   * A successful response.
+   *
+   * @param body a missing node if there is none
+   * @param headers by name, in any case
+   */
+  public record Response(JsonNode body, Map<String, String> headers) {
+    /** Returns a header, or an empty string. */
+    public String header(String name) {
+      return headers.getOrDefault(name, "");
+    }
+  }
+
+  /** Same as {@link #send}, and also returns the headers. */
+  public Response request(String method, String path, byte[] json)
+      throws NotReachableException, ApiException {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("Accept", JSON);
     if (json.length > 0) {
@@ -75,7 +94,7 @@ public final class ApiClient {
       if (call.status() / 100 != 2) {
         throw refusal(call, body);
       }
-      return AnyJson.MAPPER.readTree(body);
+      return new Response(AnyJson.MAPPER.readTree(body), call.headers());
     } catch (IOException e) {
       throw notReachable(e);
     } catch (JacksonException e) {

@@ -18,6 +18,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -337,6 +338,10 @@ final class HttpCall implements AutoCloseable {
   /** Returns a header of the response, or an empty string. */
   String header(String name) {
     return headers.getOrDefault(name, "");
+  }
+
+  Map<String, String> headers() {
+    return Collections.unmodifiableMap(headers);
   }
 
   InputStream body() {

@@ -25,6 +25,7 @@ final class Endpoints {
     endpoints.add(new OverlayEndpoint(node));
     endpoints.addAll(OverlayWriteEndpoint.all(node));
     endpoints.addAll(SharedEndpoint.all(node));
+    endpoints.add(new EntriesEndpoint(node));
     endpoints.add(new BackupEndpoint(node));
     endpoints.add(
         new JsonEndpoint(

@@ -4,12 +4,14 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.server.json.JsonValueWriter;
+import java.util.EnumSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Returns the whole overlay, ordered by id. Streams an immutable snapshot, since it may be large.
+ * Returns the whole overlay or one page, ordered by id. Streams an immutable snapshot, since it may
+ * be large.
  */
 record OverlayEndpoint(NodeHandle node) implements Endpoint {
   static final String PATH = "/api/v1/overlay";
@@ -21,7 +23,8 @@ record OverlayEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public void handle(Exchange exchange) {
-    Sorted all = Sorted.of(node.swarm().overlay().snapshot());
+    Sorted all =
+        Paging.isWanted(exchange) ? page(exchange) : Sorted.of(node.swarm().overlay().snapshot());
     exchange.contentType(JSON);
     try (JsonGenerator out = JsonValueWriter.generator(exchange.output())) {
       out.writeStartObject();
@@ -35,6 +38,21 @@ record OverlayEndpoint(NodeHandle node) implements Endpoint {
       writeById(out, all.annotations);
       out.writeEndObject();
     }
+  }
+
+  private Sorted page(Exchange exchange) {
+    Paging paging = Paging.of(exchange);
+    Listing listing =
+        Listing.ofKinds(
+            node.swarm(), paging, EnumSet.range(Listing.Kind.ENTITY, Listing.Kind.ANNOTATION));
+    Listing.Position next = listing.next();
+    paging.link(exchange, next == null ? null : next.text());
+    Sorted page = Sorted.of(OverlaySnapshot.EMPTY);
+    for (Listing.Item item : listing.items()) {
+      page.of(OverlayKind.valueOf(item.kind().name()))
+          .put(item.key(), (Value.Dictionary) item.value());
+    }
+    return page;
   }
 
   /** The overlay by kind and id. */

@@ -11,10 +11,7 @@ import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /** Reads and changes named maps, sets and counters. */
 record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action action)
@@ -49,7 +46,9 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
             HttpMethod.GET,
             SETS + NAME,
             node,
-            (exchange, swarm) -> exchange.json(set(exchange, swarm).elements())),
+            (exchange, swarm) ->
+                CollectionLists.entries(
+                    exchange, swarm, Listing.Kind.SET, set(exchange, swarm).name())),
         new SharedEndpoint(HttpMethod.PUT, SETS + ENTRY, node, SharedEndpoint::add),
         new SharedEndpoint(HttpMethod.DELETE, SETS + ENTRY, node, SharedEndpoint::removeElement),
         new SharedEndpoint(HttpMethod.GET, COUNTERS, node, SharedEndpoint::counters),
@@ -67,7 +66,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   }
 
   private static Action names(SharedKind kind) {
-    return (exchange, swarm) -> exchange.json(swarm.names(kind));
+    return (exchange, swarm) -> CollectionLists.names(exchange, swarm, kind);
   }
 
   private static SharedMap<String, Value> map(Exchange exchange, Swarm swarm) {
@@ -91,18 +90,8 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     return PathId.decode(exchange.path().split("/", -1)[index]);
   }
 
-  private static void entries(Exchange exchange, Swarm swarm) throws IOException {
-    Map<String, Value> entries = map(exchange, swarm).entries();
-    exchange.contentType(JSON);
-    try (JsonGenerator out = JsonValueWriter.generator(exchange.output())) {
-      out.writeStartObject();
-      entries.forEach(
-          (key, value) -> {
-            out.writeName(key);
-            JsonValueWriter.write(value, out);
-          });
-      out.writeEndObject();
-    }
+  private static void entries(Exchange exchange, Swarm swarm) {
+    CollectionLists.entries(exchange, swarm, Listing.Kind.MAP, map(exchange, swarm).name());
   }
 
   private static void value(Exchange exchange, Swarm swarm) {
@@ -158,9 +147,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   }
 
   private static void counters(Exchange exchange, Swarm swarm) {
-    Map<String, Long> values = new TreeMap<>();
-    swarm.names(SharedKind.COUNTER).forEach(name -> values.put(name, swarm.counter(name).value()));
-    exchange.json(values);
+    CollectionLists.entries(exchange, swarm, Listing.Kind.COUNTER, "");
   }
 
   private static void count(Exchange exchange, Swarm swarm) {
