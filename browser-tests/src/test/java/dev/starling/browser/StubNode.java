@@ -14,6 +14,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A server with the HTTP API of {@code docs/http.md}, the files of the real dashboard and the data
@@ -54,12 +58,27 @@ final class StubNode implements AutoCloseable {
       case "/api/v1/nodes" -> json(exchange, scene.nodes());
       case "/api/v1/links" -> json(exchange, scene.links());
       case "/api/v1/topology" -> json(exchange, scene.topology());
-      case "/api/v1/overlay" -> json(exchange, scene.overlay());
-      case "/api/v1/maps", "/api/v1/sets" -> json(exchange, "[]");
-      case "/api/v1/counters" -> json(exchange, "{}");
+      case "/api/v1/entries" -> json(exchange, entries(exchange.getRequestURI().getQuery()));
       case "/metrics" -> send(exchange, "text/plain", scene.metrics());
       default -> file(exchange, path.substring(path.lastIndexOf('/') + 1));
     }
+  }
+
+  /** Returns all entries of the kind in the query, in one page. */
+  private ObjectNode entries(String query) {
+    ObjectNode overlay = scene.overlay();
+    ObjectNode page = overlay.objectNode().putNull("next");
+    page.putObject("counts");
+    ArrayNode entries = page.putArray("entries");
+    String kind = query.replaceFirst("^kind=(\\w+).*", "$1");
+    BiConsumer<String, JsonNode> add =
+        (id, value) -> entries.addObject().put("kind", kind).put("id", id).set("value", value);
+    if (kind.equals("waypoint")) {
+      overlay.path("waypoints").forEach(value -> add.accept(value.path("id").asString(), value));
+    } else {
+      overlay.path(kind.equals("entity") ? "entities" : kind + "s").forEachEntry(add);
+    }
+    return page;
   }
 
   private static void file(HttpExchange exchange, String name) throws IOException {

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.FakeNode;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The commands for named maps, sets and counters. */
 class SharedCommandsTest {
@@ -75,5 +78,51 @@ class SharedCommandsTest {
     assertEquals("NAME  VALUE\nhits  3\n", run("counter", "ls").out());
     assertEquals(printed("{\"hits\":3}\n"), run("counter", "ls", "--json"));
     assertEquals(ExitCode.USAGE, run("counter", "add", "hits", "many").exitCode());
+  }
+
+  @Test
+  void listsAreFilteredAndContinued() {
+    for (String key : List.of("a1", "a2", "b'1", "c1")) {
+      run("map", "put", "m", key, "\"Value of " + key + "\"");
+      run("set", "add", "s", key);
+    }
+
+    assertEquals(printed("a1\na2\n"), run("set", "get", "s", "--prefix", "a"));
+    assertEquals(
+        new Run(0, "a1\na2\nb'1\n", "there may be more; continue with --after='b'\\''1'\n"),
+        run("set", "get", "s", "--limit", "3"));
+    assertEquals(printed("c1\n"), run("set", "get", "s", "--after=b'1"));
+    assertEquals(
+        printed("{\"c1\":\"Value of c1\"}\n"),
+        run("map", "get", "m", "--search", "OF C", "--json"));
+    assertEquals(printed("{}\n"), run("map", "get", "m", "--search", "nowhere", "--json"));
+    assertEquals(ExitCode.USAGE, run("map", "ls", "--limit", "0").exitCode());
+  }
+
+  @Test
+  void aListOfSeveralPagesIsPrintedAsOne() {
+    // A page ends at 4 MiB.
+    String large = "x".repeat(60_000);
+    for (int i = 100; i < 250; i++) {
+      var unused = api.swarm.map("m", String.class, String.class).put("k" + i, large);
+    }
+
+    List<String> table = run("map", "get", "m").out().lines().toList();
+    JsonNode json = JsonMapper.shared().readTree(run("map", "get", "m", "--json").out());
+
+    assertEquals(151, table.size());
+    assertTrue(table.get(150).startsWith("k249 "), table.get(150));
+    assertEquals(150, json.size());
+  }
+
+  @Test
+  void anEarlierReleaseDoesNotIgnoreAFilterSilently() throws Exception {
+    try (FixedResponseServer old =
+        new FixedResponseServer("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n[\"a\"]")) {
+      assertEquals(printed("a\n"), Run.of("set", "get", "s", "--url", old.url()));
+      Run filtered = Run.of("set", "get", "s", "--prefix", "b", "--url", old.url());
+      assertEquals("", filtered.out());
+      assertTrue(filtered.err().contains("earlier release"), filtered.err());
+    }
   }
 }

@@ -1,12 +1,16 @@
-// Searchable table of the shared data, most recently changed first.
+// Searchable table of the shared data, most recently changed first. For a large store, the node
+// searches, and the table shows one page in the order of the ids.
 
 import { byId, h, keyed, setAttribute, setText } from "./dom.js";
 import { age, plural } from "./format.js";
+import { Pager } from "./pages.js";
 import { store } from "./store.js";
 
 const SHOWN = 200;
 const VALUE_LENGTH = 240;
 const DRAW_MS = 1000;
+const REFRESH_MS = 3000;
+const TYPING_MS = 250;
 
 /** Changes within this time count as equally recent, so that rows that change often keep their place. */
 const RECENT_MS = 10000;
@@ -22,6 +26,15 @@ let sortedBy = "changed";
 let isReversed = false;
 let drawnAt = 0;
 let scheduled = 0;
+let typing = 0;
+/** The counts that came with the page that is shown; others mean that the state was read again. */
+let pagedCounts = null;
+
+const pager = new Pager(SHOWN, (page) => {
+  if (page) store.overlay.replacePage(page, store.selected, store.now());
+  pagedCounts = store.overlay.counts;
+  draw();
+});
 
 export function start() {
   for (const button of document.querySelectorAll("#data-table [data-sort]")) {
@@ -31,7 +44,13 @@ export function start() {
       draw();
     });
   }
-  byId("data-filter").addEventListener("input", draw);
+  byId("data-filter").addEventListener("input", () => {
+    clearTimeout(typing);
+    typing = setTimeout(draw, store.overlay.isPartial ? TYPING_MS : 0);
+  });
+  byId("data-previous").addEventListener("click", () => pager.back());
+  byId("data-next").addEventListener("click", () => pager.forward());
+  setInterval(() => store.overlay.isPartial && !document.hidden && pager.refresh(), REFRESH_MS);
   store.on(["overlay"], drawSoon);
   store.on(["selection"], draw);
   setInterval(drawSoon, DRAW_MS);
@@ -46,32 +65,63 @@ function draw() {
   clearTimeout(scheduled);
   scheduled = 0;
   drawnAt = performance.now();
+  const { isPartial } = store.overlay;
   for (const button of document.querySelectorAll("#data-table [data-sort]")) {
-    const isChosen = button.dataset.sort === sortedBy;
+    const isChosen = !isPartial && button.dataset.sort === sortedBy;
     setAttribute(button.closest("th"), "aria-sort", isChosen ? (isReversed ? "descending" : "ascending") : null);
+    button.disabled = isPartial;
   }
+  byId("data-pages").hidden = !isPartial;
+  const wanted = byId("data-filter").value.toLowerCase().trim();
+  if (isPartial) drawPage(wanted);
+  else drawAll(wanted);
+}
+
+function drawPage(wanted) {
+  const { page, counts } = store.overlay;
+  if (wanted !== pager.search || counts !== pagedCounts) {
+    pagedCounts = counts;
+    if (wanted === pager.search) pager.reload();
+    else pager.find(wanted);
+    return;
+  }
+  const isSearching = pager.isLoading && wanted !== "";
+  drawRows(isSearching ? [] : [...page.values()], store.now());
+  setText(byId("data-count"), `about ${plural(counts.all, "entry", "entries")}`);
+  setText(byId("data-page"), `Page ${pager.number}, by kind and id`);
+  byId("data-previous").disabled = pager.number === 1;
+  byId("data-next").disabled = !pager.hasNext;
+  drawNote(
+    isSearching ? "Searching…"
+    : pager.problem !== null ? `This page could not be read: ${pager.problem}`
+    : page.size === 0 && !pager.isLoading ? "No entry matches." : "",
+  );
+}
+
+function drawAll(wanted) {
   const all = store.overlay.all();
   const total = all.length;
-  const wanted = byId("data-filter").value.toLowerCase().trim();
   const found = wanted === "" ? all : all.filter((mark) => textOf(mark).toLowerCase().includes(wanted));
   const now = store.now();
   const order = ORDERS[sortedBy];
   const ranked = found.map((mark) => ({ mark, rank: order(mark, now) }));
   ranked.sort((a, b) => (a.rank === b.rank ? compare(a.mark.id, b.mark.id) : a.rank - b.rank));
   if (isReversed) ranked.reverse();
-  keyed(
-    byId("data-rows"),
-    ranked.slice(0, SHOWN).map(({ mark }) => mark),
-    (mark) => `${mark.kind} ${mark.id}`,
-    create,
-    (row, mark) => update(row, mark, now),
-  );
+  drawRows(ranked.slice(0, SHOWN).map(({ mark }) => mark), now);
   setText(byId("data-count"), total === 0 ? "" : found.length === total ? plural(total, "entry", "entries") : `${found.length} of ${total}`);
   const more = found.length - SHOWN;
   const note =
     total === 0 ? "No shared data yet. Entries appear here when any node writes them."
     : found.length === 0 ? "No entry matches."
     : more > 0 ? `${plural(more, "further entry", "further entries")}: use the filter.` : "";
+  drawNote(note);
+}
+
+function drawRows(marks, now) {
+  keyed(byId("data-rows"), marks, (mark) => `${mark.kind} ${mark.id}`, create, (row, mark) => update(row, mark, now));
+}
+
+function drawNote(note) {
   byId("data-note").hidden = note === "";
   setText(byId("data-note"), note);
 }

@@ -138,7 +138,9 @@ export function moveForm(mark) {
     "Move",
     async () => {
       const { x, y } = where.value();
-      const entity = parse(await getText("api/v1/overlay")).get("entities").get(mark.id);
+      // An id is the first of all that begin with it.
+      const found = await getText(`api/v1/overlay?limit=1&prefix=${encodeURIComponent(mark.id)}`);
+      const entity = parse(found).get("entities").get(mark.id);
       if (!entity) throw new Error("The entity no longer exists.");
       const before = entity.get("position");
       entity.set("position", [float(x), float(y), ...(Array.isArray(before) ? before.slice(2) : [])]);

@@ -3,6 +3,7 @@
 import { getJson, getText } from "./api.js";
 import { announce } from "./dom.js";
 import { alias } from "./format.js";
+import { readFirst } from "./pages.js";
 import { store, WINDOW } from "./store.js";
 import { follow } from "./stream.js";
 
@@ -13,9 +14,6 @@ const BACK_OFF_MS = [300, 600, 1200, 2500, 5000, 8000];
 
 /** Event id that means the start of the node. */
 const START = "0";
-
-/** Each map and each set needs a request of its own. */
-const MAX_COLLECTIONS = 50;
 
 let lastId = START;
 let incarnation = null;
@@ -151,6 +149,8 @@ function hear(event) {
     else if (waiting) waiting.push(event);
     else store.overlay.apply(event);
     if (!isOld) store.touch("overlay");
+    // Only the node knows whether the counter has other shares.
+    if (!isOld && event.type.startsWith("counter_") && event.value === null) readAllSoon();
   } else if (!isOld) {
     soon = true;
     say(event);
@@ -165,29 +165,25 @@ function say(event) {
   }
 }
 
-/** Reads all named maps, sets and counters. */
-async function readCollections() {
-  const [maps, sets, counters] = await Promise.all(["/maps", "/sets", "/counters"].map(getJson));
-  const contents = async (path, names) => {
-    const read = async (name) => [name, await getJson(`${path}/${encodeURIComponent(name)}`)];
-    return Object.fromEntries(await Promise.all(names.slice(0, MAX_COLLECTIONS).map(read)));
-  };
-  return { maps: await contents("/maps", maps), sets: await contents("/sets", sets), counters };
+let readings = 0;
+let rereading = 0;
+
+function readAllSoon() {
+  rereading ||= setTimeout(() => {
+    rereading = 0;
+    readAll();
+  }, POLL_MS);
 }
 
-let readings = 0;
-
-/** Reads the complete state, then applies the events that arrived meanwhile. */
+/** Reads the state, then applies the events that arrived meanwhile. */
 async function readAll() {
   const reading = ++readings;
   waiting ??= [];
   try {
     const seenAt = store.now();
-    const [overlay, collections] = await Promise.all([
-      getJson("/overlay"), readCollections(), readNodes(), readTopology(),
-    ]);
+    const [data] = await Promise.all([readFirst(), readNodes(), readTopology()]);
     if (reading !== readings) return;
-    store.overlay.replace(overlay, collections, seenAt);
+    store.overlay.replace(data, seenAt);
     store.overlay.applyTimes();
     waiting.forEach((event) => store.overlay.apply(event));
     waiting = null;

@@ -1,7 +1,7 @@
 // The tactical map, with its mouse, touch and keyboard controls.
 
 import { announce, byId, h, onColors, setAttribute, setText, sizeCanvas } from "./dom.js";
-import { age, coordinate, plural } from "./format.js";
+import { age, coordinate, count, plural } from "./format.js";
 import { bounds, Camera, digitsOf, roundStep } from "./map-camera.js";
 import { paint } from "./map-draw.js";
 import { activity, ageMs, STALE_MS } from "./overlay.js";
@@ -310,9 +310,14 @@ export function summarize() {
   }
   const isUsed = store.overlay.isPlaced || byId("tactical").dataset.wanted === "true";
   setAttribute(document.documentElement, "data-map", isUsed ? "on" : "off");
-  setText(byId("map-entities"), plural(entities.size, "entity", "entities"));
-  setText(byId("map-waypoints"), plural(waypoints.size, "waypoint"));
-  setText(byId("map-annotations"), plural(annotations.size, "annotation"));
+  const all = store.overlay.isPartial ? store.overlay.counts : {};
+  const ofAll = (kept, total, ...words) =>
+    total > kept.size && kept.size > 0
+      ? `${count(kept.size)} of ${plural(total, ...words)}`
+      : plural(kept.size, ...words);
+  setText(byId("map-entities"), ofAll(entities, all.entities, "entity", "entities"));
+  setText(byId("map-waypoints"), ofAll(waypoints, all.waypoints, "waypoint"));
+  setText(byId("map-annotations"), ofAll(annotations, all.annotations, "annotation"));
   setText(byId("map-stale"), counts.stale > 0 ? `${counts.stale} without updates for ${STALE_MS / 1000} s` : "");
   setText(byId("map-offline"), counts.offline > 0 ? `${counts.offline} offline` : "");
   setText(byId("map-unplaced"), unplaced > 0 ? `${unplaced} without a position` : "");

@@ -1,5 +1,7 @@
 // The shared state as displayed on the map.
 
+import { MAX_ENTRIES, MAX_MARKS } from "./pages.js";
+
 /** Time without updates after which an entity starts to fade, and after which it counts as offline. */
 export const STALE_MS = 5000;
 export const OFFLINE_MS = 30000;
@@ -26,49 +28,68 @@ export class Overlay {
   isPlaced = false;
   /** Number of changes since the page was opened. */
   changes = 0;
+  /** Whether the node has more entries than these. */
+  isPartial = false;
+  /** The numbers of entries on the node, as of its last answer. */
+  counts = null;
+  /** If the state is partial, the entries that the table shows, by kind and id. */
+  page = new Map();
+  /** The selected entry, if it is on an earlier page. */
+  #pinned = new Map();
 
   clear() {
     this.entities.clear();
     this.waypoints.clear();
     this.annotations.clear();
     this.collections.clear();
+    this.page.clear();
+    this.#pinned.clear();
   }
 
   /**
    * Replaces the whole overlay.
    *
-   * @param collections `maps`, `sets` and `counters`, each by name
+   * @param data the result of `readFirst`
    * @param seenAt time of the response, for values without their own timestamp
    */
-  replace(json, collections, seenAt) {
-    const waypoints = json.waypoints.map((value) => [value.id, value]);
+  replace({ entries, counts, isPartial }, seenAt) {
+    const marks = entries.map((each) => this.#read(each, seenAt));
+    this.clear();
     this.isPlaced = false;
-    this.#replaceAll("entity", Object.entries(json.entities), seenAt);
-    this.#replaceAll("waypoint", waypoints, seenAt);
-    this.#replaceAll("annotation", Object.entries(json.annotations), seenAt);
-    const before = this.collections;
-    this.collections = new Map();
-    for (const { kind, name, key, value } of entriesOf(collections)) {
-      const known = before.get(keyOf(kind, name, key));
-      const isSame = known && JSON.stringify(known.value) === JSON.stringify(value);
-      const made = entry(kind, name, key, value, isSame ? known.seenAt : seenAt, known);
-      made.isTimeKnown = isSame && known.isTimeKnown;
-      this.collections.set(keyOf(kind, name, key), made);
-    }
+    this.isPartial = isPartial;
+    this.counts = counts;
+    marks.forEach((made) => this.#keep(made));
   }
 
-  #replaceAll(kind, entries, seenAt) {
-    const before = this[KINDS[kind]];
-    const after = new Map();
-    for (const [id, value] of entries) {
-      const known = before.get(id);
-      const isSame = known && JSON.stringify(known.value) === JSON.stringify(value);
-      const made = mark(kind, id, value, isSame ? known.seenAt : seenAt, known);
-      made.isTimeKnown = isSame && known.isTimeKnown;
+  /** Replaces the entries that the table shows. Keeps the selected one. */
+  replacePage({ entries, counts }, selected, seenAt) {
+    const marks = entries.map((each) => this.#read(each, seenAt));
+    const pinned = selected && this.get(selected.kind, selected.id);
+    this.#pinned = new Map(pinned ? [[placeOf(pinned), pinned]] : []);
+    this.page = new Map(marks.map((made) => [placeOf(made), made]));
+    this.counts = counts;
+  }
+
+  /** Converts an element of /entries. Keeps the time of a value that has not changed. */
+  #read({ kind, id, name, key = "", value }, seenAt) {
+    const known = this.get(kind, id ?? idOf(name, key));
+    if (known && JSON.stringify(known.value) === JSON.stringify(value)) return known;
+    const made = KINDS[kind] ? mark(kind, id, value, seenAt, known) : entry(kind, name, key, value, seenAt, known);
+    made.isTimeKnown = false;
+    return made;
+  }
+
+  /** Stores an entry, unless it is new and there is no room for it. */
+  #keep(made) {
+    const isMark = made.kind in KINDS;
+    const all = isMark ? this[KINDS[made.kind]] : this.collections;
+    const key = isMark ? made.id : placeOf(made);
+    if (all.size < (isMark ? MAX_MARKS : MAX_ENTRIES) || all.has(key)) {
+      all.set(key, made);
       this.isPlaced ||= made.placed;
-      after.set(id, made);
+    } else {
+      this.isPartial = true;
     }
-    this[KINDS[kind]] = after;
   }
 
   /** Records the time of the last write from an event that is older than the overlay. */
@@ -91,39 +112,30 @@ export class Overlay {
   /** Applies an overlay event. */
   apply(event) {
     const kind = kindOf(event);
-    const all = this[KINDS[kind]];
+    const key = kind === "counter" ? "" : event.key;
+    const id = event.id ?? idOf(event.name, key);
+    const place = `${kind} ${id}`;
+    const known = this.get(kind, id);
     this.changes++;
-    if (!all) {
-      this.#applyToCollection(kind, event);
+    if (kind === "counter") {
+      // The event contains the share of one process. The sum needs all shares.
+      if (!known && this.isPartial) return;
+    } else if (event.type.endsWith("_removed")) {
+      this[KINDS[kind]]?.delete(id);
+      [this.collections, this.page, this.#pinned].forEach((each) => each.delete(place));
       return;
     }
-    if (event.value === null) {
-      all.delete(event.id);
-      return;
-    }
-    const made = mark(kind, event.id, event.value, event.at, all.get(event.id));
-    this.isPlaced ||= made.placed;
-    all.set(event.id, made);
-  }
-
-  #applyToCollection(kind, event) {
-    // An event about a counter contains what one node has added in total.
-    const isCounter = kind === "counter";
-    const place = keyOf(kind, event.name, isCounter ? "" : event.key);
-    const known = this.collections.get(place);
-    if (event.type.endsWith("_removed")) {
-      this.collections.delete(place);
-    } else {
-      const value = isCounter
-        ? (known?.value ?? 0) + event.value - (event.before ?? 0)
-        : event.value;
-      const key = isCounter ? "" : event.key;
-      this.collections.set(place, entry(kind, event.name, key, value, event.at, known));
-    }
+    const value = kind === "counter" ? (known?.value ?? 0) + (event.value ?? 0) - (event.before ?? 0) : event.value;
+    const made = KINDS[kind] ? mark(kind, id, value, event.at, known) : entry(kind, event.name, key, value, event.at, known);
+    this.#keep(made);
+    if (this.page.has(place)) this.page.set(place, made);
+    if (this.#pinned.has(place)) this.#pinned.set(place, made);
   }
 
   get(kind, id) {
-    return (KINDS[kind] ? this[KINDS[kind]].get(id) : this.collections.get(`${kind} ${id}`)) ?? null;
+    const place = `${kind} ${id}`;
+    const kept = KINDS[kind] ? this[KINDS[kind]].get(id) : this.collections.get(place);
+    return kept ?? this.page.get(place) ?? this.#pinned.get(place) ?? null;
   }
 
   /** Returns all entries of all kinds. */
@@ -133,17 +145,7 @@ export class Overlay {
 }
 
 const idOf = (name, key) => (key === "" ? name : `${name}: ${key}`);
-const keyOf = (kind, name, key) => `${kind} ${idOf(name, key)}`;
-
-function* entriesOf({ maps, sets, counters }) {
-  for (const [name, entries] of Object.entries(maps)) {
-    for (const [key, value] of Object.entries(entries)) yield { kind: "map", name, key, value };
-  }
-  for (const [name, elements] of Object.entries(sets)) {
-    for (const key of elements) yield { kind: "set", name, key, value: true };
-  }
-  for (const [name, value] of Object.entries(counters)) yield { kind: "counter", name, key: "", value };
-}
+const placeOf = ({ kind, id }) => `${kind} ${id}`;
 
 /** Creates an entry of a named map or set, or a counter. */
 function entry(kind, name, key, value, seenAt, before) {

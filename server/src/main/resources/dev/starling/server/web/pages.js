@@ -1,0 +1,144 @@
+// Reads shared data from the node in pages, so that this page holds a bounded part of any store.
+
+import { getJson } from "./api.js";
+
+/**
+ * @typedef {{kind: string, id?: string, name?: string, key?: string, value: unknown}} Entry
+ * @typedef {{entities: number, waypoints: number, annotations: number, all: number}} Counts
+ * @typedef {{entries: Entry[], next: string | null, counts: Counts}} Page
+ */
+
+/** Entities, waypoints or annotations that the page keeps for the map; of each kind. */
+export const MAX_MARKS = 10000;
+
+/** Entries of maps, elements of sets and counters that the page keeps; together. */
+export const MAX_ENTRIES = 2000;
+
+/** One answer has about 4 MiB at most. */
+const MAX_REQUESTS_OF_A_KIND = 4;
+
+/** One request searches up to 20,000 entries or 16 MiB. */
+const MAX_REQUESTS_OF_A_SEARCH = 1000;
+
+/**
+ * Follows the pages of a list until it has `limit` entries.
+ *
+ * @param {Record<string, string>} parameters
+ * @param {number} limit
+ * @param {(requests: number) => boolean} goOn whether to send another request
+ * @returns {Promise<Page>}
+ */
+async function read(parameters, limit, goOn) {
+  /** @type {Entry[]} */
+  let entries = [];
+  const query = new URLSearchParams(parameters);
+  for (let requests = 1; ; requests++) {
+    query.set("limit", String(limit - entries.length));
+    /** @type {Page} */
+    const page = await getJson(`/entries?${query}`);
+    entries = entries.concat(page.entries);
+    if (page.next === null || entries.length >= limit || !goOn(requests)) return { ...page, entries };
+    query.set("after", page.next);
+  }
+}
+
+/**
+ * Reads all shared data, or as much of it as the page keeps.
+ *
+ * @returns {Promise<{entries: Entry[], counts: Counts, isPartial: boolean}>}
+ */
+export async function readFirst() {
+  const pages = await Promise.all(
+    ["entity", "waypoint", "annotation", "counter", "map", "set"].map((kind, i) =>
+      read({ kind }, i < 3 ? MAX_MARKS : MAX_ENTRIES, (requests) => requests < MAX_REQUESTS_OF_A_KIND),
+    ),
+  );
+  return {
+    entries: pages.flatMap((page) => page.entries),
+    counts: pages[0].counts,
+    isPartial: pages.some((page) => page.next !== null),
+  };
+}
+
+/** The position of the table in a store that is too large to be kept. */
+export class Pager {
+  /** The filter, which the node applies. */
+  search = "";
+  isLoading = false;
+  /** @type {string | null} Why the last request has failed. */
+  problem = null;
+  /** @type {string | null} */
+  #next = null;
+  /** @type {string[]} Where each page after the first begins, up to the current one. */
+  #starts = [];
+  #generation = 0;
+  #size;
+  #show;
+
+  /**
+   * @param {number} size entries of a page
+   * @param {(page: Page | null) => void} show called after each change, with the page if it is new
+   */
+  constructor(size, show) {
+    this.#size = size;
+    this.#show = show;
+  }
+
+  get number() {
+    return this.#starts.length + 1;
+  }
+
+  get hasNext() {
+    return this.#next !== null;
+  }
+
+  /** @param {string} search */
+  find(search) {
+    this.search = search;
+    this.#starts = [];
+    this.reload();
+  }
+
+  forward() {
+    if (this.#next === null) return;
+    this.#starts.push(this.#next);
+    this.reload();
+  }
+
+  back() {
+    this.#starts.pop();
+    this.reload();
+  }
+
+  /** Reads the page again. Does not repeat a search that has succeeded, since it may read the whole store. */
+  refresh() {
+    if (!this.isLoading && (this.search === "" || this.problem !== null)) this.#load();
+  }
+
+  /** Reads the page again, also if that needs a search. */
+  reload() {
+    this.#next = null;
+    this.#load();
+    this.#show(null);
+  }
+
+  async #load() {
+    const generation = ++this.#generation;
+    const after = this.#starts.at(-1);
+    const parameters = { search: this.search, ...(after === undefined ? {} : { after }) };
+    const isWanted = () => generation === this.#generation;
+    this.isLoading = true;
+    let page = null;
+    let problem = null;
+    try {
+      page = await read(parameters, this.#size, (requests) => isWanted() && requests < MAX_REQUESTS_OF_A_SEARCH);
+    } catch (error) {
+      problem = error instanceof Error ? error.message : String(error);
+    }
+    if (!isWanted()) return;
+    this.isLoading = false;
+    this.problem = problem;
+    if (page) this.#next = page.next;
+    this.#show(page);
+  }
+}
