@@ -19,6 +19,7 @@ module dev.starling.server {
   requires tools.jackson.core;
 
   exports dev.starling.server;
+  exports dev.starling.server.backup;
   exports dev.starling.server.json;
   exports dev.starling.server.metrics;
 

@@ -75,6 +75,15 @@ public interface Overlay {
     return all(kind).size();
   }
 
+  /**
+   * Returns access to all shared data as it is stored, for backups.
+   *
+   * @throws UnsupportedOperationException if this is not the overlay of a node
+   */
+  default RawStore raw() {
+    throw new UnsupportedOperationException("this overlay has no store");
+  }
+
   private Map<String, Value.Dictionary> all(OverlayKind kind) {
     return switch (kind) {
       case ENTITY -> snapshot().entities();

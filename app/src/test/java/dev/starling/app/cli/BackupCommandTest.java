@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.server.SwarmServer;
+import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,7 +80,10 @@ class BackupCommandTest {
     try (SwarmServer b = node("b")) {
       String url = b.url().toString();
       assertEquals(
-          new Run(0, "restored 6 values; 0 were there already\n", ""),
+          new Run(
+              0,
+              "restored 6 values; 0 were there already\nrestored 1 counters; 0 were there already\n",
+              ""),
           Run.of("restore", file.toString(), "--url", url));
       Swarm swarm = b.swarm();
       assertEquals(before.entities(), swarm.overlay().snapshot().entities());
@@ -91,7 +98,9 @@ class BackupCommandTest {
       done(swarm.counter("hits").add(10));
       done(swarm.overlay().updateEntity("a/b c", Value.map(Map.of())));
       Run again = Run.of("restore", file.toString(), "--url", url);
-      assertEquals("restored 0 values; 6 were there already\n", again.out());
+      assertEquals(
+          "restored 0 values; 6 were there already\nrestored 0 counters; 1 were there already\n",
+          again.out());
       assertEquals(13, swarm.counter("hits").value());
       Run.of("restore", file.toString(), "--overwrite", "--url", url);
       assertEquals(VALUE, swarm.overlay().snapshot().entity("a/b c"));
@@ -110,6 +119,10 @@ class BackupCommandTest {
       Run cut = Run.of("restore", file.toString(), "--url", a.url().toString());
       assertEquals(1, cut.exitCode());
       assertTrue(cut.err().contains("is incomplete"), cut.err());
+      Files.writeString(file, "{\"backup\":12}\n");
+      Run later = Run.of("restore", file.toString(), "--url", a.url().toString());
+      assertTrue(later.err().contains("in format 12"), later.err());
+
       Files.writeString(file, "something else\n");
       Run other = Run.of("restore", file.toString(), "--url", a.url().toString());
       assertTrue(other.err().contains("is no backup"), other.err());
@@ -117,5 +130,62 @@ class BackupCommandTest {
     Path missing = folder.resolve("saved-later");
     assertEquals(3, Run.of("backup", missing.toString(), "--url", "http://127.0.0.1:1").exitCode());
     assertFalse(Files.exists(missing));
+  }
+
+  @Test
+  void whatWasRemovedComesBackUnlessItShouldNot() throws Exception {
+    String file = folder.resolve("saved").toString();
+    try (SwarmServer a = node("a")) {
+      String url = a.url().toString();
+      SharedSet<String> admins = a.swarm().set("admins", String.class);
+      done(admins.add("eve"));
+      Run.of("backup", file, "--url", url);
+      done(admins.remove("eve"));
+
+      assertEquals(
+          new Run(0, "restored 0 values; 0 were there already; 1 stay removed\n", ""),
+          Run.of("restore", file, "--keep-removals", "--url", url));
+      assertEquals(Set.of(), admins.elements());
+      assertEquals(
+          new Run(0, "restored 1 values; 0 were there already\n", ""),
+          Run.of("restore", file, "--url", url));
+      assertEquals(Set.of("eve"), admins.elements());
+    }
+  }
+
+  @Test
+  void aNodeWithoutTheRouteReceivesEachValue() throws Exception {
+    String file = folder.resolve("saved").toString();
+    try (SwarmServer a = node("a")) {
+      fill(a.swarm());
+      done(a.swarm().map("prices", String.class, Value.class).put("none", Value.NULL));
+      Run.of("backup", file, "--url", a.url().toString());
+    }
+    try (SwarmServer b = node("b");
+        EarlierRelease old = new EarlierRelease(b.url())) {
+      Run restore = Run.of("restore", file, "--url", old.url());
+
+      assertEquals(0, restore.exitCode(), restore.err());
+      assertTrue(restore.out().startsWith("restored 7 values;"), restore.out());
+      assertTrue(restore.err().contains("without history"), restore.err());
+      assertEquals(3, b.swarm().counter("hits").value());
+      assertEquals(0, Run.of("backup", file, "--url", old.url()).exitCode());
+      assertTrue(Files.readString(Path.of(file)).contains("\"backup\":1"));
+    }
+  }
+
+  @Test
+  void progressIsPrintedEveryTwoSeconds() {
+    StringWriter err = new StringWriter();
+    AtomicLong nanos = new AtomicLong();
+    ProgressLine progress = new ProgressLine(new PrintWriter(err), nanos::get);
+
+    for (int second = 1; second <= 5; second++) {
+      long bytes = (long) second << 20;
+      nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+      progress.report(() -> ProgressLine.mebibytes(bytes));
+    }
+
+    assertEquals(List.of("2.0 MiB", "4.0 MiB"), err.toString().lines().toList());
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.Write;
+import dev.starling.server.backup.BackupWriter;
 import dev.starling.server.json.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Swarm;
@@ -19,11 +20,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Returns all shared data in lines of JSON: a heading, one line for each entry, and the number of
- * entries, which shows that nothing is missing. Streams an immutable snapshot, since it may be
- * large.
+ * Returns all shared data in lines of JSON; see {@code docs/backups.md}. Streams an immutable
+ * snapshot, since it may be large. Clients that name no format receive format 1.
  */
 record BackupEndpoint(NodeHandle node) implements Endpoint {
+  static final String MEDIA_TYPE = "application/x-ndjson";
+
   private static final int FORMAT = 1;
 
   @Override
@@ -33,13 +35,22 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public String produces() {
-    return "application/x-ndjson";
+    return MEDIA_TYPE;
   }
 
   @Override
   public void handle(Exchange exchange) throws IOException {
     Swarm swarm = node.swarm();
+    int format = new Query(exchange).number("format", BackupWriter.FORMAT, FORMAT);
     exchange.contentType(produces());
+    if (format == FORMAT) {
+      writeValues(swarm, exchange);
+    } else {
+      BackupWriter.write(swarm, exchange.output());
+    }
+  }
+
+  private static void writeValues(Swarm swarm, Exchange exchange) throws IOException {
     Writer out =
         new BufferedWriter(new OutputStreamWriter(exchange.output(), StandardCharsets.UTF_8));
     write(

@@ -27,6 +27,7 @@ final class Endpoints {
     endpoints.addAll(SharedEndpoint.all(node));
     endpoints.add(new EntriesEndpoint(node));
     endpoints.add(new BackupEndpoint(node));
+    endpoints.add(new RestoreEndpoint(node));
     endpoints.add(
         new JsonEndpoint(
             PREFIX + "/links",

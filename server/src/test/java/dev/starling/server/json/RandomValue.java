@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** Generates random values of every kind, including kinds without a native JSON form. */
-final class RandomValue {
+public final class RandomValue {
   private static final double[] CORNERS = {
     0.0, -0.0, 45.0, 1e21, 1e-7, Double.MAX_VALUE, Double.MIN_VALUE, 1 / 3.0, 123_456_789.0, 1e7
   };
@@ -19,11 +19,11 @@ final class RandomValue {
 
   private final Random random;
 
-  RandomValue(long seed) {
+  public RandomValue(long seed) {
     this.random = new Random(seed);
   }
 
-  Value next(int depth) {
+  public Value next(int depth) {
     return switch (random.nextInt(depth > 0 ? 12 : 7)) {
       case 0 -> Value.NULL;
       case 1 -> Value.of(random.nextBoolean());
@@ -38,7 +38,7 @@ final class RandomValue {
     };
   }
 
-  Value.Dictionary map(int depth) {
+  public Value.Dictionary map(int depth) {
     Map<Value, Value> entries = new LinkedHashMap<>();
     int size = random.nextInt(4);
     for (int i = 0; i < size; i++) {

@@ -10,6 +10,7 @@ import dev.starling.core.api.ValueMemory;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
+import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Subscription;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -92,6 +93,11 @@ public final class OverlayView implements Overlay {
   @Override
   public int size(OverlayKind kind) {
     return index.entries(kind).size();
+  }
+
+  @Override
+  public RawStore raw() {
+    return new RawStoreView(writes);
   }
 
   @Override

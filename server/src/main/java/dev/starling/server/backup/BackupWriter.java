@@ -1,0 +1,172 @@
+package dev.starling.server.backup;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.Write;
+import dev.starling.server.json.JsonNames;
+import dev.starling.server.json.JsonValueWriter;
+import dev.starling.swarm.Swarm;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * Writes a backup in format 2: the live writes of a snapshot with their dots, and its version
+ * vector. Needs no copy of the data.
+ */
+public final class BackupWriter {
+  /** The format that this class writes. */
+  public static final int FORMAT = 2;
+
+  private static final int WRITES_AT_ONCE = 256;
+
+  private final OutputStream out;
+  private final CausalStore<OverlayKey, Value.Dictionary> store;
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private final CRC32C checksum = new CRC32C();
+  private final Map<Replica, Integer> writers = new HashMap<>();
+  private long entries;
+
+  private BackupWriter(OutputStream out, CausalStore<OverlayKey, Value.Dictionary> store) {
+    this.out = out;
+    this.store = store;
+  }
+
+  /**
+   * Writes all shared data that a node has now. Blocks until {@code out} has taken it, and does not
+   * close {@code out}.
+   */
+  public static void write(Swarm swarm, OutputStream out) throws IOException {
+    OverlaySnapshot snapshot = swarm.overlay().snapshot();
+    BackupWriter writer = new BackupWriter(new BufferedOutputStream(out), snapshot.store());
+    writer.writeHeading(swarm.self().name());
+    writer.writeHistory();
+    writer.writeEntries();
+    writer.writeCounters(swarm.overlay().raw().counters(snapshot));
+    writer.writeEnd();
+  }
+
+  private void writeHeading(String node) throws IOException {
+    writeLine(
+        json ->
+            json.writeNumberProperty("backup", FORMAT)
+                .writeStringProperty("node", node)
+                .writeNumberProperty("at", System.currentTimeMillis()));
+  }
+
+  private void writeHistory() throws IOException {
+    for (Map.Entry<String, Long> retired : new TreeMap<>(store.vector().retired()).entrySet()) {
+      writeLine(
+          json ->
+              json.writeStringProperty("retired", retired.getKey())
+                  .writeNumberProperty("incarnation", retired.getValue()));
+    }
+    for (Map.Entry<Replica, Long> writer : store.vector().toMap().entrySet()) {
+      writeWriter(writer.getKey(), writer.getValue());
+    }
+  }
+
+  private void writeWriter(Replica writer, long changes) throws IOException {
+    writers.put(writer, writers.size());
+    writeLine(
+        json ->
+            json.writeStringProperty("writer", writer.node())
+                .writeNumberProperty("incarnation", writer.incarnation())
+                .writeNumberProperty("changes", changes));
+  }
+
+  private void writeEntries() throws IOException {
+    int from = 0;
+    do {
+      List<Write<OverlayKey, Value.Dictionary>> range = store.range(from, WRITES_AT_ONCE);
+      for (Write<OverlayKey, Value.Dictionary> write : range) {
+        if (!writers.containsKey(write.dot().replica())) {
+          writeWriter(write.dot().replica(), 0); // It is retired.
+        }
+        writeLine(json -> writeEntry(write, json));
+      }
+      from = range.isEmpty() ? 0 : CausalStore.hash(range.get(range.size() - 1).key()) + 1;
+    } while (from != 0);
+  }
+
+  private void writeEntry(Write<OverlayKey, Value.Dictionary> write, JsonGenerator json) {
+    OverlayKey key = write.key();
+    SharedKey place = SharedKey.of(key);
+    boolean isInternal = isInternal(key);
+    SharedEntry entry = isInternal ? null : SharedEntry.of(write.value());
+    if (place != null && entry != null && entry.toStored().equals(write.value())) {
+      json.writeStringProperty("kind", JsonNames.of(place.kind()))
+          .writeStringProperty("name", place.collection())
+          .writeStringProperty("key", place.key());
+      ExactJson.write(entry.value(), json.writeName("value"));
+      if (entry.ttlMillis() > 0) {
+        json.writeNumberProperty("ttlMs", entry.ttlMillis());
+      }
+    } else {
+      json.writeStringProperty("kind", JsonNames.of(key.kind()))
+          .writeStringProperty("id", key.id());
+      ExactJson.write(write.value(), json.writeName("value"));
+    }
+    long[] by = {
+      writers.getOrDefault(write.dot().replica(), 0), write.dot().counter(), write.stamp()
+    };
+    json.writeName("by").writeArray(by, 0, by.length);
+    if (isInternal || !write.dot().equals(Objects.requireNonNull(store.write(key)).dot())) {
+      json.writeBooleanProperty("hidden", true);
+    } else {
+      entries++;
+    }
+  }
+
+  /** Returns whether a key belongs to a part of a counter, or to the node's own bookkeeping. */
+  static boolean isInternal(OverlayKey key) {
+    SharedKey place = SharedKey.of(key);
+    return place == null ? SharedKey.isShared(key) : place.kind() == SharedKind.COUNTER;
+  }
+
+  private void writeCounters(Map<String, Long> counters) throws IOException {
+    for (Map.Entry<String, Long> counter : counters.entrySet()) {
+      entries++;
+      writeLine(
+          json ->
+              json.writeStringProperty("kind", "counter")
+                  .writeStringProperty("name", counter.getKey())
+                  .writeNumberProperty("value", counter.getValue()));
+    }
+  }
+
+  private void writeEnd() throws IOException {
+    writeLine(
+        json ->
+            json.writeNumberProperty("entries", entries)
+                .writeNumberProperty("checksum", checksum.getValue()));
+    out.flush();
+  }
+
+  private void writeLine(Consumer<JsonGenerator> fields) throws IOException {
+    line.reset();
+    try (JsonGenerator json = JsonValueWriter.generator(line)) {
+      fields.accept(json.writeStartObject());
+      json.writeEndObject();
+    }
+    byte[] bytes = line.toByteArray();
+    checksum.update(bytes);
+    out.write(bytes);
+    out.write('\n');
+  }
+}

@@ -1,0 +1,309 @@
+package dev.starling.server.backup;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.Write;
+import dev.starling.erldist.connection.Causes;
+import dev.starling.server.json.JsonNames;
+import dev.starling.swarm.RawStore;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings the data of a backup into a running swarm. Not thread-safe.
+ *
+ * <p>{@link #read} changes nothing, so a damaged backup has no effect. {@link #apply} first merges
+ * the history of the backup, which keeps the identity of each write and count: a node that returns
+ * later with the same writes adds nothing. Then it makes new writes for what a merge cannot do,
+ * such as undoing a removal. Format 1 has no history and needs new writes for everything.
+ */
+public final class Restore {
+  private static final int MAX_PENDING_WRITES = 1_024;
+  private static final int MAX_REASONS = 10;
+  private static final int MAX_STALLED_SECONDS = 120;
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** What happens where the swarm differs from the backup. */
+  public enum Mode {
+    /** Values that exist are kept. Those that were removed since the backup are written again. */
+    FILL,
+    /** Like {@link #FILL}, but values and counters that exist are set to those of the backup. */
+    OVERWRITE,
+    /** Values that exist are kept, and those that were removed since the backup stay removed. */
+    MERGE
+  }
+
+  /**
+   * What became of the values, or of the counters, in a backup. The sum is their number.
+   *
+   * @param restored the node lacked them, or has another value now
+   * @param present the node had them, and its value has not changed
+   * @param leftOut they were removed since the backup, and the mode is {@link Mode#MERGE}
+   * @param refused the node has not accepted them
+   */
+  public record Counts(long restored, long present, long leftOut, long refused) {}
+
+  /**
+   * The result of a restore.
+   *
+   * @param removed values that the node had although they were removed before the backup was made
+   * @param noHistory why only the values were restored; null if the history was merged
+   * @param reasons why writes were refused; the first ten
+   */
+  public record Summary(
+      Counts values,
+      Counts counters,
+      long removed,
+      @Nullable String noHistory,
+      List<String> reasons) {}
+
+  /** Receives the progress of {@link #apply} about once a second. */
+  public interface Progress {
+    /** Reports how many of all values and counters are done. */
+    void report(long done, long total) throws IOException;
+  }
+
+  private static final class Tally {
+    long restored;
+    long present;
+    long leftOut;
+    long refused;
+
+    long sum() {
+      return restored + present + leftOut + refused;
+    }
+
+    Counts counts() {
+      return new Counts(restored, present, leftOut, refused);
+    }
+  }
+
+  /** A write in progress; {@code what} names it, and {@code tally} counts its outcome. */
+  private record Pending(CompletableFuture<?> write, Supplier<String> what, Tally tally) {}
+
+  private final Swarm swarm;
+  private final RawStore store;
+  private final SavedData saved;
+  private final Tally values = new Tally();
+  private final Tally counters = new Tally();
+  private final List<String> reasons = new ArrayList<>();
+  private final Queue<Pending> pending = new ArrayDeque<>();
+  private Progress progress = (done, total) -> {};
+  private long reportedNanos = System.nanoTime();
+
+  private Restore(Swarm swarm, SavedData saved) {
+    this.swarm = swarm;
+    this.store = swarm.overlay().raw();
+    this.saved = saved;
+  }
+
+  /**
+   * Reads and checks a backup. Values that the node does not have stay in memory until the restore
+   * is applied.
+   *
+   * @throws BackupException if the input is no whole backup
+   * @throws OverlayException if the node has no memory for it
+   */
+  public static Restore read(Swarm swarm, InputStream in) throws IOException {
+    BackupReader reader = new BackupReader(in);
+    SavedData saved = new SavedData(swarm, reader.format());
+    reader.read(saved);
+    return new Restore(swarm, saved);
+  }
+
+  /**
+   * Changes the swarm, and blocks until the node has stored everything. Call it once. After an
+   * exception, a part may be restored; restoring again completes it.
+   *
+   * @throws BackupException for {@link Mode#MERGE} without a usable history
+   * @throws OverlayException if the node refuses the history; nothing is changed then
+   * @throws SwarmException if the node ends, or does not answer for two minutes
+   */
+  public Summary apply(Mode mode, Progress listener) throws IOException, InterruptedException {
+    progress = listener;
+    Map<String, Long> counted = counterValues();
+    CausalStore<OverlayKey, Value.Dictionary> before = current();
+    String noHistory = mergeHistory();
+    if (noHistory != null && mode == Mode.MERGE) {
+      throw new BackupException("does not tell what was removed since, because " + noHistory);
+    }
+    long removed = noHistory == null ? removed(before) : 0;
+    for (SavedData.Entry entry : saved.values) {
+      restoreValue(entry, noHistory == null ? entry.dot() : null, mode, before);
+      report();
+    }
+    restoreCounters(mode, counted);
+    settle(0);
+    return new Summary(
+        values.counts(), counters.counts(), removed, noHistory, List.copyOf(reasons));
+  }
+
+  /** Returns why the history is not merged; null if it is. */
+  private @Nullable String mergeHistory() throws IOException, InterruptedException {
+    if (saved.format == 1) {
+      return "the file has format 1";
+    }
+    OverlayException refusal = await(store.merge(new OverlaySnapshot(saved.history())));
+    if (refusal != null && refusal.reason() != OverlayException.Reason.BAD_VALUE) {
+      throw refusal;
+    }
+    return refusal == null ? null : "it comes from another swarm with the same node names";
+  }
+
+  private CausalStore<OverlayKey, Value.Dictionary> current() {
+    return swarm.overlay().snapshot().store();
+  }
+
+  private Map<String, Long> counterValues() {
+    return saved.counters.isEmpty() ? Map.of() : store.counters(swarm.overlay().snapshot());
+  }
+
+  private long removed(CausalStore<OverlayKey, Value.Dictionary> before) {
+    CausalStore<OverlayKey, Value.Dictionary> after = current();
+    long[] removed = {0};
+    before.forEach(
+        write -> {
+          if (saved.hasSeen(write.dot()) && after.get(write.key()) == null) {
+            removed[0] += BackupWriter.isInternal(write.key()) ? 0 : 1;
+          }
+        });
+    return removed[0];
+  }
+
+  private void restoreValue(
+      SavedData.Entry entry,
+      @Nullable Dot dot,
+      Mode mode,
+      CausalStore<OverlayKey, Value.Dictionary> before)
+      throws IOException, InterruptedException {
+    OverlayKey key = entry.key();
+    Write<OverlayKey, Value.Dictionary> had = before.write(key);
+    Write<OverlayKey, Value.Dictionary> has = current().write(key);
+    boolean isNew = dot == null || !before.vector().contains(dot);
+    boolean isMerged = isNew && has != null && has.dot().equals(dot);
+    if (has == null && !isNew && mode == Mode.MERGE) {
+      values.leftOut++;
+    } else if (has == null || (mode == Mode.OVERWRITE && !has.value().equals(entry.value()))) {
+      put(key, entry.value(), values);
+    } else if (!isMerged || (had != null && had.value().equals(entry.value()))) {
+      values.present++;
+    } else if (had != null && mode != Mode.OVERWRITE && !saved.hasSeen(had.dot())) {
+      // The node's value was written independently, and has lost only by its timestamp.
+      values.present++;
+      put(key, had.value(), new Tally());
+    } else if (SharedKey.isShared(key) && SharedEntry.ttlMillis(entry.value()) > 0) {
+      put(key, entry.value(), values); // Its life begins again.
+    } else {
+      values.restored++;
+    }
+  }
+
+  private void restoreCounters(Mode mode, Map<String, Long> before)
+      throws IOException, InterruptedException {
+    Map<String, Long> merged = counterValues();
+    for (Map.Entry<String, Long> counter : saved.counters.entrySet()) {
+      String name = counter.getKey();
+      long wanted = counter.getValue();
+      Long has = merged.get(name);
+      if (has == null && mode == Mode.MERGE) {
+        counters.leftOut++;
+      } else if (has == null || (mode == Mode.OVERWRITE && has != wanted)) {
+        long missing = wanted - (has == null ? 0 : has);
+        submit(() -> swarm.counter(name).add(missing), () -> "counter " + name, counters);
+      } else if (has.equals(before.get(name))) {
+        counters.present++;
+      } else {
+        counters.restored++;
+      }
+      report();
+    }
+  }
+
+  private void put(OverlayKey key, Value.Dictionary value, Tally tally)
+      throws IOException, InterruptedException {
+    submit(() -> store.put(key, value), () -> describe(key), tally);
+  }
+
+  private static String describe(OverlayKey key) {
+    SharedKey place = SharedKey.of(key);
+    return place == null
+        ? JsonNames.of(key.kind()) + " " + key.id()
+        : JsonNames.of(place.kind()) + " " + place.collection() + ", " + place.key();
+  }
+
+  private void submit(Supplier<CompletionStage<?>> write, Supplier<String> what, Tally tally)
+      throws IOException, InterruptedException {
+    CompletableFuture<?> result;
+    try {
+      result = write.get().toCompletableFuture();
+    } catch (OverlayException e) {
+      result = CompletableFuture.failedFuture(e);
+    }
+    pending.add(new Pending(result, what, tally));
+    if (pending.size() >= MAX_PENDING_WRITES) {
+      settle(MAX_PENDING_WRITES / 2);
+    }
+  }
+
+  /** Waits for the oldest writes until at most {@code keep} are pending. */
+  private void settle(int keep) throws IOException, InterruptedException {
+    while (pending.size() > keep) {
+      Pending oldest = pending.remove();
+      OverlayException refusal = await(oldest.write());
+      if (refusal == null) {
+        oldest.tally().restored++;
+      } else {
+        oldest.tally().refused++;
+        if (reasons.size() < MAX_REASONS) {
+          reasons.add(oldest.what().get() + ": " + refusal.getMessage());
+        }
+      }
+    }
+  }
+
+  /** Waits for a write, and returns why it was refused; null if it was accepted. */
+  private @Nullable OverlayException await(CompletionStage<?> write)
+      throws IOException, InterruptedException {
+    for (int second = 0; second < MAX_STALLED_SECONDS; second++) {
+      try {
+        write.toCompletableFuture().get(1, TimeUnit.SECONDS);
+        return null;
+      } catch (TimeoutException e) {
+        report();
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof OverlayException refusal) {
+          return refusal;
+        }
+        throw new SwarmException(Causes.describe(e), e);
+      }
+    }
+    throw new SwarmException("the node has stored nothing for " + MAX_STALLED_SECONDS + " s");
+  }
+
+  private void report() throws IOException {
+    if (System.nanoTime() - reportedNanos >= PROGRESS_NANOS) {
+      reportedNanos = System.nanoTime();
+      progress.report(values.sum() + counters.sum(), saved.values.size() + saved.counters.size());
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.starling.server.backup;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayMemory;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.VersionVector;
+import dev.starling.crdt.Write;
+import dev.starling.swarm.Swarm;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a backup, held until it is known to be whole. Shares keys and values with the node
+ * where they are equal. The rest has the same bound as changes that arrive from other nodes.
+ */
+final class SavedData implements BackupReader.Content {
+  /** The memory of an entry whose key and value are shared. */
+  private static final int SHARED_ENTRY_BYTES = 32;
+
+  /** A visible value. The dot is null in format 1. */
+  record Entry(OverlayKey key, Value.Dictionary value, @Nullable Dot dot) {}
+
+  final int format;
+  final List<Entry> values = new ArrayList<>();
+  final Map<String, Long> counters = new TreeMap<>();
+
+  private final Swarm swarm;
+  private final long limitBytes;
+  private final long maxBytes;
+  private VersionVector vector = VersionVector.EMPTY;
+  private CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary> writes =
+      new CausalStore.SnapshotBuilder<>(vector);
+  private long bytes;
+
+  SavedData(Swarm swarm, int format) {
+    this.swarm = swarm;
+    this.format = format;
+    this.limitBytes = swarm.gauges().getOrDefault("store_limit_bytes", Long.MAX_VALUE / 2);
+    this.maxBytes = 2 * limitBytes;
+  }
+
+  /** Returns the saved store; an empty one for format 1. */
+  CausalStore<OverlayKey, Value.Dictionary> history() {
+    return writes.toStore();
+  }
+
+  /** Returns whether the node that made the backup had applied a change. */
+  boolean hasSeen(Dot dot) {
+    return vector.contains(dot);
+  }
+
+  @Override
+  public void history(VersionVector saved) {
+    vector = saved;
+    writes = new CausalStore.SnapshotBuilder<>(saved);
+  }
+
+  @Override
+  public void write(Write<OverlayKey, Value.Dictionary> write, boolean hidden) {
+    Entry entry = hold(write.key(), write.value(), write.dot());
+    writes.add(new Write<>(write.dot(), write.stamp(), entry.key(), entry.value()));
+    if (!hidden) {
+      values.add(entry);
+    }
+  }
+
+  @Override
+  public void value(OverlayKey key, Value.Dictionary value) {
+    values.add(hold(key, value, null));
+  }
+
+  @Override
+  public void counter(String name, long value) {
+    reserve(SHARED_ENTRY_BYTES + 2L * name.length(), swarm.overlay().snapshot().store());
+    counters.put(name, value);
+  }
+
+  private Entry hold(OverlayKey key, Value.Dictionary value, @Nullable Dot dot) {
+    CausalStore<OverlayKey, Value.Dictionary> store = swarm.overlay().snapshot().store();
+    Write<OverlayKey, Value.Dictionary> known = store.write(key);
+    if (known != null && known.value().equals(value)) {
+      reserve(SHARED_ENTRY_BYTES, store);
+      return new Entry(known.key(), known.value(), dot);
+    }
+    reserve(key.heapBytes() + value.heapBytes(), store);
+    return new Entry(key, value, dot);
+  }
+
+  private void reserve(long more, CausalStore<?, ?> store) {
+    bytes += more;
+    if (bytes + store.heapBytes() > maxBytes) {
+      throw new OverlayException(
+          OverlayException.Reason.FULL,
+          "the backup does not fit into the memory of this node: "
+              + OverlayMemory.of(limitBytes).describe(store.heapBytes())
+              + "; nothing was restored. Start the nodes with more store-memory");
+    }
+  }
+}
