@@ -30,6 +30,7 @@ final class OwnIncarnation {
   private final Sessions sessions;
   private final Durability durability;
   private final Protocols protocols;
+  private final long startedMicros;
   private long micros;
 
   OwnIncarnation(
@@ -42,6 +43,7 @@ final class OwnIncarnation {
       Protocols protocols) {
     this.config = config;
     this.micros = micros;
+    this.startedMicros = micros;
     this.random = random;
     this.transport = transport;
     this.sessions = sessions;
@@ -112,5 +114,12 @@ final class OwnIncarnation {
       seen = OptionalLong.of(protocols.topology().endedIncarnation(to));
     }
     transport.send(to, new SessionMessage.Hello(micros, seen, config.release(), features));
+  }
+
+  /** Tells a node that has greeted this one when this process has started. */
+  void sendStart(Session to) {
+    if (to.supports(Feature.TWINS)) {
+      transport.send(to.node(), new SessionMessage.Started(startedMicros));
+    }
   }
 }

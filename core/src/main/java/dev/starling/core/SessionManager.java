@@ -44,6 +44,7 @@ public final class SessionManager implements Timed {
   private final LinkSampler links;
   private final Problems problems;
   private final Admission admission;
+  private final Twins twins;
   private final Connector connector;
   private final NodeMonitor monitor;
   private final TacticalOverlay overlay;
@@ -77,6 +78,7 @@ public final class SessionManager implements Timed {
     this.monitor = protocols.monitor();
     this.overlay = protocols.overlay();
     this.comms = protocols.comms();
+    this.twins = new Twins(self, monitor.members(), sessions, transport, problems);
     this.topology = protocols.topology();
     this.intervalNanos = config.health().pingInterval().toNanos();
   }
@@ -88,6 +90,11 @@ public final class SessionManager implements Timed {
   public void handleConnected(Now now, ConnectedPeer peer) {
     if (left) {
       transport.disconnect(peer.node());
+      return;
+    }
+    if (twins.refuse(now, peer)) {
+      connector.handleConnected(now, peer.node());
+      connector.handleGivenUp(now, peer.node());
       return;
     }
     Session session =
@@ -111,6 +118,7 @@ public final class SessionManager implements Timed {
 
   /** A connection ended that this node did not close. */
   public void handleDisconnected(Now now, String node) {
+    twins.handleDisconnected(node);
     if (sessions.remove(node)) {
       disconnectProtocols(now, node);
       monitor.handleDisconnected(now, node);
@@ -287,6 +295,20 @@ public final class SessionManager implements Timed {
     }
 
     @Override
+    public void handle(SessionMessage.Started started) {
+      twins.handleIncarnation(session, started.incarnation());
+    }
+
+    @Override
+    public void handle(SessionMessage.Twin twin) {
+      // A node that may not write must not be able to stop the writes of this one.
+      if (session.rights.contains(Right.WRITE)) {
+        twins.handleRefused(now, from);
+      }
+      close(now, from);
+    }
+
+    @Override
     public void handle(SessionMessage.Leave leave) {
       sessions.remove(from);
       disconnectProtocols(now, from);
@@ -305,6 +327,11 @@ public final class SessionManager implements Timed {
     session.features = Feature.named(hello.features());
     join(now, session, now.nanos());
     monitor.handleIdentified(node, PeerKind.STARLING, hello.incarnation());
+    twins.handleGreeted(node);
+    if (!session.supports(Feature.TWINS)) {
+      twins.handleIncarnation(session, hello.incarnation());
+    }
+    incarnation.sendStart(session);
     if (!session.sharesOverlay && session.supports(Feature.OVERLAY)) {
       session.sharesOverlay = true;
       overlay.handleConnected(now, node);
@@ -445,6 +472,32 @@ public final class SessionManager implements Timed {
   /** Returns whether a connected node has not become a member yet. */
   public boolean isJoining() {
     return sessions.firstPending() != null;
+  }
+
+  /**
+   * Returns whether the members refuse this process, because an older one runs under the same name.
+   * It keeps dialing them, and is admitted once the other process is down.
+   */
+  public boolean isRefusedTwin() {
+    return twins.isRefused();
+  }
+
+  Twins twins() {
+    return twins;
+  }
+
+  /**
+   * Returns whether a Starling node has yet to close its connection after {@link #handleLeave}. If
+   * this node closed first, unread data would reset the connection, and the other node might never
+   * read that this one has left.
+   */
+  public boolean awaitsFarewell() {
+    return sessions.all().stream()
+        .anyMatch(
+            session ->
+                (!session.member && session.peer.takesFirstMessage())
+                    || (session.kind == PeerKind.STARLING
+                        && monitor.members().isReachable(session.node())));
   }
 
   /** Returns whether this node has left the swarm. */

@@ -175,7 +175,17 @@ public final class SwarmCore implements Timed {
     topology.restrictLeaders(node -> sessions.rights().allows(node, Right.LEAD));
     this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);
     this.timed =
-        List.of(sessions, monitor, links, view, connector, overlay, comms, durability, problems);
+        List.of(
+            sessions,
+            sessions.twins(),
+            monitor,
+            links,
+            view,
+            connector,
+            overlay,
+            comms,
+            durability,
+            problems);
   }
 
   /**
@@ -363,6 +373,7 @@ public final class SwarmCore implements Timed {
       connector.handleForgotten(node);
       comms.handleForgotten(node);
       overlay.handleForgotten(node);
+      sessions.twins().handleForgotten(node);
     }
 
     @Override
@@ -375,11 +386,12 @@ public final class SwarmCore implements Timed {
   private final class OverlayEffects extends Effects implements TacticalOverlay.Effects {
     @Override
     public boolean areMembersComplete(Now now) {
-      return monitor.members().snapshot(now).stream()
-          .allMatch(
-              member ->
-                  member.kind() != PeerKind.STARLING
-                      || peers.supports(member.node(), Feature.OVERLAY));
+      return !sessions.isRefusedTwin()
+          && monitor.members().snapshot(now).stream()
+              .allMatch(
+                  member ->
+                      member.kind() != PeerKind.STARLING
+                          || peers.supports(member.node(), Feature.OVERLAY));
     }
 
     @Override
@@ -417,6 +429,11 @@ public final class SwarmCore implements Timed {
     @Override
     public boolean mayWriteItself() {
       return sessions.ownRights().contains(Right.WRITE);
+    }
+
+    @Override
+    public @Nullable String writeRefusal() {
+      return sessions.isRefusedTwin() ? sessions.twins().refusal() : null;
     }
 
     @Override

@@ -70,6 +70,7 @@ class SwarmCoreTest {
                     "packed",
                     "summaries",
                     "wills",
+                    "twins",
                     "comms",
                     "batches",
                     "topology"))),

@@ -22,7 +22,10 @@ public final class OverlayException extends IllegalArgumentException {
      * still accepted, and so are removals.
      */
     FULL,
-    /** The write could not be stored: the disk is full, fails or does not answer. */
+    /**
+     * The write could not be stored: the disk is full, fails or does not answer, or the members
+     * refuse this process because another one has its name.
+     */
     NOT_KEPT,
     /** This node has no right to write, see {@link Rights}. */
     NOT_ALLOWED

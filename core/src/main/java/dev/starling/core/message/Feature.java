@@ -22,6 +22,9 @@ public enum Feature {
   /** Takes over the shares in counters that a member leaves to it. */
   WILLS,
 
+  /** Knows that the younger of two processes with one name is refused. */
+  TWINS,
+
   /** Receives and relays messages of users. */
   COMMS,
   /** Reads several {@linkplain CommsMessage.Critical critical messages} in one. */

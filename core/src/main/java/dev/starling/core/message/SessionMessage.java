@@ -33,6 +33,10 @@ public sealed interface SessionMessage extends Message {
     void handle(Probed probed);
 
     void handle(Leave leave);
+
+    void handle(Started started);
+
+    void handle(Twin twin);
   }
 
   /**
@@ -138,6 +142,52 @@ public sealed interface SessionMessage extends Message {
 
   /** The sender leaves the swarm. */
   record Leave() implements SessionMessage {
+    @Override
+    public void check(MessageCheck check) {}
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * Answers a {@link Hello} with the first incarnation of the sender, which may have risen since.
+   */
+  record Started(long incarnation) implements SessionMessage {
+    @Override
+    public Feature feature() {
+      return Feature.TWINS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.incarnation("incarnation", incarnation);
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** The sender refuses the receiver, because an older process runs under the same name. */
+  record Twin() implements SessionMessage {
+    @Override
+    public Feature feature() {
+      return Feature.TWINS;
+    }
+
     @Override
     public void check(MessageCheck check) {}
 

@@ -90,6 +90,11 @@ public final class TacticalOverlay implements Timed {
       return false;
     }
 
+    /** Returns why writes of users would reach no other node; null if they are accepted. */
+    default @Nullable String writeRefusal() {
+      return null;
+    }
+
     /** Returns whether this node has the right to write. */
     default boolean mayWriteItself() {
       return true;
@@ -187,6 +192,7 @@ public final class TacticalOverlay implements Timed {
    * @throws OverlayException if a value is not accepted; nothing is changed then
    */
   public void putAll(Now now, Map<OverlayKey, Value.Dictionary> values, WriteCallback outcome) {
+    checkAdmitted();
     limits.check(values, replica.staged());
     write(now, values, false, outcome);
   }
@@ -235,6 +241,7 @@ public final class TacticalOverlay implements Timed {
    * @throws OverlayException if the removal cannot be stored; nothing is changed then
    */
   public boolean remove(Now now, OverlayKind kind, String id, WriteCallback outcome) {
+    checkAdmitted();
     Map<OverlayKey, Value.@Nullable Dictionary> removal = new HashMap<>();
     removal.put(new OverlayKey(kind, id), null);
     return write(now, removal, true, outcome);
@@ -246,6 +253,7 @@ public final class TacticalOverlay implements Timed {
    * @throws OverlayException if the change is not accepted; nothing is changed then
    */
   public void count(Now now, String counter, long amount, WriteCallback outcome) {
+    checkAdmitted();
     Map<OverlayKey, Value.Dictionary> share = counters.add(counter, amount);
     boolean counted = share.keySet().stream().allMatch(key -> replica.staged().get(key) != null);
     limits.check(share, replica.staged());
@@ -261,6 +269,7 @@ public final class TacticalOverlay implements Timed {
    * @throws OverlayException if the removal cannot be stored; nothing is changed then
    */
   public boolean removeCounter(Now now, String counter, WriteCallback outcome) {
+    checkAdmitted();
     boolean existed = counters.exists(counter);
     write(now, counters.remove(counter), true, outcome);
     return existed;
@@ -295,6 +304,7 @@ public final class TacticalOverlay implements Timed {
    */
   public void merge(
       Now now, CausalStore<OverlayKey, Value.Dictionary> saved, WriteCallback outcome) {
+    checkAdmitted();
     String refusal = durability.refusal(now);
     if (refusal != null) {
       throw notKept(refusal);
@@ -389,6 +399,13 @@ public final class TacticalOverlay implements Timed {
     }
     durability.store(now, new StateJournal.Changes(deltas), waiter);
     return true;
+  }
+
+  private void checkAdmitted() {
+    String refusal = effects.writeRefusal();
+    if (refusal != null) {
+      throw notKept(refusal);
+    }
   }
 
   private static OverlayException notKept(String why) {

@@ -29,6 +29,17 @@ final class LastWrites {
     }
   }
 
+  /** Waits at most a second until the other nodes have read that this one has left. */
+  static void awaitFarewell(CoreLoop loop) {
+    try {
+      loop.when(core -> !core.sessions().awaitsFarewell()).get(1, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | CancellationException | TimeoutException e) {
+      // A node that does not read in time finds this one down.
+    }
+  }
+
   /** One member is enough, since the members exchange their data. Others may not respond. */
   private static boolean areReceived(SwarmCore core) {
     return core.overlay().areOwnWritesReceived()

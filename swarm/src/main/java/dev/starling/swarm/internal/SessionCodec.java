@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.SessionMessage.Hello;
 import dev.starling.core.message.SessionMessage.Leave;
 import dev.starling.core.message.SessionMessage.Ping;
@@ -47,6 +48,18 @@ final class SessionCodec {
               Lane.CONTROL,
               (probed, out) -> out.put("target", probed.target()),
               in -> new Probed(in.text("target"))),
+          MessageType.of(
+              SessionMessage.Started.class,
+              "started",
+              Lane.CONTROL,
+              (started, out) -> out.put("incarnation", started.incarnation()),
+              in -> new SessionMessage.Started(in.integer("incarnation"))),
+          MessageType.of(
+              SessionMessage.Twin.class,
+              "twin",
+              Lane.CONTROL,
+              (twin, out) -> {},
+              in -> new SessionMessage.Twin()),
           // In the lane of the changes that a node sends before it leaves, so that it arrives last.
           MessageType.of(Leave.class, "leave", Lane.STATE, (leave, out) -> {}, in -> new Leave()));
 

@@ -292,6 +292,7 @@ public final class SwarmNode implements Swarm {
           parts.beamViews.calls.end();
         });
     loop.flushInputs();
+    LastWrites.awaitFarewell(loop);
     parts.node.close();
     views.calls.end();
     parts.beamViews.calls.end();

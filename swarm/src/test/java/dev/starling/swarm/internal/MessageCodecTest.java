@@ -49,7 +49,11 @@ class MessageCodecTest {
           "probed",
           new SessionMessage.Probed("c@127.0.0.1"),
           "leave",
-          new SessionMessage.Leave());
+          new SessionMessage.Leave(),
+          "started",
+          new SessionMessage.Started(1795358138000000L),
+          "twin",
+          new SessionMessage.Twin());
 
   @Test
   void examplesInTheDocumentationAreCorrect() throws Exception {

@@ -1,5 +1,6 @@
 package dev.starling.testkit.world;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
@@ -7,6 +8,7 @@ import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.message.Vote;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.journal.JournalException;
@@ -316,6 +318,36 @@ public final class World {
     } else {
       heartbeats.sendFrom(process);
     }
+  }
+
+  /**
+   * Starts a second process under the name of a running one, from a copy of its state, as on a
+   * cloned machine. It has no disk, dials the other running nodes, and cannot be dialed.
+   */
+  public SimulatedProcess startTwin(String node) {
+    log("start", "a twin of " + node);
+    SwarmCore original = requireProcess(node).core;
+    StateJournal.Image copy =
+        new StateJournal.Image(
+            original.incarnation(), Vote.NONE, original.overlay().snapshot().store());
+    SimulatedProcess twin =
+        new SimulatedProcess(this, node, true, ++creations, copy, null, random.split());
+    alive.add(twin.creation);
+    processes.forEach(
+        (other, process) -> {
+          if (process != null) {
+            twin.discoverStatic(other);
+          }
+        });
+    return twin;
+  }
+
+  /** Kills a process that {@link #startTwin} has returned. */
+  public void killTwin(SimulatedProcess twin) {
+    log("kill", "a twin of " + twin.node);
+    alive.remove(twin.creation);
+    twin.die();
+    network.closeConnectionsOf(twin);
   }
 
   public void stop(String node) {
