@@ -1,10 +1,15 @@
 package dev.starling.crdt;
 
 import java.util.AbstractSet;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * @param <E> an immutable type whose {@code hashCode} is the same on every replica
  */
 public final class OrSet<E> {
+  /** The replica of a {@linkplain #received received} set, recognized by its identity. */
+  private static final Replica NOBODY = Replica.of("");
+
   private final Replica replica;
   private final DotTrie live;
   private final CausalContext seen;
@@ -53,6 +61,51 @@ public final class OrSet<E> {
   /** Returns an empty set that a node without incarnations changes. */
   public static <E> OrSet<E> empty(String node) {
     return empty(Replica.of(node));
+  }
+
+  /**
+   * Restores a set that was sent or stored. It has no replica, because adding to it under the
+   * replica of the original would use dots twice. Merge it with a set that has one, or call {@link
+   * #withReplica}; until then additions throw an {@link IllegalStateException}.
+   *
+   * @param additions see {@link #additions}
+   * @param context see {@link #context}
+   * @throws IllegalArgumentException if the context lacks the dot of an addition
+   */
+  public static <E> OrSet<E> received(Map<Dot, ? extends E> additions, CausalContext context) {
+    DotTrie live = DotTrie.EMPTY;
+    for (Map.Entry<Dot, ? extends E> addition : additions.entrySet()) {
+      if (!context.contains(addition.getKey())) {
+        throw new IllegalArgumentException(addition.getKey() + " is not among the seen dots");
+      }
+      live = live.plus(leaf(addition.getValue(), addition.getKey()));
+    }
+    return new OrSet<>(NOBODY, live, context);
+  }
+
+  private static Leaf leaf(Object element, Dot dot) {
+    return new Leaf(element, hash(element), dot.replica(), dot.counter());
+  }
+
+  /** Returns a copy of the additions that nobody has cancelled, sorted by dot. */
+  @SuppressWarnings("unchecked") // Only elements of type E become keys of the leaves.
+  public SortedMap<Dot, E> additions() {
+    SortedMap<Dot, E> additions = new TreeMap<>();
+    live.forEach(leaf -> additions.put(leaf.dot(), (E) leaf.key));
+    return additions;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private boolean hasReplica() {
+    return replica != NOBODY;
+  }
+
+  private long nextCounter() {
+    if (!hasReplica()) {
+      throw new IllegalStateException(
+          "a received set has no replica; merge it into your own set, or call withReplica");
+    }
+    return seen.nextCounter(replica);
   }
 
   /** Returns an equal set that another replica changes. */
@@ -76,7 +129,7 @@ public final class OrSet<E> {
    */
   public OrSet<E> add(E element) {
     int hash = hash(element);
-    long counter = seen.nextCounter(replica);
+    long counter = nextCounter();
     Leaf added = new Leaf(element, hash, replica, counter);
     return new OrSet<>(
         replica,
@@ -129,8 +182,14 @@ public final class OrSet<E> {
     return size() == 0;
   }
 
-  /** Returns the merge of both sets. This set's replica changes the result. */
+  /**
+   * Returns the merge of both sets. This set's replica changes the result, or that of the other set
+   * if this one was {@linkplain #received received}.
+   */
   public OrSet<E> merge(OrSet<E> that) {
+    if (!hasReplica() && that.hasReplica()) {
+      return that.merge(this);
+    }
     if (that.seen.isEmpty()) {
       return this;
     }
@@ -189,7 +248,7 @@ public final class OrSet<E> {
    */
   public Delta<E> addDelta(E element) {
     int hash = hash(element);
-    Leaf added = new Leaf(element, hash, replica, seen.nextCounter(replica));
+    Leaf added = new Leaf(element, hash, replica, nextCounter());
     return new Delta<>(hash, added, leavesOf(element, hash), null);
   }
 
@@ -243,6 +302,21 @@ public final class OrSet<E> {
   }
 
   /**
+   * One change in a {@link Delta}.
+   *
+   * @param added the dot of an addition; null for a removal
+   * @param replaced the additions of the element that the change cancels
+   */
+  public record Step<E>(E element, @Nullable Dot added, List<Dot> replaced) {
+    public Step {
+      replaced = List.copyOf(replaced);
+      if (added != null && replaced.contains(added)) {
+        throw new IllegalArgumentException(added + " replaces itself");
+      }
+    }
+  }
+
+  /**
    * One or more changes of a set. Its size depends on the changes, not on the set. Immutable.
    *
    * @param <E> the type of the elements
@@ -258,6 +332,38 @@ public final class OrSet<E> {
       this.added = added;
       this.replaced = replaced;
       this.rest = rest;
+    }
+
+    /** Restores a delta that was sent or stored. */
+    public static <E> Delta<E> of(List<Step<E>> steps) {
+      Delta<E> all = new Delta<>(0, null, new Leaf[0], null);
+      for (int i = steps.size() - 1; i >= 0; i--) {
+        Step<E> step = steps.get(i);
+        Dot added = step.added();
+        all =
+            new Delta<>(
+                hash(step.element()),
+                added == null ? null : leaf(step.element(), added),
+                step.replaced().stream().map(dot -> leaf(step.element(), dot)).toArray(Leaf[]::new),
+                all);
+      }
+      return all;
+    }
+
+    /** Returns the changes, except for removals of absent elements. */
+    @SuppressWarnings("unchecked") // Only elements of type E become keys of the leaves.
+    public List<Step<E>> steps() {
+      List<Step<E>> steps = new ArrayList<>();
+      for (Delta<E> each = this; each != null; each = each.rest) {
+        Leaf added = each.added;
+        List<Dot> replaced = Arrays.stream(each.replaced).map(Leaf::dot).toList();
+        if (added != null) {
+          steps.add(new Step<>((E) added.key, added.dot(), replaced));
+        } else if (!replaced.isEmpty()) {
+          steps.add(new Step<>((E) each.replaced[0].key, null, replaced));
+        }
+      }
+      return steps;
     }
 
     /** Returns a delta with the changes of both. */

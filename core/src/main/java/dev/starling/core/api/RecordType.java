@@ -23,8 +23,43 @@ final class RecordType {
         }
       };
 
-  /** A component of the record. */
-  record Component(String name, Type type, Method accessor) {}
+  /**
+   * A component of the record.
+   *
+   * @param key its name as text
+   * @param type its type if the record is declared without type arguments
+   * @param generic its declared type if the record has type parameters, otherwise null
+   */
+  record Component(String name, Value key, JavaType type, @Nullable Type generic, Method accessor) {
+    static Component of(RecordComponent declared) {
+      boolean isGeneric = declared.getDeclaringRecord().getTypeParameters().length > 0;
+      return new Component(
+          declared.getName(),
+          Value.of(declared.getName()),
+          JavaType.of(declared.getGenericType()),
+          isGeneric ? declared.getGenericType() : null,
+          declared.getAccessor());
+    }
+
+    JavaType typeIn(JavaType record) {
+      return generic == null ? type : record.resolve(generic);
+    }
+
+    boolean isOptional() {
+      return type.kind == JavaType.Kind.OPTIONAL;
+    }
+
+    /** Returns its key as {@code map} has it, text or an atom; text if it has neither. */
+    Value keyIn(Value.Dictionary map) {
+      return map.entries().containsKey(key) ? key : ValueMapper.keyIn(map, name);
+    }
+
+    /** Returns its value in {@code map}; null if there is none. */
+    @Nullable Value in(Value.Dictionary map) {
+      Value found = map.entries().get(key);
+      return found != null ? found : map.entries().get(ValueMapper.keyIn(map, name));
+    }
+  }
 
   private final Class<?> type;
   private final Constructor<?> constructor;
@@ -42,10 +77,7 @@ final class RecordType {
       throw new IllegalStateException("a record without canonical constructor: " + type, e);
     }
     open(constructor);
-    components =
-        Arrays.stream(declared)
-            .map(c -> new Component(c.getName(), c.getGenericType(), c.getAccessor()))
-            .toList();
+    components = Arrays.stream(declared).map(Component::of).toList();
     components.forEach(component -> open(component.accessor()));
     byName = components.stream().collect(Collectors.toMap(Component::name, Function.identity()));
   }

@@ -2,15 +2,25 @@ package dev.starling.core.api;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.Currency;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
@@ -81,11 +91,31 @@ record ScalarType(
         ZonedDateTime.class,
         "a time such as \"2026-01-31T09:30+01:00[Europe/Paris]\"",
         ZonedDateTime::parse);
+    text(OffsetTime.class, "a time such as \"09:30+01:00\"", OffsetTime::parse);
+    text(Period.class, "a period such as \"P1M2D\"", Period::parse);
+    text(Year.class, "a year such as \"2026\"", text -> Year.of(Integer.parseInt(text)));
+    text(YearMonth.class, "a month such as \"2026-01\"", YearMonth::parse);
+    text(MonthDay.class, "a day such as \"--01-31\"", MonthDay::parse);
+    text(ZoneId.class, "a time zone such as \"Europe/Paris\"", ZoneId::of);
+    text(ZoneOffset.class, "an offset such as \"+01:00\"", ZoneOffset::of);
+    text(URI.class, "a URI as text", URI::create);
+    text(Currency.class, "a currency such as \"EUR\"", Currency::getInstance);
+    add(
+        Locale.class,
+        "a language tag such as \"fr-CH\"",
+        value -> value instanceof Value.Text tag ? Locale.forLanguageTag(tag.value()) : null,
+        locale -> Value.of(((Locale) locale).toLanguageTag()),
+        false);
   }
 
   /** Returns the type of a class that is not primitive, or null if its objects have parts. */
   static @Nullable ScalarType of(Class<?> type) {
     return TYPES.get(type);
+  }
+
+  /** Same as {@link #of} for the class of an object. */
+  static @Nullable ScalarType ofObject(Object object) {
+    return of(object instanceof ZoneId ? ZoneId.class : object.getClass());
   }
 
   /** Returns the text of a value. Atoms are text, too: BEAM nodes use them for short names. */

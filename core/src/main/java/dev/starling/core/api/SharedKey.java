@@ -75,7 +75,7 @@ public record SharedKey(SharedKind kind, String collection, String key) {
    * @throws ValueException if the key has another type
    */
   public static String textOf(Object key) {
-    return ValueMapper.writeKey(key);
+    return ValueWriter.writeKey(key);
   }
 
   /**
@@ -85,7 +85,7 @@ public record SharedKey(SharedKind kind, String collection, String key) {
    */
   @SuppressWarnings("unchecked") // Class.cast does not work for primitive types.
   public static <K> K keyOf(String text, Class<K> type) {
-    return (K) Objects.requireNonNull(ValueMapper.readKey(text, type));
+    return (K) Objects.requireNonNull(ValueMapper.readKey(text, JavaType.of(type)));
   }
 
   /** Returns the start of the ids of all entries of a collection. */

@@ -31,12 +31,17 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code int}, {@code long}, {@code BigInteger} …</td><td>integer</td></tr>
  * <tr><td>{@code double}, {@code float}</td><td>float; an integer is accepted, too</td></tr>
  * <tr><td>{@code BigDecimal}</td><td>text, without loss; numbers are accepted, too</td></tr>
- * <tr><td>{@code Instant}, {@code Duration}, {@code LocalDate} …, {@code UUID}</td><td>text</td></tr>
- * <tr><td>{@code List}, {@code Set}</td><td>list; a set is sorted</td></tr>
+ * <tr><td>{@code Instant}, {@code Duration}, {@code LocalDate} …, {@code UUID}, {@code URI}, {@code Locale}, {@code Currency}</td><td>text</td></tr>
+ * <tr><td>array, {@code List}, {@code Set} …</td><td>list; a set is sorted</td></tr>
  * <tr><td>{@code Map}</td><td>map; keys are types that become text or integers</td></tr>
  * <tr><td>{@code Optional}</td><td>the value, or null</td></tr>
  * <tr><td>{@code byte[]}</td><td>bytes; text is accepted, too</td></tr>
+ * <tr><td>sealed interface of records and enums</td><td>the subtype; with its simple name under the key <code>&#64;type</code> if another subtype fits the components, too</td></tr>
+ * <tr><td>{@code OrSet}, {@code OrSet.Delta}, {@code LwwRegister}</td><td>map</td></tr>
+ * <tr><td>{@code Object}, and a missing type argument</td><td>read as {@code String}, {@code Boolean}, {@code Double}, {@code List}, {@code Map}, or the first of {@code Integer}, {@code Long} and {@code BigInteger} that fits</td></tr>
  * </table>
+ *
+ * <p>A {@link TypeRef} converts generic types, and a {@link Codec} any other class.
  *
  * <p>Null is accepted for all types except primitive ones. A record can be read from a map that has
  * more keys than the record. If a key is missing, its component must be an {@code Optional}:
@@ -88,12 +93,12 @@ public sealed interface Value extends ValueReader {
    *     finite, or is nested more than 32 deep
    */
   static Value from(@Nullable Object object) {
-    return ValueMapper.write(object, null, 0);
+    return ValueWriter.LENIENT.write(object, JavaType.ANY, null, 0);
   }
 
   /** Same as {@link #from(Object)} for a record, which becomes a map. */
   static Dictionary from(Record record) {
-    return ValueMapper.writeRecord(record, null, 0);
+    return ValueWriter.LENIENT.writeRecord(record, JavaType.ANY, null, 0);
   }
 
   static Value list(Value... elements) {
@@ -232,13 +237,13 @@ public sealed interface Value extends ValueReader {
 
     /**
      * Returns this map with the components of {@code record} in place of its own values. Keeps all
-     * other keys, also in nested records and maps. A program that replaces a value in this way
-     * keeps what a newer version of the program has added.
+     * other keys, also in nested records, maps and lists. A program that replaces a value in this
+     * way keeps what a newer version of the program has added.
      *
      * @throws ValueException as {@link Value#from(Object)}
      */
     public Dictionary with(Record record) {
-      return ValueMapper.writeRecord(record, this, 0);
+      return ValueWriter.LENIENT.writeRecord(record, JavaType.ANY, this, 0);
     }
 
     SortedEntries sorted() {

@@ -18,6 +18,11 @@ public final class ValueException extends IllegalArgumentException {
     this.problem = problem;
   }
 
+  /** Creates an exception about a whole value, for example in a {@link Codec}. */
+  public ValueException(String problem, @Nullable Throwable cause) {
+    this("", problem, cause);
+  }
+
   ValueException(String problem) {
     super(problem);
     this.path = "";

@@ -1,133 +1,28 @@
 package dev.starling.core.api;
 
-import java.lang.invoke.MethodType;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
+import java.lang.reflect.Array;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between values and Java objects. */
+/** Converts values to Java objects. {@link ValueWriter} converts them back. */
 final class ValueMapper {
   /** Also ends the conversion of an object that contains itself. */
-  private static final int MAX_DEPTH = OverlayLimits.DEFAULT.maxDepth();
+  static final int MAX_DEPTH = OverlayLimits.DEFAULT.maxDepth();
 
   private static final String TYPES =
-      "records, enums, text, numbers, booleans, byte[], java.time types, UUID, Value,"
-          + " and List, Set, Optional and Map of these";
+      "records, enums, text, numbers, booleans, java.time types, UUID, URI, Value, and sealed"
+          + " interfaces, arrays, List, Set, Optional and Map of these; for other classes pass a"
+          + " Codec, such as JacksonCodec";
 
   private ValueMapper() {}
-
-  /**
-   * Converts an object to a value.
-   *
-   * @param previous the value to be replaced. Entries of its maps that a record in the same place
-   *     does not have are kept
-   */
-  static Value write(@Nullable Object object, @Nullable Value previous, int depth) {
-    if (object == null) {
-      return Value.NULL;
-    } else if (object instanceof Value value) {
-      return value;
-    } else if (object instanceof Enum<?> constant) {
-      return Value.of(constant.name());
-    }
-    ScalarType scalar = ScalarType.of(object.getClass());
-    if (scalar != null) {
-      return scalar.write().apply(object);
-    } else if (depth >= MAX_DEPTH) {
-      throw tooDeep();
-    } else if (object instanceof Optional<?> optional) {
-      return write(optional.orElse(null), previous, depth + 1);
-    } else if (object instanceof Record record) {
-      return writeRecord(record, previous, depth);
-    } else if (object instanceof Collection<?> elements) {
-      return writeElements(elements, depth);
-    } else if (object instanceof Map<?, ?> map) {
-      return writeMap(map, previous, depth);
-    }
-    throw unsupported(object.getClass());
-  }
-
-  static Value.Dictionary writeRecord(Record record, @Nullable Value previous, int depth) {
-    if (record instanceof Value value) {
-      if (value instanceof Value.Dictionary map) {
-        return map;
-      }
-      throw unexpected(value, "a map or a record of the application");
-    }
-    RecordType type = RecordType.of(record.getClass());
-    List<Value> keys = new ArrayList<>();
-    List<Value> values = new ArrayList<>();
-    if (previous instanceof Value.Dictionary map) {
-      map.entries()
-          .forEach(
-              (key, value) -> {
-                if (!type.has(ScalarType.textOf(key))) {
-                  keys.add(key);
-                  values.add(value);
-                }
-              });
-    }
-    for (RecordType.Component component : type.components()) {
-      Value key = keyIn(previous, component.name());
-      keys.add(key);
-      values.add(
-          at(
-              component.name(),
-              () -> write(type.get(component, record), valueIn(previous, key), depth + 1)));
-    }
-    return Value.map(keys, values);
-  }
-
-  /** Sets are sorted, so that equal sets become equal values. */
-  private static Value writeElements(Collection<?> elements, int depth) {
-    List<Value> values = new ArrayList<>(elements.size());
-    for (Object element : elements) {
-      values.add(at("[" + values.size() + "]", () -> write(element, null, depth + 1)));
-    }
-    if (elements instanceof Set) {
-      values.sort(ValueOrder::compare);
-    }
-    return new Value.Sequence(values);
-  }
-
-  private static Value writeMap(Map<?, ?> map, @Nullable Value previous, int depth) {
-    List<Value> keys = new ArrayList<>(map.size());
-    List<Value> values = new ArrayList<>(map.size());
-    map.forEach(
-        (key, value) -> {
-          String text = writeKey(key);
-          Value found = keyIn(previous, text);
-          keys.add(found);
-          values.add(at(text, () -> write(value, valueIn(previous, found), depth + 1)));
-        });
-    return Value.map(keys, values);
-  }
-
-  /** Converts the key of a map to text. */
-  static String writeKey(@Nullable Object key) {
-    Value value = write(key, null, 0);
-    if (value instanceof Value.Int integer) {
-      return integer.value().toString();
-    }
-    String text = ScalarType.textOf(value);
-    if (text == null) {
-      throw unexpected(value, "a key that is text or an integer");
-    }
-    return text;
-  }
 
   /** Returns the key as {@code map} has it, text or an atom; text if it has neither. */
   static Value keyIn(@Nullable Value map, String name) {
@@ -141,48 +36,112 @@ final class ValueMapper {
     return text;
   }
 
-  private static @Nullable Value valueIn(@Nullable Value map, Value key) {
-    return map instanceof Value.Dictionary dictionary ? dictionary.entries().get(key) : null;
+  /** Same as {@link #read} for a whole value, which must not become null. */
+  static Object readPresent(Value value, JavaType type) {
+    return readPresent(value, type, 0);
+  }
+
+  private static Object readPresent(Value value, JavaType type, int depth) {
+    Object object = read(value, type, depth);
+    if (object == null) {
+      throw unexpected(value, "a value of type " + type.raw.getSimpleName());
+    }
+    return object;
   }
 
   /** Converts a value to an object of a type; null becomes null, except for primitive types. */
-  static @Nullable Object read(Value value, Type type, int depth) {
-    if (type instanceof WildcardType wildcard) {
-      return read(value, wildcard.getUpperBounds()[0], depth);
-    } else if (type instanceof ParameterizedType generic) {
-      return readGeneric(
-          value, (Class<?>) generic.getRawType(), generic.getActualTypeArguments(), depth);
-    } else if (!(type instanceof Class<?> declared)) {
-      throw unsupported(type);
-    } else if (Value.class.isAssignableFrom(declared)) {
-      if (declared.isInstance(value)) {
-        return value;
-      }
-      throw unexpected(value, "a value of type " + declared.getSimpleName());
-    } else if (value instanceof Value.Null && !declared.isPrimitive()) {
+  static @Nullable Object read(Value value, JavaType type, int depth) {
+    if (value instanceof Value.Null
+        && type.kind != JavaType.Kind.VALUE
+        && type.kind != JavaType.Kind.OPTIONAL
+        && !type.raw.isPrimitive()) {
       return null;
-    } else {
-      Class<?> boxed =
-          declared.isPrimitive() ? MethodType.methodType(declared).wrap().returnType() : declared;
-      return readClass(value, boxed, depth);
     }
+    return switch (type.kind) {
+      case VALUE -> {
+        if (!type.raw.isInstance(value)) {
+          throw unexpected(value, "a value of type " + type.raw.getSimpleName());
+        }
+        yield value;
+      }
+      case SCALAR -> readScalar(value, Objects.requireNonNull(type.scalar));
+      case ENUM -> readConstant(value, type.raw);
+      case OPTIONAL -> Optional.ofNullable(read(value, type.argument(0), depth));
+      case RECORD -> readRecord(value, type, depth);
+      case SEALED -> readSubtype(value, type, depth);
+      case COLLECTION ->
+          Containers.collection(type.raw, readElements(value, type.argument(0), depth));
+      case ARRAY -> readArray(value, type.argument(0), depth);
+      case MAP ->
+          Containers.map(type.raw, readEntries(value, type.argument(0), type.argument(1), depth));
+      case CRDT ->
+          CrdtValues.read(
+              readMap(value, depth),
+              type.raw,
+              part -> readPresent(part, type.argument(0), depth + 3));
+      case ANY -> readPlain(value, depth);
+      case UNSUPPORTED -> throw unsupported(type.raw);
+    };
   }
 
-  private static Object readClass(Value value, Class<?> type, int depth) {
-    ScalarType scalar = ScalarType.of(type);
-    if (scalar != null) {
-      return readScalar(value, scalar);
-    } else if (type.isEnum()) {
-      String name = ScalarType.textOf(value);
-      return Arrays.stream(type.getEnumConstants())
-          .filter(constant -> ((Enum<?>) constant).name().equals(name))
-          .findFirst()
-          .orElseThrow(
-              () -> unexpected(value, "one of " + Arrays.toString(type.getEnumConstants())));
-    } else if (type.isRecord()) {
-      return readRecord(value, RecordType.of(type), depth);
+  /** Converts a value whose type is not declared, as a JSON parser would. */
+  private static Object readPlain(Value value, int depth) {
+    if (value instanceof Value.Int integer) {
+      BigInteger number = integer.value();
+      if (number.bitLength() < Integer.SIZE) {
+        return number.intValue();
+      }
+      return number.bitLength() < Long.SIZE ? (Object) number.longValue() : number;
+    } else if (value instanceof Value.Real real) {
+      return real.value();
+    } else if (value instanceof Value.Bool bool) {
+      return bool.value();
+    } else if (value instanceof Value.Bytes bytes) {
+      return bytes.toByteArray();
+    } else if (value instanceof Value.Dictionary) {
+      return Containers.map(Map.class, readEntries(value, JavaType.ANY, JavaType.ANY, depth));
     }
-    throw unsupported(type);
+    String text = ScalarType.textOf(value);
+    return text != null
+        ? text
+        : Containers.collection(List.class, readElements(value, JavaType.ANY, depth));
+  }
+
+  private static Object readConstant(Value value, Class<?> type) {
+    Object constant = constant(type, value);
+    if (constant == null) {
+      throw unexpected(value, "one of " + Arrays.toString(type.getEnumConstants()));
+    }
+    return constant;
+  }
+
+  /** Returns the constant of an enum that a value names; null if there is none. */
+  static @Nullable Object constant(Class<?> type, Value value) {
+    String name = ScalarType.textOf(value);
+    for (Object constant : type.getEnumConstants()) {
+      if (((Enum<?>) constant).name().equals(name)) {
+        return constant;
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Object readSubtype(Value value, JavaType sealed, int depth) {
+    List<JavaType> leaves = SealedTypes.leaves(sealed);
+    JavaType subtype = SealedTypes.find(leaves, value);
+    if (subtype == null) {
+      throw SealedTypes.notFound(leaves, value);
+    }
+    return read(value, subtype, depth);
+  }
+
+  private static Object readArray(Value value, JavaType type, int depth) {
+    List<@Nullable Object> elements = readElements(value, type, depth);
+    Object array = Array.newInstance(type.raw, elements.size());
+    for (int i = 0; i < elements.size(); i++) {
+      Array.set(array, i, elements.get(i));
+    }
+    return array;
   }
 
   private static Object readScalar(Value value, ScalarType scalar) {
@@ -198,23 +157,25 @@ final class ValueMapper {
     return object;
   }
 
-  private static Object readRecord(Value value, RecordType type, int depth) {
+  private static Object readRecord(Value value, JavaType declared, int depth) {
     Value.Dictionary map = readMap(value, depth);
+    RecordType type = RecordType.of(declared.raw);
     @Nullable Object[] arguments = new @Nullable Object[type.components().size()];
     for (int i = 0; i < arguments.length; i++) {
       RecordType.Component component = type.components().get(i);
-      Value found = valueIn(map, keyIn(map, component.name()));
-      arguments[i] = at(component.name(), () -> readComponent(found, component, depth));
+      try {
+        arguments[i] = readComponent(component.in(map), component.typeIn(declared), depth);
+      } catch (ValueException e) {
+        throw e.under(component.name());
+      }
     }
     return type.create(arguments);
   }
 
-  private static @Nullable Object readComponent(
-      @Nullable Value found, RecordType.Component component, int depth) {
+  private static @Nullable Object readComponent(@Nullable Value found, JavaType type, int depth) {
     if (found != null) {
-      return read(found, component.type(), depth + 1);
-    } else if (component.type() instanceof ParameterizedType generic
-        && generic.getRawType() == Optional.class) {
+      return read(found, type, depth + 1);
+    } else if (type.kind == JavaType.Kind.OPTIONAL) {
       return Optional.empty();
     }
     throw new ValueException(
@@ -230,30 +191,17 @@ final class ValueMapper {
     throw unexpected(value, "a map");
   }
 
-  private static @Nullable Object readGeneric(
-      Value value, Class<?> type, Type[] arguments, int depth) {
-    if (type == Optional.class) {
-      return Optional.ofNullable(read(value, arguments[0], depth));
-    } else if (value instanceof Value.Null) {
-      return null;
-    } else if (type == Set.class) {
-      return Collections.unmodifiableSet(
-          new LinkedHashSet<>(readElements(value, arguments[0], depth)));
-    } else if (type == List.class || type == Collection.class) {
-      return Collections.unmodifiableList(readElements(value, arguments[0], depth));
-    } else if (type == Map.class) {
-      return readEntries(value, arguments[0], arguments[1], depth);
+  /** Returns the elements of a list or a tuple; null for other values. */
+  static @Nullable List<Value> elementsOf(Value value) {
+    if (value instanceof Value.Sequence list) {
+      return list.elements();
     }
-    throw unsupported(type);
+    return value instanceof Value.Tuple tuple ? tuple.elements() : null;
   }
 
-  static List<@Nullable Object> readElements(Value value, Type type, int depth) {
-    List<Value> elements;
-    if (value instanceof Value.Sequence list) {
-      elements = list.elements();
-    } else if (value instanceof Value.Tuple tuple) {
-      elements = tuple.elements();
-    } else {
+  static List<@Nullable Object> readElements(Value value, JavaType type, int depth) {
+    List<Value> elements = elementsOf(value);
+    if (elements == null) {
       throw unexpected(value, "a list");
     }
     if (depth >= MAX_DEPTH) {
@@ -261,13 +209,17 @@ final class ValueMapper {
     }
     List<@Nullable Object> objects = new ArrayList<>(elements.size());
     for (Value element : elements) {
-      objects.add(at("[" + objects.size() + "]", () -> read(element, type, depth + 1)));
+      try {
+        objects.add(read(element, type, depth + 1));
+      } catch (ValueException e) {
+        throw e.under("[" + objects.size() + "]");
+      }
     }
     return objects;
   }
 
   static Map<@Nullable Object, @Nullable Object> readEntries(
-      Value value, Type keyType, Type type, int depth) {
+      Value value, JavaType keyType, JavaType type, int depth) {
     Map<@Nullable Object, @Nullable Object> objects = new LinkedHashMap<>();
     readMap(value, depth)
         .entries()
@@ -280,12 +232,12 @@ final class ValueMapper {
               Object object = at(name, () -> read(element, type, depth + 1));
               objects.put(readKey(name, keyType), object);
             });
-    return Collections.unmodifiableMap(objects);
+    return objects;
   }
 
   /** Converts text to the key of a map. */
-  static @Nullable Object readKey(String text, Type type) {
-    ScalarType scalar = type instanceof Class<?> key ? ScalarType.of(key) : null;
+  static @Nullable Object readKey(String text, JavaType type) {
+    ScalarType scalar = type.scalar;
     if (scalar == null || !scalar.isInteger()) {
       return read(Value.of(text), type, 0);
     }
@@ -314,11 +266,11 @@ final class ValueMapper {
     return new ValueException("", "found " + describe(value) + "; accepted: " + accepted, cause);
   }
 
-  private static ValueException unsupported(Type type) {
+  static ValueException unsupported(Class<?> type) {
     return new ValueException(type.getTypeName() + " cannot be converted; accepted: " + TYPES);
   }
 
-  private static ValueException tooDeep() {
+  static ValueException tooDeep() {
     return new ValueException("nested too deeply; accepted: at most " + MAX_DEPTH + " levels");
   }
 

@@ -14,16 +14,13 @@ sealed interface ValueReader permits Value {
   /**
    * Converts this value to one of the types in the table of {@link Value}.
    *
-   * @param type a class without type parameters; see {@link #asList} and {@link #asMap}
+   * @param type a class without type parameters; see {@link #asList}, {@link #asMap} and {@link
+   *     TypeRef}
    * @throws ValueException if this value is null or does not fit the type
    */
   @SuppressWarnings("unchecked") // Class.cast does not work for primitive types.
   default <T> T as(Class<T> type) {
-    Object object = ValueMapper.read((Value) this, type, 0);
-    if (object == null) {
-      throw ValueMapper.unexpected((Value) this, "a value of type " + type.getSimpleName());
-    }
-    return (T) object;
+    return (T) ValueMapper.readPresent((Value) this, JavaType.of(type));
   }
 
   /**
@@ -34,7 +31,8 @@ sealed interface ValueReader permits Value {
   @SuppressWarnings("unchecked")
   default <T> List<T> asList(Class<T> elementType) {
     return (List<T>)
-        Collections.unmodifiableList(ValueMapper.readElements((Value) this, elementType, 0));
+        Collections.unmodifiableList(
+            ValueMapper.readElements((Value) this, JavaType.of(elementType), 0));
   }
 
   /**
@@ -47,7 +45,9 @@ sealed interface ValueReader permits Value {
   @SuppressWarnings("unchecked")
   default <T> Map<String, T> asMap(Class<T> elementType) {
     return (Map<String, T>)
-        (Map<?, ?>) ValueMapper.readEntries((Value) this, String.class, elementType, 0);
+        (Map<?, ?>)
+            Collections.unmodifiableMap(
+                ValueMapper.readEntries((Value) this, JavaType.ANY, JavaType.of(elementType), 0));
   }
 
   /**

@@ -80,7 +80,7 @@ final class CoreRules {
           .resideInAnyPackage("java.util.logging..", "org.slf4j..")
           .because("events report what happens");
 
-  /** So no Netty and no erldist either. The one type of java.net is a value in discovery's SPI. */
+  /** So no Netty and no erldist either. The two types of java.net are values. */
   static final ArchRule NOTHING_BUT_THE_LANGUAGE =
       classes()
           .should()
@@ -94,7 +94,8 @@ final class CoreRules {
                       "java.time..",
                       "java.util..",
                       "org.jspecify.annotations..")
-                  .or(JavaClass.Predicates.equivalentTo(java.net.InetAddress.class)))
+                  .or(JavaClass.Predicates.equivalentTo(java.net.InetAddress.class))
+                  .or(JavaClass.Predicates.equivalentTo(java.net.URI.class)))
           .because("the core is protocol and nothing else");
 
   static final ArchRule CRDT_STANDS_ALONE =
@@ -172,6 +173,7 @@ final class CoreRules {
   private static boolean isInputOutput(AccessTarget target) {
     String owner = target.getOwner().getName();
     return owner.startsWith("java.net.")
+            && !target.getFullName().equals("java.net.URI.create(java.lang.String)")
         || Set.of("java.lang.Runtime", "java.lang.ProcessBuilder", "java.lang.ProcessHandle")
             .contains(owner)
         || owner.equals("java.lang.System")

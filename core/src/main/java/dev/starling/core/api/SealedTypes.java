@@ -1,0 +1,78 @@
+package dev.starling.core.api;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the subtypes of a sealed interface apart. A record is recognized by its components. Only if
+ * another subtype fits them too, its map gets the key {@code @type} with its simple name.
+ */
+final class SealedTypes {
+  static final Value TAG = Value.of("@type");
+
+  private SealedTypes() {}
+
+  /** Returns the subtypes that are not sealed interfaces themselves. */
+  static List<JavaType> leaves(JavaType sealed) {
+    List<JavaType> leaves = new ArrayList<>();
+    for (Class<?> permitted : sealed.raw.getPermittedSubclasses()) {
+      JavaType subtype = sealed.subtype(permitted);
+      for (JavaType leaf :
+          subtype.kind == JavaType.Kind.SEALED ? leaves(subtype) : List.of(subtype)) {
+        if (leaves.stream().noneMatch(known -> known.raw == leaf.raw)) {
+          leaves.add(leaf);
+        }
+      }
+    }
+    return leaves;
+  }
+
+  /** Returns the subtypes that a value can be read as, without regard to its tag. */
+  static List<JavaType> fitting(List<JavaType> leaves, Value value) {
+    return leaves.stream().filter(leaf -> fits(leaf, value)).toList();
+  }
+
+  private static boolean fits(JavaType leaf, Value value) {
+    if (leaf.kind == JavaType.Kind.ENUM) {
+      return ValueMapper.constant(leaf.raw, value) != null;
+    }
+    return leaf.kind == JavaType.Kind.RECORD
+        && value instanceof Value.Dictionary map
+        && RecordType.of(leaf.raw).components().stream()
+            .allMatch(component -> component.isOptional() || component.in(map) != null);
+  }
+
+  /** Returns the subtype of a value; null if it has none or several. */
+  static @Nullable JavaType find(List<JavaType> leaves, Value value) {
+    Value tag = value instanceof Value.Dictionary map ? map.entries().get(TAG) : null;
+    List<JavaType> found =
+        tag == null
+            ? fitting(leaves, value)
+            : leaves.stream()
+                .filter(leaf -> leaf.raw.getSimpleName().equals(ScalarType.textOf(tag)))
+                .toList();
+    if (found.size() > 1 && tag == null && value instanceof Value.Dictionary map) {
+      found = found.stream().filter(leaf -> hasExactly(leaf, map)).toList();
+    }
+    return found.size() == 1 ? found.get(0) : null;
+  }
+
+  private static boolean hasExactly(JavaType leaf, Value.Dictionary map) {
+    List<RecordType.Component> components = RecordType.of(leaf.raw).components();
+    return components.size() == map.entries().size()
+        && components.stream().allMatch(component -> component.in(map) != null);
+  }
+
+  /** Returns the error for a value for which {@link #find} returns null. */
+  static ValueException notFound(List<JavaType> leaves, Value value) {
+    String names =
+        leaves.stream().map(leaf -> leaf.raw.getSimpleName()).collect(Collectors.joining(", "));
+    Value tag = value instanceof Value.Dictionary map ? map.entries().get(TAG) : null;
+    return tag != null
+        ? ValueMapper.unexpected(tag, "the name of exactly one of " + names).under("@type")
+        : ValueMapper.unexpected(
+            value, "what fits exactly one of " + names + ", or a map that names it in \"@type\"");
+  }
+}
