@@ -25,6 +25,13 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-journal</artifactId>
     </dependency>
+    <dependency>
+      <!-- Only for JacksonCodec. -->
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>

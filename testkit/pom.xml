@@ -26,6 +26,12 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-journal</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava-testlib</artifactId>
+      <version>33.5.0-jre</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

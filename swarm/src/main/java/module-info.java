@@ -8,9 +8,11 @@ module dev.starling.swarm {
   requires dev.starling.erldist;
   requires dev.starling.journal;
   requires static transitive org.jspecify;
+  requires static tools.jackson.databind;
 
   exports dev.starling.swarm;
   exports dev.starling.swarm.discovery;
+  exports dev.starling.swarm.jackson;
   exports dev.starling.swarm.internal to
       dev.starling.testkit;
   exports dev.starling.swarm.internal.disk to

@@ -1,11 +1,14 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.internal.Pages;
+import dev.starling.swarm.internal.SharedData;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -27,15 +30,37 @@ import java.util.function.Consumer;
  * concurrent write survives. Of several concurrent writes, the one with the latest timestamp is
  * visible.
  *
- * <p>A write completes when it is applied to the replica of this node, and is on disk if there is a
- * {@linkplain SwarmBuilder#dataDirectory data directory}. {@link #snapshot} then includes it; other
- * nodes receive it asynchronously. A write fails with an {@link
- * dev.starling.core.api.OverlayException} if it is not accepted, and with a {@link SwarmException}
- * after the swarm was closed. Ids and values must not be null.
+ * <p>All threads of this node read a write as soon as the call has returned. It completes when it
+ * is applied to the replica of this node, and is on disk if there is a {@linkplain
+ * SwarmBuilder#dataDirectory data directory}. Only then do listeners and other nodes receive it;
+ * {@link #withAck} waits for other nodes, too. Ids and values must not be null.
+ *
+ * <p>A write fails with an {@link dev.starling.core.api.OverlayException} if it is not accepted,
+ * and with a {@link SwarmException} after the swarm was closed. Reads then no longer show it. If
+ * the program does not read the failure, it is logged and appears in {@link Swarm#problems}.
  *
  * <p>Reads never block. Listeners run as described in {@link Swarm}.
  */
 public interface Overlay {
+  /** Same as {@link #withAck(Ack, Duration)} with a timeout of 10 s. */
+  default Overlay withAck(Ack ack) {
+    return withAck(ack, SharedData.ACK_TIMEOUT);
+  }
+
+  /**
+   * Returns a view of the overlay whose writes complete only when enough nodes have them. The calls
+   * do not wait, and this node shows a write at once.
+   *
+   * <p>If too few nodes confirm a write within {@code timeout}, or this node ends first, it fails
+   * with {@link dev.starling.core.api.OutcomeUnknownException} and is not undone. Any other
+   * exception means that it was not accepted.
+   *
+   * @throws IllegalArgumentException if {@code timeout} is below 1 ms
+   */
+  default Overlay withAck(Ack ack, Duration timeout) {
+    return SharedData.onlyLocal(this, ack);
+  }
+
   /** Adds or replaces an entity. */
   CompletionStage<Void> updateEntity(String id, Value.Dictionary entity);
 

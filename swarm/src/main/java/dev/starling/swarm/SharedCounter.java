@@ -1,5 +1,8 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.Ack;
+import dev.starling.swarm.internal.SharedData;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
@@ -18,11 +21,24 @@ import java.util.function.LongConsumer;
  * too. A counter cannot be reset or removed; subtract its value instead. The name of a node that
  * counts has at most 188 bytes of UTF-8.
  *
- * <p>Writes complete and fail as those of {@link Overlay}.
+ * <p>Writes become visible, complete and fail as those of {@link Overlay}.
  */
 public interface SharedCounter {
   /** Returns the name of this counter. */
   String name();
+
+  /** Same as {@link #withAck(Ack, Duration)} with a timeout of 10 s. */
+  default SharedCounter withAck(Ack ack) {
+    return withAck(ack, SharedData.ACK_TIMEOUT);
+  }
+
+  /**
+   * Returns a view of this counter whose writes wait for other nodes, as {@link
+   * Overlay#withAck(Ack, Duration)} describes.
+   */
+  default SharedCounter withAck(Ack ack, Duration timeout) {
+    return SharedData.onlyLocal(this, ack);
+  }
 
   /** Returns the current value, as far as this node knows; 0 if nobody has counted. */
   long value();

@@ -1,8 +1,11 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.Ack;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.swarm.internal.JavaViews;
 import dev.starling.swarm.internal.Pages;
+import dev.starling.swarm.internal.SharedData;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -28,21 +31,40 @@ import org.jspecify.annotations.Nullable;
  * a concurrent write survives.
  *
  * <p>Keys are of a type that {@link dev.starling.core.api.Value} converts to text or an integer,
- * and have at most 188 bytes of UTF-8. Values are of any type that it can convert, and have at most
- * 64 KiB. Fields that a newer version of the program has added to a record survive if an older
- * version replaces it.
+ * and have at most 188 bytes of UTF-8. Values are of any type that it or a {@link
+ * dev.starling.core.api.Codec} can convert, and have at most 64 KiB. Fields that a newer version of
+ * the program has added to a record survive if an older version replaces it.
  *
- * <p>Writes complete and fail as those of {@link Overlay}; they throw a {@link
- * dev.starling.core.api.ValueException} if a key or a value cannot be converted. Reads never wait;
- * they throw that exception, which names the entry, if another program has written something that
- * does not fit the type. Listeners run as described in {@link Swarm}; if a change does not fit the
- * type, that is logged as a failure of the listener.
+ * <p>Writes become visible, complete and fail as those of {@link Overlay}. They throw a {@link
+ * dev.starling.core.api.ValueException} if a key or a value cannot be converted, or the value could
+ * not be read back. Reads never wait. Listeners run as described in {@link Swarm}.
+ *
+ * <p>Another program may write an entry that does not fit the types. {@link #get} then throws for
+ * that key, and {@link #size} counts it; listings and listeners leave it out. It is logged, and
+ * appears in {@link Swarm#problems}.
  */
 public interface SharedMap<K, V> {
   /** Returns the name of this map. */
   String name();
 
-  /** Returns the value of a key; empty if there is none. */
+  /** Same as {@link #withAck(Ack, Duration)} with a timeout of 10 s. */
+  default SharedMap<K, V> withAck(Ack ack) {
+    return withAck(ack, SharedData.ACK_TIMEOUT);
+  }
+
+  /**
+   * Returns a view of this map whose writes wait for other nodes, as {@link Overlay#withAck(Ack,
+   * Duration)} describes.
+   */
+  default SharedMap<K, V> withAck(Ack ack, Duration timeout) {
+    return SharedData.onlyLocal(this, ack);
+  }
+
+  /**
+   * Returns the value of a key; empty if there is none.
+   *
+   * @throws dev.starling.core.api.ValueException if the value does not fit the type
+   */
   Optional<V> get(K key);
 
   /** Returns a copy of all entries, in the order of their keys as text. */
@@ -55,6 +77,20 @@ public interface SharedMap<K, V> {
 
   /** Returns the number of entries. Takes constant time. */
   int size();
+
+  /**
+   * Returns a live view of this map. Its writes are those of this map; a failure is logged and
+   * appears in {@link Swarm#problems}. It accepts no null. Its iterators never throw {@link
+   * java.util.ConcurrentModificationException}, and may or may not show later changes.
+   *
+   * <p>Methods such as {@code putIfAbsent} and {@code merge} read and then write. They are not
+   * atomic, neither among threads nor among nodes.
+   *
+   * @throws IllegalStateException if this is a view that waits for other nodes
+   */
+  default Map<K, V> asMap() {
+    return JavaViews.of(this, Object.class, () -> entries().keySet().forEach(this::remove));
+  }
 
   /** Adds or replaces the value of a key. */
   CompletionStage<Void> put(K key, V value);
@@ -86,7 +122,7 @@ public interface SharedMap<K, V> {
   /**
    * A changed entry.
    *
-   * @param before the previous value; null if there was none
+   * @param before the previous value; null if there was none, or it did not fit the type
    * @param after the new value; null if the entry was removed or has expired
    */
   record Change<K, V>(K key, @Nullable V before, @Nullable V after) {}

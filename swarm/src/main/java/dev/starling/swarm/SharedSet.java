@@ -1,8 +1,11 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.Ack;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.swarm.internal.JavaViews;
 import dev.starling.swarm.internal.Pages;
+import dev.starling.swarm.internal.SharedData;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +31,19 @@ public interface SharedSet<E> {
   /** Returns the name of this set. */
   String name();
 
+  /** Same as {@link #withAck(Ack, Duration)} with a timeout of 10 s. */
+  default SharedSet<E> withAck(Ack ack) {
+    return withAck(ack, SharedData.ACK_TIMEOUT);
+  }
+
+  /**
+   * Returns a view of this set whose writes wait for other nodes, as {@link Overlay#withAck(Ack,
+   * Duration)} describes.
+   */
+  default SharedSet<E> withAck(Ack ack, Duration timeout) {
+    return SharedData.onlyLocal(this, ack);
+  }
+
   /** Returns whether the set contains an element. */
   boolean contains(E element);
 
@@ -41,6 +57,15 @@ public interface SharedSet<E> {
 
   /** Returns the number of elements. Takes constant time. */
   int size();
+
+  /**
+   * Returns a live view of this set, which behaves as that of {@link SharedMap#asMap}.
+   *
+   * @throws IllegalStateException if this is a view that waits for other nodes
+   */
+  default Set<E> asSet() {
+    return JavaViews.of(this, Object.class, () -> elements().forEach(this::remove));
+  }
 
   /** Adds an element. If it is there already, it no longer expires. */
   CompletionStage<Void> add(E element);

@@ -1,11 +1,13 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.Codec;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.internal.Pages;
+import dev.starling.swarm.internal.SharedData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,14 @@ public interface Swarm extends AutoCloseable {
    * @throws dev.starling.core.api.OverlayException if {@code name} is not usable
    */
   <K, V> SharedMap<K, V> map(String name, Class<K> keyType, Class<V> valueType);
+
+  /**
+   * Same as {@link #map(String, Class, Class)} for values of a generic type, given by a {@link
+   * dev.starling.core.api.TypeRef}, or of any class that a codec converts.
+   */
+  default <K, V> SharedMap<K, V> map(String name, Class<K> keyType, Codec<V> values) {
+    return SharedData.withCodec(map(name, keyType, Value.class), values);
+  }
 
   /** Returns a set that all nodes share. Its name and type are as for {@link #map}. */
   <E> SharedSet<E> set(String name, Class<E> elementType);

@@ -81,7 +81,7 @@ class SharedCollectionsTest {
       prices.put("ACME", new Price("EUR", Optional.empty()));
       await(a.map("prices", String.class, String.class).put("BOOM", "cheap"));
       assertTrue(prices.get("ACME").isPresent());
-      ValueException failure = assertThrows(ValueException.class, prices::entries);
+      ValueException failure = assertThrows(ValueException.class, () -> prices.get("BOOM"));
       assertEquals("prices.BOOM", failure.path());
     }
   }

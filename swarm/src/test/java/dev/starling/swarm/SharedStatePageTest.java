@@ -30,6 +30,8 @@ class SharedStatePageTest {
   private static final List<String> PROGRAMS =
       List.of(
           "CollectionsExample",
+          "AckExample",
+          "TypesExample",
           "OverlayExample",
           "TwoNodesExample",
           "RegisterExample",

@@ -1,9 +1,11 @@
 package dev.starling.testkit;
 
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.CommanderTasks;
 import dev.starling.swarm.internal.EventHub;
 import dev.starling.swarm.internal.MessageInbox;
+import dev.starling.swarm.internal.PendingCalls;
 import dev.starling.swarm.internal.SharedIndex;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.SplittableRandom;
 
 /** The listeners of each simulated process. */
 final class EventHubs {
@@ -30,6 +33,8 @@ final class EventHubs {
     final Queue<Runnable> due = new ArrayDeque<>();
     final VirtualCalls calls;
     final SharedIndex shared = new SharedIndex();
+    final PendingCalls writes;
+    final SplittableRandom ids;
     final CommanderTasks tasks;
     private final SimulatedProcess process;
     private final Runnable forget;
@@ -37,6 +42,9 @@ final class EventHubs {
     Listeners(SimulatedProcess process, VirtualCalls calls, Runnable forget) {
       this.process = process;
       this.calls = calls;
+      this.writes =
+          new PendingCalls(() -> new SwarmException(process.node() + " has ended"), Runnable::run);
+      this.ids = new SplittableRandom(process.creation());
       this.tasks =
           new CommanderTasks(
               () -> process.core().topology().snapshot(process.now()),
@@ -82,6 +90,7 @@ final class EventHubs {
     public void died() {
       forget.run();
       calls.end();
+      writes.end();
       shared.close();
     }
   }
@@ -104,6 +113,16 @@ final class EventHubs {
 
   SharedIndex sharedOf(SimulatedProcess process) {
     return listeners(process).shared;
+  }
+
+  PendingCalls writesOf(SimulatedProcess process) {
+    return listeners(process).writes;
+  }
+
+  /** Returns a number that depends only on the seed and the calls. */
+  long randomId(SimulatedProcess process) {
+    Listeners listeners = all.get(process.creation());
+    return listeners == null ? 0 : listeners.ids.nextLong();
   }
 
   CommanderTasks tasksOf(SimulatedProcess process) {

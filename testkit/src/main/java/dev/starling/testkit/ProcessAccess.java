@@ -50,6 +50,11 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs) implements CoreAc
   }
 
   @Override
+  public long randomId() {
+    return hubs.randomId(process);
+  }
+
+  @Override
   public List<Link> links() {
     return process.core().comms().links();
   }

@@ -92,11 +92,15 @@ public final class VirtualNode implements Swarm {
         () -> process.core().monitor().members().snapshot(process.now()), hubs.of(process));
   }
 
-  /** Returns the shared state. A write is complete when the call returns. */
+  /**
+   * Returns the shared state. A write is complete when the call returns, unless it waits for other
+   * nodes: then it completes within {@link VirtualSwarm#advance}.
+   */
   @Override
   public Overlay overlay() {
     SimulatedProcess process = process();
-    return new OverlayView(new ProcessAccess(process, hubs), hubs.of(process), calls());
+    return new OverlayView(
+        new ProcessAccess(process, hubs), hubs.of(process), hubs.writesOf(process));
   }
 
   @Override
@@ -131,7 +135,8 @@ public final class VirtualNode implements Swarm {
 
   private SharedData shared() {
     SimulatedProcess process = process();
-    return new SharedData(new ProcessAccess(process, hubs), hubs.of(process), calls());
+    return new SharedData(
+        new ProcessAccess(process, hubs), hubs.of(process), hubs.writesOf(process));
   }
 
   /**

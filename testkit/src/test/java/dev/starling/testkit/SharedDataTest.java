@@ -91,7 +91,7 @@ class SharedDataTest {
     swarm.node("a").map("prices", String.class, Value.class).put("ACME", Value.of("free"));
 
     assertThrows(ValueException.class, () -> prices("a").get("ACME"));
-    assertThrows(ValueException.class, () -> prices("a").entries());
+    assertEquals(Map.of(), prices("a").entries());
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 
 /** Access to a running core. Implemented by the event loop and by the simulator. */
@@ -34,8 +35,13 @@ public interface CoreAccess {
   /** Returns the overlay after the latest input. */
   OverlaySnapshot overlay();
 
-  /** Returns the entries of named maps, sets and counters after the latest input. */
+  /** Returns the shared data as the program reads it. */
   SharedIndex shared();
+
+  /** Returns a random number for an id. */
+  default long randomId() {
+    return ThreadLocalRandom.current().nextLong();
+  }
 
   /** Returns the links from the latest snapshot. */
   List<Link> links();

@@ -27,6 +27,8 @@ record NodeCounters(
     counters.put("messages_unknown", server.unknownMessages());
     counters.put("messages_malformed", server.malformedMessages() + plain.malformedMessages());
     counters.put("overlay_writes_refused", server.refusedWrites());
+    counters.put("own_writes_failed", loop.shared().faults().failedWrites());
+    counters.put("entries_unreadable", loop.shared().faults().unreadableEntries());
     counters.put("messages_unhandled", inbox.unhandled());
     counters.put("operations_unknown", stats.unknownOperations());
     counters.put("operations_malformed", stats.malformedOperations());

@@ -5,10 +5,8 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Readers see changes after {@link #publish}.
  */
 final class OverlayIndex {
-  private static final int KINDS = OverlayKind.values().length;
-
   private record Published(
-      OverlaySnapshot stored, List<TextTree<Value.Dictionary>> kinds, OverlaySnapshot visible) {}
+      OverlaySnapshot stored,
+      Map<OverlayKind, TextTree<Value.Dictionary>> kinds,
+      OverlaySnapshot visible) {}
 
-  private final List<TextTree<Value.Dictionary>> kinds =
-      new ArrayList<>(Collections.nCopies(KINDS, TextTree.empty()));
+  private final Map<OverlayKind, TextTree<Value.Dictionary>> kinds =
+      new EnumMap<>(OverlayKind.class);
 
   /** The number of entities, waypoints and annotations in the store. */
   private int storedEntries;
@@ -31,7 +29,7 @@ final class OverlayIndex {
   private boolean changed;
 
   private volatile Published published =
-      new Published(OverlaySnapshot.EMPTY, List.copyOf(kinds), OverlaySnapshot.EMPTY);
+      new Published(OverlaySnapshot.EMPTY, Map.of(), OverlaySnapshot.EMPTY);
 
   void load(OverlaySnapshot stored) {
     Map<OverlayKind, Map<String, Value.Dictionary>> all = new HashMap<>();
@@ -39,7 +37,7 @@ final class OverlayIndex {
         (key, value) -> all.computeIfAbsent(key.kind(), k -> new HashMap<>()).put(key.id(), value));
     all.forEach(
         (kind, entries) -> {
-          kinds.set(kind.ordinal(), TextTree.copyOf(entries, value -> value));
+          kinds.put(kind, TextTree.copyOf(entries, value -> value));
           storedEntries += entries.size();
         });
     publish(stored);
@@ -47,8 +45,8 @@ final class OverlayIndex {
 
   /** Sets or removes an entry, and returns its previous value. */
   Value.@Nullable Dictionary set(OverlayKey key, Value.@Nullable Dictionary value) {
-    TextTree<Value.Dictionary> entries = kinds.get(key.kind().ordinal());
-    kinds.set(key.kind().ordinal(), entries.with(key.id(), value));
+    TextTree<Value.Dictionary> entries = in(kinds, key.kind());
+    kinds.put(key.kind(), entries.with(key.id(), value));
     changed = true;
     return entries.get(key.id());
   }
@@ -63,13 +61,12 @@ final class OverlayIndex {
       return;
     }
     changed = false;
-    List<TextTree<Value.Dictionary>> frozen = List.copyOf(kinds);
+    Map<OverlayKind, TextTree<Value.Dictionary>> frozen = new EnumMap<>(kinds);
     int size = stored.size() - storedEntries;
-    for (TextTree<Value.Dictionary> entries : frozen) {
+    for (TextTree<Value.Dictionary> entries : frozen.values()) {
       size += entries.size();
     }
-    OverlaySnapshot visible =
-        new OverlaySnapshot(stored.store(), kind -> frozen.get(kind.ordinal()), size);
+    OverlaySnapshot visible = new OverlaySnapshot(stored.store(), kind -> in(frozen, kind), size);
     published = new Published(stored, frozen, visible);
   }
 
@@ -83,6 +80,11 @@ final class OverlayIndex {
   }
 
   TextTree<Value.Dictionary> entries(OverlayKind kind) {
-    return published.kinds.get(kind.ordinal());
+    return in(published.kinds, kind);
+  }
+
+  private static TextTree<Value.Dictionary> in(
+      Map<OverlayKind, TextTree<Value.Dictionary>> kinds, OverlayKind kind) {
+    return kinds.getOrDefault(kind, TextTree.empty());
   }
 }

@@ -1,13 +1,18 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
+import dev.starling.core.overlay.AckCallback;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
+import dev.starling.swarm.internal.SharedIndex.Draft;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +24,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes writes to the shared state to the core, and reports their outcome.
+ * Passes writes to the shared state to the core, shows them to readers meanwhile, and reports their
+ * outcome.
  *
  * <p>If several calls of {@link #put} wait for the event loop, the core applies them in one step
  * (group commit). They then share the work that does not depend on the number of values: the entry
@@ -30,16 +36,53 @@ final class OverlayWrites {
   static final int MAX_GROUP = 64;
 
   private final CoreAccess loop;
+  private final SharedIndex index;
   private final PendingCalls calls;
+  private final String target;
+  private final Ack ack;
+  private final Duration timeout;
 
   /**
    * Creates an instance for the core that {@code loop} runs.
    *
    * @param calls tracks writes until they are complete
+   * @param target what is written, for the log
    */
-  OverlayWrites(CoreAccess loop, PendingCalls calls) {
+  OverlayWrites(CoreAccess loop, PendingCalls calls, String target) {
+    this(loop, loop.shared(), calls, target, Ack.LOCAL, Duration.ZERO);
+  }
+
+  private OverlayWrites(
+      CoreAccess loop,
+      SharedIndex index,
+      PendingCalls calls,
+      String target,
+      Ack ack,
+      Duration timeout) {
     this.loop = loop;
+    this.index = index;
     this.calls = calls;
+    this.target = target;
+    this.ack = ack;
+    this.timeout = timeout;
+  }
+
+  /** Returns an instance for writes to something else. */
+  OverlayWrites to(String other) {
+    return new OverlayWrites(loop, index, calls, other, ack, timeout);
+  }
+
+  /** Returns an instance whose writes wait for other nodes. */
+  OverlayWrites withAck(Ack wanted, Duration atMost) {
+    if (atMost.compareTo(Duration.ofMillis(1)) < 0) {
+      throw new IllegalArgumentException(
+          "timeout: " + atMost + " is not usable; accepted: at least 1 ms");
+    }
+    return new OverlayWrites(loop, index, calls, target, Objects.requireNonNull(wanted), atMost);
+  }
+
+  boolean waitsForOthers() {
+    return ack != Ack.LOCAL;
   }
 
   /** A write on the core. Throws if it is invalid; otherwise reports its outcome. */
@@ -47,58 +90,153 @@ final class OverlayWrites {
     @Nullable T perform(TacticalOverlay overlay, Now now, WriteCallback outcome);
   }
 
+  /** Same as {@link #write(long, List, Action)} for a write that readers see once it is stored. */
+  <T> CompletionStage<T> write(long bytes, Action<T> action) {
+    return write(bytes, List.of(), action);
+  }
+
   /**
-   * Completes once the write is visible to readers and stored in the journal, if there is one.
+   * Completes once the write is stored in the journal, if there is one, and enough nodes have it.
    *
    * @param bytes size of the written values
+   * @param drafts what readers see until the write is stored or refused
    */
-  <T> CompletionStage<T> write(long bytes, Action<T> action) {
-    return submit(new AnyWrite<>(bytes, action));
+  <T> CompletionStage<T> write(long bytes, List<Draft> drafts, Action<T> action) {
+    return new AnyWrite<>(bytes, drafts, action).submit();
+  }
+
+  /** Same as {@link #write(long, Action)} for one value. The write may become part of a group. */
+  CompletionStage<Void> put(OverlayKey key, Value.Dictionary value) {
+    return put(key, value, List.of());
   }
 
   /** Same as {@link #write} for one value. The write may become part of a group. */
-  CompletionStage<Void> put(OverlayKey key, Value.Dictionary value) {
-    Objects.requireNonNull(key.id(), "an id must not be null");
-    return submit(new Put(key, Objects.requireNonNull(value, "a value must not be null")));
+  CompletionStage<Void> put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
+    return new Put(key, value, drafts).submit();
   }
 
-  private <T> CompletionStage<T> submit(PendingWrite<T> write) {
-    if (write.written.isDone()) {
-      return write.written; // The node is closing.
-    }
-    loop.backlog().enter(write.bytes);
-    if (!loop.input(write)) {
-      loop.backlog().leave(write.bytes);
-      calls.fail(write.written);
-    }
-    return write.written;
+  /** Same as {@link #write} for the removal of one key. */
+  CompletionStage<Boolean> remove(OverlayKey key, List<Draft> drafts) {
+    return write(
+        0, drafts, (overlay, now, done) -> overlay.remove(now, key.kind(), key.id(), done));
   }
 
   private static boolean mayWrite(SwarmCore core) {
     return core.sessions().ownRights().contains(Right.WRITE);
   }
 
-  /** A write that counts toward the backlog until it is stored or refused. Only for the loop. */
+  /** What remains of a write while it waits for other nodes. It keeps no values in memory. */
+  private final class Outcome<T> implements AckCallback {
+    final WriteFuture<T> written = new WriteFuture<>(calls.callbacks());
+
+    /** Fails if the node ends first. */
+    final CompletableFuture<Boolean> call = calls.open(Runnable::run);
+
+    /** Emptied when they are dropped. */
+    final List<Draft> drafts;
+
+    volatile boolean performed;
+
+    // Only for the loop.
+    @Nullable T result;
+    @Nullable Throwable failure;
+
+    Outcome(List<Draft> drafts) {
+      this.drafts = new ArrayList<>(drafts);
+    }
+
+    @Override
+    public void acknowledged() {
+      endAfterInput();
+    }
+
+    @Override
+    public void unknown(OutcomeUnknownException why) {
+      failure = failure == null ? why : failure;
+      endAfterInput();
+    }
+
+    void endAfterInput() {
+      loop.afterInput(this::end);
+    }
+
+    private void end() {
+      if (!call.complete(true)) {
+        return;
+      } else if (failure == null) {
+        written.complete(result);
+      } else {
+        fail(failure);
+      }
+    }
+
+    void failIfTheNodeEnds() {
+      var unused =
+          call.whenComplete(
+              (done, why) -> {
+                if (why != null) {
+                  index.drop(drafts);
+                  fail(performed && waitsForOthers() ? unknownSince(why) : why);
+                }
+              });
+    }
+
+    private void fail(Throwable why) {
+      if (!written.isDone()) {
+        index.faults().writeFailed(written, target, why);
+        written.completeExceptionally(why);
+      }
+    }
+  }
+
+  private static OutcomeUnknownException unknownSince(Throwable why) {
+    return new OutcomeUnknownException(
+        "outcome unknown: " + why.getMessage() + "; the write may still reach all nodes");
+  }
+
+  /** A write that counts toward the backlog until it is stored or refused. */
   private abstract class PendingWrite<T> implements BiConsumer<SwarmCore, Now>, WriteCallback {
     final long bytes;
-    final CompletableFuture<T> written = calls.open();
-    private @Nullable T result;
+    final Outcome<T> outcome;
     private boolean released;
 
-    PendingWrite(long bytes) {
+    PendingWrite(long bytes, List<Draft> drafts) {
       this.bytes = bytes;
+      this.outcome = new Outcome<>(drafts);
+    }
+
+    /** Only this method runs on the writer's thread. */
+    CompletionStage<T> submit() {
+      if (outcome.call.isDone()) {
+        outcome.drafts.clear(); // The node is closing.
+      } else {
+        loop.backlog().enter(bytes);
+        if (!index.show(outcome.drafts, () -> loop.input(this))) {
+          loop.backlog().leave(bytes);
+          calls.fail(outcome.call);
+        }
+      }
+      outcome.failIfTheNodeEnds();
+      return outcome.written;
     }
 
     /** See {@link Action}. */
     abstract @Nullable T perform(TacticalOverlay overlay, Now now);
 
+    /** Returns whether the program has canceled the write, or the node has ended. */
+    boolean isAbandoned() {
+      return outcome.written.isDone() || outcome.call.isDone();
+    }
+
     @Override
     public void accept(SwarmCore core, Now now) {
       try {
-        if (written.isDone()) {
+        if (isAbandoned()) {
           release();
+          outcome.endAfterInput();
         } else if (mayWrite(core)) {
-          result = perform(core.overlay(), now);
+          outcome.result = perform(core.overlay(), now);
+          awaitAck(core, now);
         } else {
           refused(
               new OverlayException(
@@ -110,10 +248,19 @@ final class OverlayWrites {
       }
     }
 
+    void awaitAck(SwarmCore core, Now now) {
+      if (waitsForOthers() && outcome.failure == null) {
+        outcome.performed = true;
+        core.overlay().awaitAck(now, ack, timeout, outcome);
+      }
+    }
+
     @Override
     public void done() {
       release();
-      loop.afterInput(() -> written.complete(result));
+      if (!waitsForOthers()) {
+        outcome.endAfterInput();
+      }
     }
 
     @Override
@@ -123,12 +270,14 @@ final class OverlayWrites {
 
     void failed(Throwable why) {
       release();
-      written.completeExceptionally(why);
+      outcome.failure = why;
+      outcome.endAfterInput();
     }
 
     private void release() {
       if (!released) {
         released = true;
+        index.dropAfterInput(outcome.drafts);
         loop.backlog().leave(bytes);
       }
     }
@@ -137,8 +286,8 @@ final class OverlayWrites {
   private final class AnyWrite<T> extends PendingWrite<T> {
     private final Action<T> action;
 
-    AnyWrite(long bytes, Action<T> action) {
-      super(bytes);
+    AnyWrite(long bytes, List<Draft> drafts, Action<T> action) {
+      super(bytes, drafts);
       this.action = action;
     }
 
@@ -154,8 +303,8 @@ final class OverlayWrites {
     private final Value.Dictionary value;
     private @Nullable Group group;
 
-    Put(OverlayKey key, Value.Dictionary value) {
-      super(value.heapBytes());
+    Put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
+      super(value.heapBytes(), drafts);
       this.key = key;
       this.value = value;
     }
@@ -211,7 +360,7 @@ final class OverlayWrites {
      */
     boolean tryToWrite(SwarmCore core, Now now) {
       for (Put put : puts) {
-        if (put.written.isDone()) {
+        if (put.isAbandoned()) {
           return false;
         }
       }
@@ -220,6 +369,7 @@ final class OverlayWrites {
       }
       try {
         core.overlay().putAll(now, values, this);
+        puts.forEach(put -> put.awaitAck(core, now));
       } catch (OverlayException notAccepted) {
         return false;
       } catch (Throwable e) {

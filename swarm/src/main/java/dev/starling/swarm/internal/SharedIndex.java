@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,13 +61,19 @@ public final class SharedIndex {
   private final TextTable<TextTable<Value>> sets = new TextTable<>();
   private final TextTable<CounterTotal> counters = new TextTable<>();
   private final OverlayIndex overlay = new OverlayIndex();
+  private final DataFaults faults = new DataFaults();
+
+  /**
+   * Gives drafts the order in which their writes reach the event loop. Taken before the monitor.
+   */
+  private final Object writers = new Object();
 
   /** By {@link SharedKey} or {@link OverlayKey}. The {@link Backlog} limits their number. */
   private final Map<Object, Hidden> hidden = new HashMap<>();
 
   // What the current input has done. Only for the event loop.
   private List<SwarmEvent> changes = new ArrayList<>();
-  private final List<Draft> ended = new ArrayList<>();
+  private final List<List<Draft>> ended = new ArrayList<>();
 
   /** Adds all entries of a snapshot. Call it before anything else. */
   public synchronized void load(OverlaySnapshot snapshot) {
@@ -107,17 +114,23 @@ public final class SharedIndex {
       }
     } else if (event instanceof SharedChanged || event instanceof OverlayChanged) {
       changes.add(event);
-      publish(overlay.stored());
     }
   }
 
   /** Shows what an input has changed. Only for the event loop. */
   public void afterInput(SwarmCore core, Now now) {
     publish(core.overlay().snapshot());
+    faults.advance(core.problems(), now);
   }
 
   /** The node has ended. */
-  public void close() {}
+  public void close() {
+    faults.close();
+  }
+
+  DataFaults faults() {
+    return faults;
+  }
 
   void publish(OverlaySnapshot stored) {
     if (changes.isEmpty() && ended.isEmpty() && stored == overlay.stored()) {
@@ -136,7 +149,7 @@ public final class SharedIndex {
           setStored(new OverlayKey(change.kind(), change.id()), change.after());
         }
       }
-      ended.forEach(Draft::drop);
+      ended.forEach(SharedIndex::dropAll);
       ended.clear();
       for (SwarmEvent event : changed) {
         if (event instanceof SharedChanged share) {
@@ -147,21 +160,35 @@ public final class SharedIndex {
     }
   }
 
-  /** Shows drafts, all at once as far as they belong to the overlay. */
-  synchronized void show(List<Draft> drafts) {
-    drafts.forEach(Draft::show);
+  /**
+   * Shows drafts, all at once as far as they belong to the overlay, and then submits their write.
+   *
+   * @return the result of {@code submit}
+   */
+  boolean show(List<Draft> drafts, BooleanSupplier submit) {
+    synchronized (writers) {
+      synchronized (this) {
+        drafts.forEach(Draft::show);
+        overlay.publish(overlay.stored());
+      }
+      return submit.getAsBoolean();
+    }
+  }
+
+  /** Drops drafts now, and empties the list. */
+  synchronized void drop(List<Draft> drafts) {
+    dropAll(drafts);
     overlay.publish(overlay.stored());
   }
 
-  /** Drops the drafts of a write that has not reached the event loop. */
-  synchronized void drop(List<Draft> drafts) {
+  private static void dropAll(List<Draft> drafts) {
     drafts.forEach(Draft::drop);
-    overlay.publish(overlay.stored());
+    drafts.clear();
   }
 
   /** Drops drafts at the end of the current input. Only for the event loop. */
   void dropAfterInput(List<Draft> drafts) {
-    ended.addAll(drafts);
+    ended.add(drafts);
   }
 
   /** Returns the draft of a write to a map or set; of a removal if the value is null. */

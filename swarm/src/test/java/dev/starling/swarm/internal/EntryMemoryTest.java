@@ -111,6 +111,7 @@ class EntryMemoryTest {
           place.id(),
           (Value.Dictionary) received,
           WriteCallback.IGNORED);
+      index.publish(overlay.snapshot());
     }
     double estimated = (double) overlay.memory().usedBytes() / ENTRIES;
     long with = usedBytes();

@@ -116,7 +116,8 @@ class OverlayWritesTest {
     resume();
     assertEquals(List.of(OverlayWrites.MAX_GROUP, 3), journal.sizes);
     assertFalse(writes.stream().anyMatch(CompletableFuture::isDone));
-    assertEquals(0, overlay.snapshot().size());
+    assertEquals(0, overlay.snapshot().store().size());
+    assertEquals(count, overlay.snapshot().size());
 
     loop.input((core, now) -> core.storage().handleStored(now, Long.MAX_VALUE));
     for (CompletableFuture<Void> write : writes) {

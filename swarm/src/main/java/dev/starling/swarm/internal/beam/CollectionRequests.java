@@ -33,11 +33,15 @@ record CollectionRequests(SharedData shared, Executor reads) {
   }
 
   private CompletionStage<Term> count(RequestArguments args) {
-    return ok(shared.counter(args.name(0)).add(Terms.integer(args.term(1))));
+    return ok(
+        shared
+            .counter(args.name(0))
+            .withAck(args.ack(), args.timeout())
+            .add(Terms.integer(args.term(1))));
   }
 
   private SharedSet<String> set(RequestArguments args) {
-    return shared.set(args.name(0), String.class);
+    return shared.set(args.name(0), String.class).withAck(args.ack(), args.timeout());
   }
 
   private CompletionStage<Term> elements(RequestArguments args) {

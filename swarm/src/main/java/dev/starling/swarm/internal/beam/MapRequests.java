@@ -26,7 +26,7 @@ record MapRequests(SharedData shared) {
   }
 
   private SharedMap<String, Value> map(RequestArguments args) {
-    return shared.map(args.name(0), String.class, Value.class);
+    return shared.map(args.name(0), String.class, Value.class).withAck(args.ack(), args.timeout());
   }
 
   Term get(RequestArguments args) {

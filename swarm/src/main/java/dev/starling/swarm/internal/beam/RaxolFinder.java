@@ -105,7 +105,7 @@ final class RaxolFinder {
     if (sync.isAttached(beam)) {
       return;
     }
-    OverlaySnapshot before = swarm.overlay().snapshot();
+    OverlaySnapshot before = new OverlaySnapshot(swarm.overlay().snapshot().store());
     readState(
         beam,
         first -> {

@@ -53,7 +53,7 @@ final class RaxolWriter {
   }
 
   private Value.@Nullable Dictionary stored(OverlayKey key) {
-    return overlay.snapshot().get(key.kind(), key.id());
+    return overlay.snapshot().store().get(key);
   }
 
   /** Returns whether the shared state lacks an entry because it refused the write. */

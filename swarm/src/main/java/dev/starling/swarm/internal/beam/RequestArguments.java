@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.beam;
 
+import dev.starling.core.api.Ack;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
@@ -7,6 +8,7 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.swarm.internal.ValueCodec;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -18,8 +20,17 @@ import java.util.stream.Collectors;
  *
  * @param node the node that sent the request
  * @param caller the process that sent the request, by its own account
+ * @param ack how many nodes must have a write before it is answered
+ * @param timeout how long a write waits for them
  */
-record RequestArguments(String node, Pid caller, List<Term> terms) {
+record RequestArguments(String node, Pid caller, List<Term> terms, Ack ack, Duration timeout) {
+  /** Shorter than the 5 s after which {@code GenServer.call} gives up. */
+  static final Duration ACK_TIMEOUT = Duration.ofSeconds(4);
+
+  RequestArguments(String node, Pid caller, List<Term> terms) {
+    this(node, caller, terms, Ack.LOCAL, ACK_TIMEOUT);
+  }
+
   Term term(int index) {
     return terms.get(index);
   }
@@ -78,7 +89,7 @@ record RequestArguments(String node, Pid caller, List<Term> terms) {
     return Atom.of(constant.name().toLowerCase(Locale.ROOT));
   }
 
-  private IllegalArgumentException wrong(int index, String accepted) {
+  IllegalArgumentException wrong(int index, String accepted) {
     return new IllegalArgumentException(
         "argument "
             + (index + 1)

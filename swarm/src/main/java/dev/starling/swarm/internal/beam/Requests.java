@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal.beam;
 
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.Right;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.node.ErlNode;
@@ -14,6 +16,7 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.Permissions;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,20 +92,50 @@ public final class Requests {
    * @param node the node that sent it
    */
   CompletionStage<Term> handle(String node, Pid caller, Term request) {
-    Entry entry = null;
-    List<Term> arguments = List.of();
-    if (request instanceof Atom name) {
-      entry = entries.get(new Signature(name.name(), 0));
-    } else if (request instanceof TupleTerm tuple
-        && tuple.arity() > 0
-        && tuple.get(0) instanceof Atom name) {
-      arguments = tuple.elements().subList(1, tuple.arity());
-      entry = entries.get(new Signature(name.name(), arguments.size()));
-    }
+    Entry entry = entryOf(request);
     return entry == null
         ? CompletableFuture.completedFuture(
             TupleTerm.of(ERROR, TupleTerm.of(UNKNOWN_REQUEST, request)))
-        : handle(entry, new RequestArguments(node, caller, arguments));
+        : handle(entry, new RequestArguments(node, caller, argumentsOf(request)));
+  }
+
+  private @Nullable Entry entryOf(Term request) {
+    Term first = request instanceof TupleTerm tuple && tuple.arity() > 0 ? tuple.get(0) : request;
+    return first instanceof Atom name
+        ? entries.get(new Signature(name.name(), argumentsOf(request).size()))
+        : null;
+  }
+
+  private static List<Term> argumentsOf(Term request) {
+    return request instanceof TupleTerm tuple && tuple.arity() > 0
+        ? tuple.elements().subList(1, tuple.arity())
+        : List.of();
+  }
+
+  /**
+   * Adds {@code {ack, Level, Write}} and {@code {ack, Level, Millis, Write}}, which answer a write
+   * when enough nodes have it.
+   */
+  Requests acknowledgedWrites() {
+    Entry entry = new Entry(null, this::acknowledged); // The write itself needs the right.
+    entries.put(new Signature("ack", 2), entry);
+    entries.put(new Signature("ack", 3), entry);
+    return this;
+  }
+
+  private CompletionStage<Term> acknowledged(RequestArguments args) {
+    Ack ack = args.constant(0, Ack.class);
+    int last = args.terms().size() - 1;
+    Duration timeout =
+        last == 1 ? RequestArguments.ACK_TIMEOUT : Duration.ofMillis(Terms.integer(args.term(1)));
+    Entry write = entryOf(args.term(last));
+    if (write == null || write.right != Right.WRITE) {
+      throw args.wrong(last, "a request that writes shared data");
+    }
+    return handle(
+        write,
+        new RequestArguments(
+            args.node(), args.caller(), argumentsOf(args.term(last)), ack, timeout));
   }
 
   private CompletionStage<Term> handle(Entry entry, RequestArguments arguments) {
@@ -119,7 +152,11 @@ public final class Requests {
   }
 
   static Term error(Throwable failure) {
-    return TupleTerm.of(ERROR, BinaryTerm.utf8(Causes.describe(failure)));
+    Term text = BinaryTerm.utf8(Causes.describe(failure));
+    boolean unknown =
+        failure instanceof OutcomeUnknownException
+            || failure.getCause() instanceof OutcomeUnknownException;
+    return TupleTerm.of(ERROR, unknown ? TupleTerm.of(Atom.of("outcome_unknown"), text) : text);
   }
 
   /** Lets other nodes call each request as a function of {@code module}. */

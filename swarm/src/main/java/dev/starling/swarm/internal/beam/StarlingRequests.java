@@ -58,6 +58,7 @@ final class StarlingRequests {
         .command(
             Right.WRITE, "put", 4, args -> maps.putWithLifeTime(args).thenApply(done -> Atom.OK))
         .command(Right.WRITE, "delete", 2, this::delete)
+        .acknowledgedWrites()
         .query("commander", 0, args -> commander(swarm.topology().commander().orElse(null)))
         .command(Right.SEND, "send", 3, this::send)
         .query("subscribe", 2, this::subscribe)
@@ -98,7 +99,7 @@ final class StarlingRequests {
     if (maps.isMap(args)) {
       return maps.put(args).thenApply(done -> Atom.OK);
     }
-    Overlay overlay = swarm.overlay();
+    Overlay overlay = swarm.overlay().withAck(args.ack(), args.timeout());
     String id = args.name(1);
     Value.Dictionary value = args.map(2);
     CompletionStage<?> written =
@@ -114,7 +115,7 @@ final class StarlingRequests {
     if (maps.isMap(args)) {
       return maps.delete(args).thenApply(done -> Atom.OK);
     }
-    Overlay overlay = swarm.overlay();
+    Overlay overlay = swarm.overlay().withAck(args.ack(), args.timeout());
     String id = args.name(1);
     CompletionStage<Boolean> removed =
         switch (args.constant(0, OverlayKind.class)) {

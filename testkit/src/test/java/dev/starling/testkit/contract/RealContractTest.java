@@ -1,0 +1,58 @@
+package dev.starling.testkit.contract;
+
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import dev.starling.testkit.support.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** With a data directory, which makes the time between a call and its completion long. */
+class RealContractTest extends SharedDataContract {
+  private final List<Swarm> nodes = new ArrayList<>();
+  private final int epmdPort = freePort();
+  @TempDir Path directory;
+
+  static int freePort() {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static SwarmBuilder node(String name, int epmdPort) {
+    return Swarm.builder().name(name + "@127.0.0.1").cookie("contract").epmdPort(epmdPort);
+  }
+
+  @Override
+  Swarm start(String name) {
+    Swarm node = node(name, epmdPort).dataDirectory(directory.resolve(name)).start();
+    nodes.add(node);
+    for (Swarm other : nodes.subList(0, nodes.size() - 1)) {
+      other.connect(node.self().name()).toCompletableFuture().join();
+    }
+    return node;
+  }
+
+  @Override
+  void until(String what, BooleanSupplier condition) {
+    try {
+      Await.until(what, condition::getAsBoolean);
+    } catch (Exception e) {
+      throw new AssertionError(what, e);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    nodes.forEach(Swarm::close);
+  }
+}
