@@ -5,6 +5,7 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.PartialView;
 import dev.starling.core.view.ViewConfig;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param release the version of Starling, which is sent to other nodes
  * @param features protocol features of this node beyond version 1, in addition to those of the core
  * @param rights the rights of all members, including this one
+ * @param swarm the name of the swarm; empty if this node takes the first that it meets
  */
 public record CoreConfig(
     String node,
@@ -28,11 +30,40 @@ public record CoreConfig(
     CommsConfig comms,
     TopologyConfig topology,
     ViewConfig view,
-    Rights rights) {
+    Rights rights,
+    ElectionOptions election,
+    String swarm) {
   public CoreConfig {
     features = List.copyOf(features);
     if (!PartialView.mayTakePart(rights.of(node))) {
       view = ViewConfig.OFF;
     }
+  }
+
+  /** Creates the settings of a node without a swarm name, and with default options. */
+  public CoreConfig(
+      String node,
+      long creation,
+      String release,
+      List<String> features,
+      HealthConfig health,
+      OverlayConfig overlay,
+      CommsConfig comms,
+      TopologyConfig topology,
+      ViewConfig view,
+      Rights rights) {
+    this(
+        node,
+        creation,
+        release,
+        features,
+        health,
+        overlay,
+        comms,
+        topology,
+        view,
+        rights,
+        ElectionOptions.DEFAULT,
+        "");
   }
 }

@@ -44,6 +44,12 @@ public final class DiscoveryStatus {
     return List.copyOf(strategies.values());
   }
 
+  /** Returns whether a strategy cannot look for nodes now. */
+  boolean isFailing() {
+    return strategies.keySet().stream()
+        .anyMatch(name -> problems.has(Problem.Kind.DISCOVERY, name));
+  }
+
   /** Returns how often a strategy has failed. */
   public long failures() {
     return failures;

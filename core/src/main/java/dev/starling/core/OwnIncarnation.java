@@ -24,6 +24,7 @@ final class OwnIncarnation {
   private static final int MAX_RAISE_MICROS = 1_000_000;
 
   private final CoreConfig config;
+  private final SwarmName swarm;
   private final List<String> features;
   private final RandomGenerator random;
   private final Transport transport;
@@ -35,6 +36,7 @@ final class OwnIncarnation {
 
   OwnIncarnation(
       CoreConfig config,
+      SwarmName swarm,
       long micros,
       RandomGenerator random,
       Transport transport,
@@ -42,6 +44,7 @@ final class OwnIncarnation {
       Durability durability,
       Protocols protocols) {
     this.config = config;
+    this.swarm = swarm;
     this.micros = micros;
     this.startedMicros = micros;
     this.random = random;
@@ -88,12 +91,17 @@ final class OwnIncarnation {
     durability.store(new StateJournal.IncarnationChanged(next));
   }
 
-  private void announce(Now now) {
+  /** Sends a hello to all peers, after something in it has changed. */
+  void sendHellos() {
     for (Session session : sessions.all()) {
       if (session.peer.takesFirstMessage() || session.kind == PeerKind.STARLING) {
         sendHello(session.node());
       }
     }
+  }
+
+  private void announce(Now now) {
+    sendHellos();
     protocols.topology().handleIncarnationChanged(now, micros);
     protocols.comms().handleIncarnationChanged(now, micros);
   }
@@ -113,7 +121,8 @@ final class OwnIncarnation {
     if (protocols.topology().endedIncarnation(to) > seen.orElse(0)) {
       seen = OptionalLong.of(protocols.topology().endedIncarnation(to));
     }
-    transport.send(to, new SessionMessage.Hello(micros, seen, config.release(), features));
+    transport.send(
+        to, new SessionMessage.Hello(micros, seen, config.release(), features, swarm.get()));
   }
 
   /** Tells a node that has greeted this one when this process has started. */

@@ -11,6 +11,7 @@ import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.ViewMessage;
@@ -38,6 +39,7 @@ public final class SessionManager implements Timed {
    */
   private static final long FIRST_PING = 0;
 
+  private final SwarmName swarm;
   private final Transport transport;
   private final Sessions sessions;
   private final OwnIncarnation incarnation;
@@ -58,6 +60,7 @@ public final class SessionManager implements Timed {
 
   SessionManager(
       CoreConfig config,
+      SwarmName swarm,
       Transport transport,
       Sessions sessions,
       OwnIncarnation incarnation,
@@ -65,6 +68,7 @@ public final class SessionManager implements Timed {
       Problems problems,
       Protocols protocols,
       PartialView view) {
+    this.swarm = swarm;
     this.view = view;
     this.transport = transport;
     this.sessions = sessions;
@@ -119,7 +123,9 @@ public final class SessionManager implements Timed {
   /** A connection ended that this node did not close. */
   public void handleDisconnected(Now now, String node) {
     twins.handleDisconnected(node);
-    if (sessions.remove(node)) {
+    if (topology.stageOf(node) == Profile.Stage.GONE) {
+      handleLeft(now, node);
+    } else if (sessions.remove(node)) {
       disconnectProtocols(now, node);
       monitor.handleDisconnected(now, node);
       connector.handleDisconnected(now, node);
@@ -310,12 +316,17 @@ public final class SessionManager implements Timed {
 
     @Override
     public void handle(SessionMessage.Leave leave) {
-      sessions.remove(from);
-      disconnectProtocols(now, from);
+      topology.handleLeft(now, from);
       transport.disconnect(from);
-      monitor.handleLeft(now, from);
-      connector.handleLeft(now, from);
+      handleLeft(now, from);
     }
+  }
+
+  private void handleLeft(Now now, String node) {
+    sessions.remove(node);
+    disconnectProtocols(now, node);
+    monitor.handleLeft(now, node);
+    connector.handleLeft(now, node);
   }
 
   private void handleHello(Now now, Session session, SessionMessage.Hello hello) {
@@ -323,7 +334,16 @@ public final class SessionManager implements Timed {
     if (session.kind != PeerKind.STARLING && !session.peer.takesFirstMessage()) {
       incarnation.sendHello(node);
     }
+    if (swarm.refuses(now, node, hello.swarm())) {
+      close(now, node);
+      // An earlier member may have had this name and address.
+      monitor.handleLeft(now, node);
+      return;
+    }
     session.kind = PeerKind.STARLING;
+    if (swarm.adopt(hello.swarm())) {
+      incarnation.sendHellos();
+    }
     session.features = Feature.named(hello.features());
     join(now, session, now.nanos());
     monitor.handleIdentified(node, PeerKind.STARLING, hello.incarnation());
@@ -456,6 +476,7 @@ public final class SessionManager implements Timed {
    */
   public void handleLeave(Now now) {
     left = true;
+    topology.handleLeave(now);
     connector.handleLeave();
     overlay.handleLeave(now);
     comms.handleLeave();

@@ -28,7 +28,6 @@ import dev.starling.core.view.PartialView;
 import dev.starling.core.view.Protocols;
 import dev.starling.crdt.Replica;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -77,6 +76,7 @@ public final class SwarmCore implements Timed {
   private final OwnIncarnation incarnation;
   private final SessionManager sessions;
   private final JournalStatus storage;
+  private final Lifecycle lifecycle;
   private final WriteMajority majority;
 
   /**
@@ -146,18 +146,22 @@ public final class SwarmCore implements Timed {
             config.rights().allows(self, Right.LEAD)
                 ? config.topology()
                 : config.topology().withRole(Role.OBSERVER),
+            config.election(),
             config.health(),
             monitor.members(),
             kept.vote(),
             this::store,
+            journal != null,
             random,
             new Effects());
     comms.preferRelays(topology::isRelay);
 
     this.links = new LinkSampler(monitor.members(), comms);
     Protocols protocols = new Protocols(connector, monitor, overlay, comms, topology);
+    SwarmName swarm = new SwarmName(config.swarm(), problems);
     this.incarnation =
-        new OwnIncarnation(config, incarnation, random, transport, peers, durability, protocols);
+        new OwnIncarnation(
+            config, swarm, incarnation, random, transport, peers, durability, protocols);
     this.view =
         new PartialView(
             self,
@@ -171,8 +175,12 @@ public final class SwarmCore implements Timed {
         () -> connector.isContacting() || peers.firstPending() != null, view::isIncomplete);
     this.sessions =
         new SessionManager(
-            config, transport, peers, this.incarnation, links, problems, protocols, view);
+            config, swarm, transport, peers, this.incarnation, links, problems, protocols, view);
     topology.restrictLeaders(node -> sessions.rights().allows(node, Right.LEAD));
+    topology.searchWhile(
+        () -> connector.isContacting() || sessions.isJoining() || discovery.isFailing());
+    this.lifecycle =
+        new Lifecycle(peers, sessions, protocols, problems, config.election(), journal != null);
     this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);
     this.timed =
         List.of(
@@ -207,7 +215,9 @@ public final class SwarmCore implements Timed {
         view.handleChanged(down.node());
       }
     }
+    topology.setRefused(now, sessions.isRefusedTwin());
     topology.advance(now);
+    lifecycle.update(now);
     overlay.settle(now);
     memoryWarning.update(now, overlay.memory());
   }
@@ -281,6 +291,11 @@ public final class SwarmCore implements Timed {
     return topology;
   }
 
+  /** Returns the component that decides when this node is ready, and when it may end. */
+  public Lifecycle lifecycle() {
+    return lifecycle;
+  }
+
   /** Returns the state of the journal. */
   public JournalStatus storage() {
     return storage;
@@ -297,11 +312,6 @@ public final class SwarmCore implements Timed {
    */
   public long incarnation() {
     return incarnation.micros();
-  }
-
-  /** Returns the voters of a swarm with a fixed number of them; otherwise none. */
-  private Collection<String> voterNames() {
-    return List.of();
   }
 
   /** Returns the complete state that the journal contains. */
@@ -396,7 +406,7 @@ public final class SwarmCore implements Timed {
 
     @Override
     public boolean isMajority(Now now, Predicate<String> has) {
-      return majority.isReached(voterNames(), has);
+      return majority.isReached(topology.voterNames(), has);
     }
 
     @Override

@@ -301,23 +301,22 @@ class TopologyTest {
   }
 
   @Test
-  void laterNodesAreObserversIfTheNumberOfVotersIsFixed() {
+  void laterNodesTakeTheSeatsOfVotersThatDie() {
     swarm = new VirtualSwarm(3, false, Quorum.majorityOf(3));
     startInOrder("a", "b", "c");
+    swarm.advance(Duration.ofSeconds(5));
     startInOrder("d", "e");
+    assertAllFollow("a");
+    assertEquals(Role.WINGMATE, swarm.node("d").topology().role());
+
+    for (String[] step : new String[][] {{"a", "b"}, {"b", "c"}, {"c", "d"}}) {
+      swarm.kill(step[0]);
+      swarm.advance(Duration.ofSeconds(8));
+      assertAllFollow(step[1]);
+    }
+    swarm.kill("d");
     swarm.advance(Duration.ofSeconds(8));
-    String first = commander("d");
-    assertNotNull(first);
-    assertAllFollow(first);
-    assertEquals(Role.OBSERVER, swarm.node("d").topology().role());
-    swarm.kill(first);
-    swarm.advance(Duration.ofSeconds(8));
-    String second = commander("d");
-    assertNotNull(second);
-    assertTrue(List.of("a", "b", "c").contains(second) && !second.equals(first));
-    swarm.kill(second);
-    swarm.advance(Duration.ofSeconds(8));
-    assertEquals(null, commander("d"));
+    assertEquals(null, commander("e"));
   }
 
   @Test

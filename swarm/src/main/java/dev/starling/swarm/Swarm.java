@@ -2,6 +2,7 @@ package dev.starling.swarm;
 
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
@@ -179,9 +180,43 @@ public interface Swarm extends AutoCloseable {
   List<StrategyStatus> strategies();
 
   /**
-   * Leaves the swarm: ends the tasks of {@link Topology#whileCommander}, stops discovery, notifies
-   * the other nodes and closes all connections. Waits until the tasks have ended, the pending
-   * writes are stored, and another node has received them, at most 10 s for each. An interrupt from
+   * Returns whether this node has the data of the swarm, and can vote or take over a vote. Use it
+   * for the readiness probe of an orchestrator. The first nodes of a new swarm are ready after
+   * {@link SwarmBuilder#discoveryGrace}, even without a quorum.
+   */
+  default Readiness readiness() {
+    return Readiness.READY;
+  }
+
+  /**
+   * Waits until this node is {@linkplain #readiness ready}.
+   *
+   * @throws SwarmException if it is not ready in time, with what it waits for
+   */
+  default void awaitReady(Duration timeout) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    for (Readiness now = readiness(); !now.isReady(); now = readiness()) {
+      if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout) >= 0) {
+        throw new SwarmException(
+            self().name() + " is not ready: " + String.join("; ", now.waitingFor()));
+      }
+      Thread.sleep(10);
+    }
+  }
+
+  /**
+   * Same as {@link #close}, and returns what could not be handed over. If the node is being closed,
+   * or is closed, waits for that result.
+   */
+  default Handover leave() {
+    close();
+    return Handover.COMPLETE;
+  }
+
+  /**
+   * Leaves the swarm: ends the tasks of {@link Topology#whileCommander}, hands the command, the
+   * vote and the shared data over to nodes that stay, and closes all connections. Takes at most
+   * {@link SwarmBuilder#leaveTimeout}, and logs what it could not hand over. An interrupt from
    * before the call does not shorten this. Closing twice has no effect.
    */
   @Override

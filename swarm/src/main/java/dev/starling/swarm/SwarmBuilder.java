@@ -13,6 +13,7 @@ import dev.starling.swarm.internal.RightsInFile;
 import dev.starling.swarm.internal.SwarmNode;
 import dev.starling.swarm.internal.SwarmSettings;
 import dev.starling.swarm.internal.SwarmSettings.NamedStrategy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 public final class SwarmBuilder {
   private static final long MIN_BUFFER_BYTES = 24 << 20;
   private static final long MIN_STORE_BYTES = 1 << 20;
+  private static final int MAX_SWARM_NAME_BYTES = 64;
+  private static final Duration MIN_LEASE = Duration.ofMillis(100);
+  private static final Duration LONGEST_WAIT = Duration.ofHours(1);
 
   private @Nullable String name;
   private @Nullable String cookie;
@@ -65,6 +69,12 @@ public final class SwarmBuilder {
   private Duration antiEntropyInterval = OverlayConfig.DEFAULT.antiEntropyInterval();
   private Duration criticalDeadline = CommsConfig.DEFAULT.criticalDeadline();
   private Quorum quorum = TopologyConfig.DEFAULT.quorum();
+  private @Nullable Duration lease;
+  private @Nullable LeaseStore leases;
+  private boolean joinOnly;
+  private String swarmName = "";
+  private Duration leaveTimeout = Duration.ofSeconds(25);
+  private boolean handOverOnShutdown = true;
   private Role role = TopologyConfig.DEFAULT.role();
   private Duration discoveryGrace = TopologyConfig.DEFAULT.discoveryGrace();
   private Duration replicaRetention = OverlayConfig.DEFAULT.replicaRetention();
@@ -84,6 +94,27 @@ public final class SwarmBuilder {
    */
   public SwarmBuilder name(String name) {
     this.name = Objects.requireNonNull(name);
+    return this;
+  }
+
+  /**
+   * The name of the swarm, such as {@code shop-prod}. Nodes with different names stay apart, even
+   * if they have the same cookie and one gets the address of the other. Default: none; the node
+   * takes the first name that it meets.
+   *
+   * @param name 1 to 64 bytes of UTF-8 without control characters, and without blanks at its ends
+   */
+  public SwarmBuilder swarmName(String name) {
+    int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes == 0
+        || bytes > MAX_SWARM_NAME_BYTES
+        || !name.equals(name.strip())
+        || name.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException(
+          "swarm: the name is not usable; accepted: 1 to 64 bytes without control characters, and"
+              + " without blanks at the ends");
+    }
+    this.swarmName = name;
     return this;
   }
 
@@ -307,10 +338,65 @@ public final class SwarmBuilder {
 
   /**
    * Same as {@link #quorumSize}, with a {@link Quorum}. {@link Quorum#majorityOf} keeps a single
-   * commander even if more nodes join later.
+   * commander while nodes join, leave and are replaced.
    */
   public SwarmBuilder quorum(Quorum quorum) {
     this.quorum = Objects.requireNonNull(quorum);
+    return this;
+  }
+
+  /**
+   * How long a commander counts on a vote, or on a lease in the {@linkplain #leases store}: 100 ms
+   * to 1 h. After a crash nobody commands for about 1.1 times as long; a commander that stands
+   * still for longer loses its term. Nodes may have different values. Has no effect without a
+   * quorum or a store. Default: {@link #suspectAfter}.
+   */
+  public SwarmBuilder lease(Duration lease) {
+    if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(LONGEST_WAIT) > 0) {
+      throw new IllegalArgumentException(
+          "lease: " + lease + " is not usable; accepted: 100ms to 1h");
+    }
+    this.lease = lease;
+    return this;
+  }
+
+  /**
+   * Keeps the commander's lease in a store, such as the Kubernetes API, instead of electing by
+   * vote. That works with any number of nodes, also one or two. Default: none.
+   */
+  public SwarmBuilder leases(LeaseStore store) {
+    this.leases = Objects.requireNonNull(store);
+    return this;
+  }
+
+  /**
+   * Whether this node only joins a swarm that exists, and never helps to found one. Set it once the
+   * swarm runs, so that new nodes that are cut off cannot elect a second commander. Default: false.
+   */
+  public SwarmBuilder joinOnly(boolean joinOnly) {
+    this.joinOnly = joinOnly;
+    return this;
+  }
+
+  /**
+   * How long {@link Swarm#close} may take to hand over the command, the vote and the data; at most
+   * 1 h. Keep it below the time after which the process is killed. Default: 25 s.
+   */
+  public SwarmBuilder leaveTimeout(Duration timeout) {
+    if (positive("leave-timeout", timeout).compareTo(LONGEST_WAIT) > 0) {
+      throw new IllegalArgumentException(
+          "leave-timeout: " + timeout + " is not usable; accepted: at most 1h");
+    }
+    this.leaveTimeout = timeout;
+    return this;
+  }
+
+  /**
+   * Whether a shutdown hook hands over the command, the vote and the data when the JVM ends, for
+   * example after SIGTERM. The node stays usable for other hooks. Default: true.
+   */
+  public SwarmBuilder handOverOnShutdown(boolean handOver) {
+    this.handOverOnShutdown = handOver;
     return this;
   }
 
@@ -321,9 +407,9 @@ public final class SwarmBuilder {
   }
 
   /**
-   * How long a node that finds no other waits after its start before it becomes commander by
-   * itself. If it is shorter than the interval of the discovery strategy, nodes that start together
-   * may all become commander for a moment. Does not matter with a quorum above 1. Default: 6 s.
+   * How long a node that finds no swarm waits after its start before it is ready, commands by
+   * itself, or helps to found a swarm. If it is shorter than the interval of the discovery
+   * strategy, new nodes may overlook a swarm that exists. Default: 6 s.
    */
   public SwarmBuilder discoveryGrace(Duration grace) {
     this.discoveryGrace = positive("discovery-grace", grace);
@@ -403,6 +489,10 @@ public final class SwarmBuilder {
    * @throws IllegalArgumentException if settings contradict each other
    */
   public Swarm start() {
+    if (leases != null && quorum.size() > 1) {
+      throw new IllegalArgumentException(
+          "leases: a store for leases replaces the voters; set either it or a quorum");
+    }
     return SwarmNode.start(
         new SwarmSettings(
             name,
@@ -435,7 +525,9 @@ public final class SwarmBuilder {
             dataDirectory,
             fsync,
             listenerExecutor,
-            bufferMemory));
+            bufferMemory,
+            new SwarmSettings.Deployment(
+                swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown)));
   }
 
   private static Duration positive(String option, Duration value) {

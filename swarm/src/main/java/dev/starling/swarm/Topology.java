@@ -5,8 +5,10 @@ import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyNode;
+import dev.starling.core.api.Voters;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -57,13 +59,45 @@ public interface Topology {
   /** Returns how many voters a commander needs and how many are available. */
   QuorumState quorum();
 
+  /** Returns who votes, and why nobody commands. */
+  default Voters voters() {
+    return Voters.NONE;
+  }
+
+  /**
+   * Changes the number of voters of a swarm with {@link dev.starling.core.api.Quorum#majorityOf}.
+   * The commander then fills or removes seats. The number lasts until it is set again, or until all
+   * nodes have been restarted with another setting.
+   *
+   * @return completes when this node knows the new number; fails with an {@link
+   *     IllegalArgumentException} unless it is 1 to 64, and with an {@link IllegalStateException}
+   *     if the swarm has no voters or no commander
+   */
+  default CompletionStage<Void> setVoters(int voters) {
+    return CompletableFuture.failedStage(new IllegalStateException("this topology has no voters"));
+  }
+
+  /**
+   * Recovers from the loss of a majority: makes this node the only voter, so that it commands and
+   * gives seats to the others. <b>Call it on one node, and only if the missing voters have
+   * ended.</b> If they are merely cut off, both sides have a commander until they meet again.
+   *
+   * @return completes when this node has reset the voters; fails with an {@link
+   *     IllegalStateException} if it knows a commander, or can reach a majority
+   */
+  default CompletionStage<Void> resetVoters() {
+    return CompletableFuture.failedStage(new IllegalStateException("this topology has no voters"));
+  }
+
   /**
    * Assigns a role to a node until that node restarts. {@code AUTO} removes the assignment. {@code
    * COMMANDER} makes the node the preferred commander, in place of any other; it takes over once
-   * the other nodes have received the assignment.
+   * the other nodes have received the assignment. {@code WINGMATE} puts the node last, and makes it
+   * give up the command.
    *
    * @return completes when this node has applied the assignment; fails with an {@link
-   *     IllegalArgumentException} if {@code node} is not a known Starling node
+   *     IllegalArgumentException} if {@code node} is not a known Starling node, and with an {@link
+   *     IllegalStateException} that gives the reason if the assignment could not have its effect
    */
   CompletionStage<Void> promote(String node, Role role);
 
@@ -86,7 +120,8 @@ public interface Topology {
    * </ul>
    *
    * @return ends the task when closed, without waiting for it. {@link Swarm#close} ends it, too,
-   *     and waits up to 10 s before it lets another node take over
+   *     and waits for up to half of {@link SwarmBuilder#leaveTimeout} before it lets another node
+   *     take over
    */
   Subscription whileCommander(CommanderTask task);
 

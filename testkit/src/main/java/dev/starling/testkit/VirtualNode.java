@@ -1,11 +1,13 @@
 package dev.starling.testkit;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Comms;
+import dev.starling.swarm.Handover;
 import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Page;
@@ -25,6 +27,7 @@ import dev.starling.swarm.internal.OverlayView;
 import dev.starling.swarm.internal.PendingCalls;
 import dev.starling.swarm.internal.SharedData;
 import dev.starling.swarm.internal.TopologyView;
+import dev.starling.testkit.world.Shutdown;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import java.time.Duration;
@@ -211,14 +214,56 @@ public final class VirtualNode implements Swarm {
     return List.of();
   }
 
-  /** Shuts the node down cleanly. Has no effect if it does not run. */
+  @Override
+  public Readiness readiness() {
+    SimulatedProcess process = process();
+    return process.core().lifecycle().readiness(process.now());
+  }
+
+  /** Advances the virtual time of the whole swarm until this node is ready. */
+  @Override
+  public void awaitReady(Duration timeout) {
+    if (!world.advanceUntil(() -> readiness().isReady(), timeout)) {
+      throw new SwarmException(
+          name + " is not ready: " + String.join("; ", readiness().waitingFor()));
+    }
+  }
+
+  /**
+   * Hands over and ends, and advances the virtual time of the whole swarm meanwhile. Called by a
+   * listener or task, or on a suspended node, it only begins the handover.
+   */
+  @Override
+  public Handover leave() {
+    SimulatedProcess process = world.process(name);
+    if (process == null) {
+      return Handover.COMPLETE;
+    }
+    Shutdown shutdown = new Shutdown(process, hubs.tasksOf(process)::end);
+    while (!shutdown.isOver()
+        && !process.isPaused()
+        && !process.isHandling()
+        && !world.eventQueue().isRunning()) {
+      world.advance(Duration.ofMillis(1));
+    }
+    return new Handover(shutdown.missed());
+  }
+
+  /**
+   * Shuts the node down cleanly. Has no effect if it does not run. In a swarm with voters this is
+   * {@link #leave}; otherwise it takes no virtual time.
+   */
   @Override
   public void close() {
     SimulatedProcess process = world.process(name);
-    if (process != null) {
+    if (process != null
+        && !process.isPaused()
+        && !process.core().topology().voterNames().isEmpty()) {
+      leave();
+    } else if (process != null) {
       hubs.tasksOf(process).end();
+      world.leave(name);
     }
-    world.leave(name);
   }
 
   private PendingCalls calls() {

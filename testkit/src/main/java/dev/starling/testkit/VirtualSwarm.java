@@ -5,6 +5,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.testkit.check.HealthChecker;
+import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
 import java.time.Duration;
@@ -105,9 +106,12 @@ public final class VirtualSwarm {
     world.kill(known(node));
   }
 
-  /** Shuts a node down cleanly: it announces its departure first. */
+  /** Shuts a node down cleanly: it announces its departure first. See {@link VirtualNode#close}. */
   public void leave(String node) {
-    world.leave(known(node));
+    SimulatedProcess process = world.process(known(node));
+    if (process != null && !process.isPaused()) {
+      node(node).close();
+    }
   }
 
   /** Suspends the process of a node, like {@code kill -STOP}. */

@@ -34,6 +34,10 @@ public record Problem(long sinceMillis, Kind kind, String subject, String text) 
      */
     STATE,
     /** A component of this process has failed. */
-    PROCESS
+    PROCESS,
+    /** Nobody can command, or the nodes are configured to elect in different ways. */
+    QUORUM,
+    /** A node was refused because it belongs to a swarm with another name. */
+    SWARM
   }
 }

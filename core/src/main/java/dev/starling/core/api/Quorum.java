@@ -6,7 +6,7 @@ package dev.starling.core.api;
  *
  * @param size number of votes, including the commander's own. With 1 there is no election by vote,
  *     and each partition has its own commander
- * @param seats maximum number of voters; 0 if every member that is not an observer votes
+ * @param seats wanted number of voters; 0 if every member that is not an observer votes
  */
 public record Quorum(int size, int seats) {
   /** Maximum of {@code seats}. */
@@ -35,7 +35,8 @@ public record Quorum(int size, int seats) {
   }
 
   /**
-   * Returns a majority of the first {@code voters} members. Members that join later are observers.
+   * Returns a majority of {@code voters} members. The swarm chooses them, and gives the seat of one
+   * that leaves or dies to another member. With 1 there is no vote, as with {@link #ONE}.
    */
   public static Quorum majorityOf(int voters) {
     if (voters < 1 || voters > MAX_SEATS) {

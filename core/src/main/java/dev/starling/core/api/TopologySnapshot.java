@@ -21,6 +21,7 @@ public final class TopologySnapshot {
   private final List<TopologyNode> members;
   private final int voters;
   private final boolean safe;
+  private final Voters seats;
 
   /**
    * Creates a snapshot.
@@ -45,6 +46,22 @@ public final class TopologySnapshot {
       List<TopologyNode> members,
       int voters,
       boolean safe) {
+    this(
+        self, quorum, commander, untilNanos, supportUntilNanos, members, voters, safe, Voters.NONE);
+  }
+
+  /** Creates a snapshot that also names the voters. The other parameters are as above. */
+  public TopologySnapshot(
+      String self,
+      Quorum quorum,
+      @Nullable Commander commander,
+      long untilNanos,
+      long[] supportUntilNanos,
+      List<TopologyNode> members,
+      int voters,
+      boolean safe,
+      Voters seats) {
+    this.seats = seats;
     this.self = self;
     this.quorum = quorum;
     this.commander = commander;
@@ -135,6 +152,11 @@ public final class TopologySnapshot {
     Commander believed = commander;
     boolean voted = believed != null && isVoted(believed);
     return new QuorumState(quorum.size(), voted ? supports(nowNanos) : voters, safe);
+  }
+
+  /** Returns the voters, and why nobody commands. */
+  public Voters voters() {
+    return seats;
   }
 
   private boolean isVoted(Commander believed) {

@@ -39,6 +39,9 @@ public final class MessageCheck {
   /** Maximum of all counters; reached after 285 years at a million per second. */
   public static final long MAX_COUNT = 1L << 53;
 
+  /** Maximum of a lease, one hour. A voter is bound for as long as a request says. */
+  public static final long MAX_LEASE_MILLIS = 3_600_000;
+
   /** Maximum creation of a node, the 32-bit number that EPMD assigns to its process. */
   static final long MAX_CREATION = 0xffff_ffffL;
 
@@ -75,6 +78,11 @@ public final class MessageCheck {
     MessageCheck check = new MessageCheck(epochMillis);
     check.term("term", promise.term());
     check.incarnation("incarnation", promise.incarnation());
+    check.lease(promise.leaseMillis());
+    VoterSet voters = promise.voters();
+    if (voters != null) {
+      voters.check(check);
+    }
     return check.fault == null;
   }
 
@@ -94,6 +102,10 @@ public final class MessageCheck {
 
   void count(String field, long value) {
     range(field, value, 0, MAX_COUNT);
+  }
+
+  void lease(long millis) {
+    range("lease", millis, 0, MAX_LEASE_MILLIS);
   }
 
   /** Microseconds since the epoch. */

@@ -1,6 +1,7 @@
 package dev.starling.core.message;
 
 import dev.starling.core.api.Right;
+import dev.starling.core.view.Protocols;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +49,18 @@ public sealed interface SessionMessage extends Message {
    * @param seen the highest incarnation of the receiver's node name that the sender knows
    * @param release the sender's version of Starling
    * @param features protocol features that the sender supports beyond version 1
+   * @param swarm the name of the sender's swarm; empty if it has none
    */
-  record Hello(long incarnation, OptionalLong seen, String release, List<String> features)
+  record Hello(
+      long incarnation, OptionalLong seen, String release, List<String> features, String swarm)
       implements SessionMessage {
     public Hello {
       features = List.copyOf(features);
+    }
+
+    /** Creates the hello of a node whose swarm has no name. */
+    public Hello(long incarnation, OptionalLong seen, String release, List<String> features) {
+      this(incarnation, seen, release, features, "");
     }
 
     @Override

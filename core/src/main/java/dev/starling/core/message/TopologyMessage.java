@@ -5,6 +5,7 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.api.Token;
+import dev.starling.core.view.Protocols;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ public sealed interface TopologyMessage extends Message
    *     it does not command yet
    * @param path the nodes through which the sender knows the commander, ending with the commander
    *     itself; empty if the sender is the commander
+   * @param profile null from a node of the first release
    */
   record State(
       long incarnation,
@@ -57,10 +59,37 @@ public sealed interface TopologyMessage extends Message
       VoteMemory memory,
       @Nullable Token token,
       @Nullable Commander commander,
-      List<String> path)
+      List<String> path,
+      @Nullable Profile profile)
       implements TopologyMessage {
     public State {
       path = List.copyOf(path);
+    }
+
+    /** Creates a state without a profile. */
+    public State(
+        long incarnation,
+        long birth,
+        JoinState standing,
+        long ageMillis,
+        Role role,
+        long highest,
+        VoteMemory memory,
+        @Nullable Token token,
+        @Nullable Commander commander,
+        List<String> path) {
+      this(
+          incarnation,
+          birth,
+          standing,
+          ageMillis,
+          role,
+          highest,
+          memory,
+          token,
+          commander,
+          path,
+          null);
     }
 
     /** Returns the state of a member that does not lead, and whose reports do not count. */
@@ -75,7 +104,10 @@ public sealed interface TopologyMessage extends Message
           memory,
           null,
           null,
-          List.of());
+          List.of(),
+          profile == null
+              ? null
+              : new Profile(profile.mode(), profile.number(), 0, 0, false, profile.stage(), null));
     }
 
     @Override
@@ -92,6 +124,9 @@ public sealed interface TopologyMessage extends Message
         check.incarnation("commander", commander.incarnation());
         check.term("commander", commander.token().term());
         check.stamp("commander", commander.token().birth());
+      }
+      if (profile != null) {
+        profile.check(check);
       }
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.core.message;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Right;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ public sealed interface VoteMessage extends TopologyMessage {
     void handle(HistoryRequest request);
 
     void handle(History history);
+
+    void handle(Resize resize);
   }
 
   /**
@@ -36,13 +39,35 @@ public sealed interface VoteMessage extends TopologyMessage {
    *     Denied}
    * @param birth the sender's place in the join order
    * @param won whether the sender has won the term and commands
-   * @param seats names of the voters if their number is fixed; otherwise empty
+   * @param seats names of the voters, for nodes of the first release; empty if every member votes
    * @param admitted number of these names that are known to a quorum
+   * @param leaseMillis how long the sender counts on the vote; 0 from the first release
+   * @param voters the sender's set; null if it has none
+   * @param verdict what a commander has to say about the receiver
    */
-  record Request(long term, long number, long birth, boolean won, List<String> seats, int admitted)
+  record Request(
+      long term,
+      long number,
+      long birth,
+      boolean won,
+      List<String> seats,
+      int admitted,
+      long leaseMillis,
+      @Nullable VoterSet voters,
+      Verdict verdict)
       implements VoteMessage {
     public Request {
       seats = List.copyOf(seats);
+    }
+
+    /** Creates a request as the first release sends it. */
+    public Request(
+        long term, long number, long birth, boolean won, List<String> seats, int admitted) {
+      this(term, number, birth, won, seats, admitted, 0, null, Verdict.NONE);
+    }
+
+    public Request with(Verdict other) {
+      return new Request(term, number, birth, won, seats, admitted, leaseMillis, voters, other);
     }
 
     @Override
@@ -50,6 +75,10 @@ public sealed interface VoteMessage extends TopologyMessage {
       check.term("term", term);
       check.count("seq", number);
       check.stamp("birth", birth);
+      check.lease(leaseMillis);
+      if (voters != null) {
+        voters.check(check);
+      }
     }
 
     @Override
@@ -63,19 +92,39 @@ public sealed interface VoteMessage extends TopologyMessage {
     }
   }
 
+  /** What a commander tells a member once the voters need no further change. */
+  enum Verdict {
+    NONE,
+    /** The commander has its vote: it has a seat, or can take one. */
+    COUNTED,
+    /** It is leaving, and the swarm does not need its vote. */
+    DISMISSED
+  }
+
   /**
-   * The sender votes as asked in the {@link Request} with that number. {@code seats} and {@code
-   * admitted} are the sender's own view.
+   * The sender votes as asked in the {@link Request} with that number, and has stored the set of
+   * that request or a newer one. {@code seats} and {@code admitted} repeat the request.
+   *
+   * @param leaseMillis the lease of the request; 0 from the first release, which ignores it
+   * @param voter see {@link Vote#voter}
    */
-  record Granted(long term, long number, List<String> seats, int admitted) implements VoteMessage {
+  record Granted(
+      long term, long number, List<String> seats, int admitted, long leaseMillis, long voter)
+      implements VoteMessage {
     public Granted {
       seats = List.copyOf(seats);
+    }
+
+    /** Creates a vote as the first release sends it. */
+    public Granted(long term, long number, List<String> seats, int admitted) {
+      this(term, number, seats, admitted, 0, 0);
     }
 
     @Override
     public void check(MessageCheck check) {
       check.term("term", term);
       check.count("seq", number);
+      check.lease(leaseMillis);
     }
 
     @Override
@@ -93,8 +142,15 @@ public sealed interface VoteMessage extends TopologyMessage {
    * The sender refuses the {@link Request} with that number.
    *
    * @param promised the highest term in which the sender no longer votes
+   * @param rule the rule that forbids the vote; null if the sender names none that is known here
    */
-  record Denied(long term, long number, long promised) implements VoteMessage {
+  record Denied(long term, long number, long promised, @Nullable VoteRule rule)
+      implements VoteMessage {
+    /** Creates a denial as the first release sends it. */
+    public Denied(long term, long number, long promised) {
+      this(term, number, promised, null);
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.term("term", term);
@@ -165,6 +221,24 @@ public sealed interface VoteMessage extends TopologyMessage {
     @Override
     public @Nullable Right right() {
       return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** Asks the commander to keep that number of voters. */
+  record Resize(int wanted) implements VoteMessage {
+    @Override
+    public void check(MessageCheck check) {
+      check.range("wanted", wanted, 1, Quorum.MAX_SEATS);
+    }
+
+    @Override
+    public Right right() {
+      return Right.LEAD;
     }
 
     @Override

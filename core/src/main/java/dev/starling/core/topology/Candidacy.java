@@ -1,97 +1,204 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.message.Profile;
+import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A term that this node wants to win, or has won, with the votes that it received. */
 final class Candidacy {
   /** Requests for votes whose answers still count. */
   static final int MAX_REQUESTS = 64;
 
-  private record Request(long number, long sentNanos) {}
+  /**
+   * The latest vote of one process.
+   *
+   * @param number of the request that it answers
+   */
+  private record Grant(PeerState peer, long voter, long number, long endNanos) {}
 
   final long term;
   final long startNanos;
-  final Set<String> denied = new HashSet<>();
 
-  /** This node's vote for itself is on disk, and the others were asked. */
-  boolean requested;
+  /** The birth at the start of the term, which may not have been final. */
+  final long birth;
 
-  /** Number of voters that were asked. */
-  int asked;
+  /** The members that were asked, and have not denied for good. */
+  final Set<String> asked = new TreeSet<>();
 
-  private final Deque<Request> requests = new ArrayDeque<>();
+  private final Electorate electorate;
+  private final Map<Long, Long> sentNanos = new HashMap<>();
+  private final Map<String, Grant> grants = new TreeMap<>();
 
-  /** For each node that granted its vote, when the request was sent. */
-  private final Map<String, Long> votes = new TreeMap<>();
+  /** The set that this node founds if it wins; null if it has won, or founds none. */
+  private @Nullable VoterSet proposal;
 
-  private final VoterSet voters;
-  private final int quorum;
-  private final long leaseNanos;
+  private Set<String> founders = Set.of();
+  private long number;
 
-  Candidacy(long term, Now now, Electorate electorate, long leaseNanos) {
+  Candidacy(long term, Now now, Electorate electorate) {
     this.term = term;
     this.startNanos = now.nanos();
-    this.voters = electorate.voters;
-    this.quorum = electorate.config.quorum().size();
-    this.leaseNanos = leaseNanos;
+    this.electorate = electorate;
+    this.birth = electorate.joinOrder.birth();
   }
 
-  void requested(long number, long sentNanos) {
-    requests.addLast(new Request(number, sentNanos));
-    if (requests.size() > MAX_REQUESTS) {
-      requests.removeFirst();
+  /**
+   * Makes this the first election of a set. It needs the votes of all {@code others}, so that two
+   * groups that see each other cannot both found one. The oldest get the seats.
+   */
+  void found(List<PeerState> others) {
+    int wanted = electorate.config.quorum().seats();
+    List<VoterSet.Seat> seats = new ArrayList<>(List.of(electorate.ownSeat()));
+    others.stream().limit(wanted - 1L).map(PeerState::seat).forEach(seats::add);
+    proposal = new VoterSet(term, term, 0, wanted, wanted, seats);
+    founders = others.stream().map(peer -> peer.node).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns the set whose majority this node needs; null if every member votes. */
+  @Nullable VoterSet voters() {
+    return proposal != null ? proposal : electorate.voters();
+  }
+
+  /** This node has won, and knows the set from now on as any other node does. */
+  void won() {
+    proposal = null;
+    founders = Set.of();
+  }
+
+  /** Returns whether this node asks a member for its vote. */
+  boolean needs(PeerState peer) {
+    if (proposal != null) {
+      return founders.contains(peer.node);
+    }
+    return electorate.voters() == null ? electorate.isVoter(peer) : electorate.isSeated(peer);
+  }
+
+  boolean hasRequested() {
+    return number > 0;
+  }
+
+  /** Returns a request that is sent now. */
+  VoteMessage.Request request(Now now, boolean won) {
+    sentNanos.put(++number, now.nanos());
+    sentNanos.remove(number - MAX_REQUESTS);
+    grants.values().removeIf(grant -> !counts(grant));
+    VoterSet voters = voters();
+    List<String> names = voters == null ? List.of() : voters.names();
+    return new VoteMessage.Request(
+        term,
+        number,
+        birth,
+        won,
+        names,
+        names.size(),
+        electorate.leaseNanos / 1_000_000,
+        voters,
+        VoteMessage.Verdict.NONE);
+  }
+
+  /** Counts a vote from when its request was sent. Ignores it if the request is too old. */
+  void granted(PeerState peer, VoteMessage.Granted granted) {
+    Long sent = sentNanos.get(granted.number());
+    Grant before = grants.get(peer.node);
+    if (sent != null && (before == null || before.number() <= granted.number())) {
+      long leaseNanos =
+          Math.min(electorate.leaseNanos, electorate.leaseNanos(granted.leaseMillis()));
+      grants.put(peer.node, new Grant(peer, granted.voter(), granted.number(), sent + leaseNanos));
     }
   }
 
-  /** Counts a vote from when its request was sent. Returns false if the request is too old. */
-  boolean granted(String node, long number) {
-    for (Request request : requests) {
-      if (request.number() == number) {
-        denied.remove(node);
-        votes.merge(node, request.sentNanos(), (a, b) -> a - b < 0 ? b : a);
-        return true;
-      }
-    }
-    return false;
+  /** The vote of a process that seems to have ended no longer counts. */
+  private boolean counts(Grant grant) {
+    return grant.peer().equals(electorate.peers.get(grant.peer().node));
   }
 
-  void lost(String node) {
-    votes.remove(node);
+  /** Returns whether a member has voted in this term, on a request from {@code since} on. */
+  boolean hasAnswered(PeerState peer, long since) {
+    Grant grant = grants.get(peer.node);
+    return grant != null
+        && grant.peer().equals(peer)
+        && grant.voter() == peer.voter()
+        && grant.number() >= since;
   }
 
-  Set<String> supporters() {
-    return votes.keySet();
+  /** Returns whether the vote of a member is valid now. */
+  boolean isSupportedBy(Now now, PeerState peer) {
+    Grant grant = grants.get(peer.node);
+    return grant != null && hasAnswered(peer, 0) && grant.endNanos() - now.nanos() > 0;
+  }
+
+  /** Returns whether the holder of a seat has voted on a request from {@code since} on. */
+  boolean hasAnswered(VoterSet.Seat seat, long since) {
+    return seat.voter() == electorate.voter.id()
+        || grants.values().stream()
+            .anyMatch(grant -> grant.voter() == seat.voter() && grant.number() >= since);
+  }
+
+  /** Returns whether a majority of a set has voted on a request from {@code since} on. */
+  boolean isAnsweredByMajority(VoterSet voters, long since) {
+    return voters.seats().stream().filter(seat -> hasAnswered(seat, since)).count()
+        >= voters.majority();
+  }
+
+  /** Returns the number of votes that this node needs, including its own. */
+  private int quorum() {
+    VoterSet voters = voters();
+    return voters == null ? electorate.config.quorum().size() : voters.majority();
+  }
+
+  /** Returns whether the members that have not denied are enough. */
+  boolean canStillWin() {
+    return asked.containsAll(founders) && 1 + asked.size() >= quorum();
   }
 
   /** Whether a quorum of votes counts now, with this node's own. */
   boolean hasQuorum(Now now) {
-    int counting = 1;
-    for (long end : voteEndsNanos()) {
-      counting += end - now.nanos() > 0 ? 1 : 0;
-    }
-    return counting >= quorum;
+    return grants.keySet().containsAll(founders) && untilQuorumLostNanos(now) > 0;
   }
 
-  /** Returns when the lease of each admitted voter that voted for this node ends. */
+  /** Returns when the lease of each other voter that voted for this node ends. */
   long[] voteEndsNanos() {
-    return votes.entrySet().stream()
-        .filter(vote -> voters.isAdmitted(vote.getKey()))
-        .mapToLong(vote -> vote.getValue() + leaseNanos)
-        .toArray();
+    VoterSet voters = voters();
+    if (voters == null) {
+      return grants.values().stream()
+          .filter(grant -> counts(grant) && electorate.isVoter(grant.peer()))
+          .mapToLong(Grant::endNanos)
+          .toArray();
+    }
+    // A seat counts once, also if two processes have a copy of its data directory.
+    Map<Long, Long> bySeat = new HashMap<>();
+    for (Grant grant : grants.values()) {
+      if (grant.voter() != electorate.voter.id()
+          && voters.hasSeat(grant.voter())
+          && counts(grant)) {
+        bySeat.merge(grant.voter(), grant.endNanos(), (a, b) -> a - b < 0 ? b : a);
+      }
+    }
+    return bySeat.values().stream().mapToLong(Long::longValue).toArray();
   }
 
   /** Returns the nanoseconds until the quorum is lost if no lease is renewed. */
   long untilQuorumLostNanos(Now now) {
+    if (electorate.mode == Profile.Mode.SEATS && proposal == null && !electorate.hasSeat()) {
+      return 0;
+    }
+    if (quorum() == 1) {
+      return electorate.leaseNanos;
+    }
     long[] untilEnds =
         Arrays.stream(voteEndsNanos()).map(end -> end - now.nanos()).sorted().toArray();
-    int decisive = untilEnds.length - (quorum - 1);
+    int decisive = untilEnds.length - (quorum() - 1);
     return decisive < 0 ? 0 : untilEnds[decisive];
   }
 }

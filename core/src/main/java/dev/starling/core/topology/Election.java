@@ -4,6 +4,7 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.Now;
+import org.jspecify.annotations.Nullable;
 
 /** How the members choose their commander. */
 interface Election {
@@ -15,24 +16,19 @@ interface Election {
    *
    * @param reconnected whether this is the first state since it was connected
    */
-  void handleState(PeerState peer, boolean reconnected);
+  void handleState(Now now, PeerState peer, boolean reconnected);
 
-  /**
-   * The known process of that node has ended.
-   *
-   * @param proven false if that only follows from a refused connection or a name missing in EPMD. A
-   *     firewall can cause the same while the process runs and is cut off
-   */
-  void handleEnded(Now now, String node, boolean proven);
+  /** A process has announced on its own connection that it leaves. */
+  default void handleLeft(Now now, PeerState peer) {}
 
-  /** This process has a higher incarnation now. */
-  void handleIncarnationRaised(Now now);
+  /** This process ends, or changes its incarnation. It gives up the term that it has or wants. */
+  default void release(Now now) {}
 
   /** A vote of this node is on disk. */
-  void handleVoteStored(Now now, Vote vote);
+  default void handleVoteStored(Now now, Vote vote) {}
 
   /** The disk did not take a vote of this node. */
-  void handleVoteNotStored(Now now, Vote vote);
+  default void handleVoteNotStored(Now now, Vote vote) {}
 
   /**
    * Detects whether this process was suspended. Called first for each input.
@@ -47,14 +43,30 @@ interface Election {
   /** What this node remembers of its votes. */
   VoteMemory memory();
 
-  /** Whether that member can take part in an election now. */
-  boolean isPresent(PeerState peer);
+  /**
+   * Describes the election after {@link #advance}.
+   *
+   * @param commanded whether this node shows a commander
+   */
+  ElectionStatus status(Now now, boolean commanded);
+
+  /** Returns whether this node leaves, and should command until its successor has a seat. */
+  default boolean preparesSuccessor() {
+    return false;
+  }
+
+  /** Returns what this node has resigned and could not hand over yet; null if there is nothing. */
+  default @Nullable Unfinished unfinished() {
+    return null;
+  }
 
   /** While this node commands: when its command ends if this process stands still. */
   long commandEndNanos(Now now);
 
   /** While this node commands: when the vote of each other voter ends. */
-  long[] voteEndsNanos(Now now);
+  default long[] voteEndsNanos() {
+    return new long[0];
+  }
 
   /** Nanoseconds until {@link #advance} is due. */
   long untilNextNanos(Now now);

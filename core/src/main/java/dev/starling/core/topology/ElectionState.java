@@ -16,13 +16,18 @@ sealed interface ElectionState {
   /**
    * Follows a commander that sends messages to this node.
    *
-   * @param heardNanos when the last message arrived
+   * @param untilNanos when its lease has certainly ended, unless another message arrives
    */
-  record Follower(Commander commander, long heardNanos) implements ElectionState {}
+  record Follower(Commander commander, long untilNanos) implements ElectionState {}
 
   /** Waits for votes. */
   record Candidate(Candidacy candidacy) implements ElectionState {}
 
   /** Has won its term, and commands while a quorum of leases runs. */
-  record Leader(Candidacy candidacy, long nextRenewNanos) implements ElectionState {}
+  record Leader(Command command) implements ElectionState {
+    @Override
+    public Candidacy candidacy() {
+      return command.own;
+    }
+  }
 }

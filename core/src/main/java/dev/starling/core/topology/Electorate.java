@@ -1,11 +1,16 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.message.MessageCheck;
+import dev.starling.core.message.Profile;
+import dev.starling.core.message.Vote;
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,24 +23,156 @@ final class Electorate {
   final PeerStates peers;
   final RoleTable roles;
   final JoinOrder joinOrder;
-  final VoterSet voters;
+  final ElectionOptions options;
+  final HealthConfig health;
+  final Profile.Mode mode;
+  final Search search;
+  final Voter voter;
+
+  /** Whether this node has a data directory. */
+  final boolean durable;
+
+  /** How long this node counts on a vote or a stored lease; whole milliseconds. */
+  final long leaseNanos;
+
+  final long renewNanos;
+
+  /** Whether the members refuse this process, because an older one has its name. */
+  boolean refused;
+
   private long incarnation;
   private @Nullable Token highest;
+  private Profile.Stage stage = Profile.Stage.JOINING;
+  private boolean resigned;
 
   Electorate(
       String self,
       long incarnation,
       TopologyConfig config,
+      ElectionOptions options,
+      HealthConfig health,
       PeerStates peers,
       RoleTable roles,
-      JoinOrder joinOrder) {
+      JoinOrder joinOrder,
+      Voter voter,
+      boolean durable) {
     this.self = self;
     this.incarnation = incarnation;
     this.config = config;
+    this.options = options;
+    this.health = health;
     this.peers = peers;
     this.roles = roles;
     this.joinOrder = joinOrder;
-    this.voters = new VoterSet(config.quorum().seats());
+    this.voter = voter;
+    this.durable = durable;
+    this.mode = mode(config.quorum(), options);
+    this.search = new Search(config.discoveryGrace(), options.discovers());
+    Duration lease = options.lease();
+    this.leaseNanos = leaseNanos(lease == null ? 0 : lease.toMillis());
+    this.renewNanos = Math.min(health.pingInterval().toNanos(), leaseNanos / 4);
+  }
+
+  static Profile.Mode mode(Quorum quorum, ElectionOptions options) {
+    if (options.leases() != null) {
+      return Profile.Mode.STORE;
+    }
+    if (quorum.size() == 1) {
+      return Profile.Mode.SENIORITY;
+    }
+    return quorum.seats() > 0 ? Profile.Mode.SEATS : Profile.Mode.OPEN;
+  }
+
+  /** Returns the lease that a message names. With 0 it is the time until a node is suspect. */
+  long leaseNanos(long millis) {
+    long named = millis > 0 ? millis : Math.max(1, health.suspectAfter().toMillis());
+    return Math.min(named, MessageCheck.MAX_LEASE_MILLIS) * 1_000_000;
+  }
+
+  /** Returns a lease as others see it: 10 % longer, since clocks run at different rates. */
+  static long withMargin(long leaseNanos) {
+    return leaseNanos + leaseNanos / 10;
+  }
+
+  long marginNanos() {
+    return withMargin(leaseNanos) - leaseNanos;
+  }
+
+  Profile profile() {
+    int number = mode == Profile.Mode.SEATS ? config.quorum().seats() : config.quorum().size();
+    Vote vote = voter.lastVote();
+    long leaseMillis = Math.max(leaseNanos / 1_000_000, vote.leaseMillis());
+    return new Profile(mode, number, vote.voter(), leaseMillis, durable, stage, vote.voters());
+  }
+
+  /** Enters a stage, unless this process is already further. */
+  void enter(Profile.Stage next) {
+    stage = next.compareTo(stage) > 0 ? next : stage;
+  }
+
+  boolean isLeaving() {
+    return stage.compareTo(Profile.Stage.LEAVING) >= 0;
+  }
+
+  /** This node leaves, and its tasks have ended. */
+  void resign() {
+    enter(Profile.Stage.LEAVING);
+    resigned = true;
+  }
+
+  boolean hasResigned() {
+    return resigned;
+  }
+
+  /** Returns the set of voters; null if this node knows none, or one that is dissolved. */
+  @Nullable VoterSet voters() {
+    VoterSet known = voter.lastVote().voters();
+    return known == null || known.isDissolved() ? null : known;
+  }
+
+  VoterSet.Seat ownSeat() {
+    return new VoterSet.Seat(self, voter.id());
+  }
+
+  boolean hasSeat() {
+    VoterSet voters = voters();
+    return voters != null && voters.hasSeat(voter.id());
+  }
+
+  /** Returns whether a member has a seat; true for all if there is no set. */
+  boolean isSeated(PeerState peer) {
+    VoterSet voters = voters();
+    return voters == null || voters.hasSeat(peer.voter());
+  }
+
+  /** Returns whether this node may be a candidate. One that leaves is so only for its seat. */
+  boolean mayStand() {
+    if (!selfVotes() || stage == Profile.Stage.GONE) {
+      return false;
+    }
+    // A single voter may never meet the member that would settle its birth.
+    return voters() == null
+        ? joinOrder.isSettled() && !isLeaving()
+        : hasSeat() && (joinOrder.isSettled() || peers.all().isEmpty());
+  }
+
+  /** Returns whether a member chooses the commander in the same way as this node. */
+  boolean electsAlike(PeerState peer) {
+    Profile profile = peer.state.profile();
+    return profile == null ? mode == Profile.Mode.OPEN : profile.mode() == mode;
+  }
+
+  /**
+   * Returns whether this node runs on a copy of a member's data directory. The node whose name is
+   * on the seat is the original, or else the one that has been running longer.
+   */
+  boolean isCopyOf(PeerState peer) {
+    if (peer.voter() == 0 || peer.voter() != voter.id()) {
+      return false;
+    }
+    VoterSet voters = voters();
+    List<VoterSet.Seat> seats = voters == null ? List.of() : voters.seats();
+    return seats.contains(peer.seat()) || (peer.elder && !seats.contains(ownSeat()));
   }
 
   long incarnation() {
@@ -56,16 +193,12 @@ final class Electorate {
 
   /** The role of this node while it does not command. */
   Role selfRole() {
-    return withVoterSet(self, roles.shown(self, incarnation, config.role()));
+    return refused ? Role.OBSERVER : roles.shown(self, incarnation, config.role());
   }
 
   /** The role of a member while it does not command. */
   Role role(PeerState peer) {
-    return withVoterSet(peer.node, roles.shown(peer.node, peer.incarnation(), peer.state.role()));
-  }
-
-  private Role withVoterSet(String node, Role role) {
-    return voters.isFull() && !voters.contains(node) ? Role.OBSERVER : role;
+    return roles.shown(peer.node, peer.incarnation(), peer.state.role());
   }
 
   boolean selfVotes() {
@@ -80,20 +213,16 @@ final class Electorate {
     return peer.isSettled() && isVoter(peer);
   }
 
-  /** The ones of {@code candidates} that may command, in their order. */
-  List<PeerState> eligible(List<PeerState> candidates) {
-    List<PeerState> eligible = new ArrayList<>();
-    for (PeerState peer : candidates) {
-      if (isEligible(peer)) {
-        eligible.add(peer);
-      }
-    }
-    eligible.sort(Comparator.comparing(this::rank));
-    return eligible;
-  }
-
   @Nullable Token highest() {
     return highest;
+  }
+
+  /**
+   * Returns whether an earlier commander had a higher token, because its clock was ahead. Resources
+   * that have seen that token refuse this one, so its holder has to win a higher term.
+   */
+  boolean isOutbid(Token own) {
+    return highest != null && highest.compareTo(own) > 0;
   }
 
   /** Remembers the token if it is the highest so far. */

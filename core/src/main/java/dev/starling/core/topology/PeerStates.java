@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The last state of each member, and the incarnations that have certainly ended. */
@@ -38,6 +39,7 @@ final class PeerStates {
     }
     peer.state = state;
     peer.connected = true;
+    peer.lapsed &= peer.ownCommand() != null;
     return peer;
   }
 
@@ -107,14 +109,24 @@ final class PeerStates {
     states.remove(node);
   }
 
+  /** The lease of a commander has ended without a release. Nobody waits for it to win again. */
+  void lapsed(Commander commander) {
+    PeerState peer = states.get(commander.node());
+    if (peer != null && commander.equals(peer.ownCommand())) {
+      peer.lapsed = true;
+    }
+  }
+
   /**
-   * Returns whether the process of a commander has ended. A state that it has sent since then
-   * proves the opposite: a refused connection may have been the work of a firewall.
+   * Returns whether a commander has released its term, or its process has ended. A state that it
+   * has sent since then proves the opposite: a refused connection may have been the work of a
+   * firewall.
    */
   boolean isEnded(Commander commander) {
     PeerState heard = states.get(commander.node());
-    return commander.incarnation() <= endedIncarnation(commander.node())
-        && (heard == null || heard.incarnation() != commander.incarnation());
+    return heard != null && heard.incarnation() == commander.incarnation()
+        ? heard.hasReleased(commander)
+        : commander.incarnation() <= endedIncarnation(commander.node());
   }
 
   /** Returns the last incarnation of a node that has ended; {@link Long#MIN_VALUE} if none has. */
@@ -153,10 +165,10 @@ final class PeerStates {
   }
 
   /** The commander with the highest token, of {@code own} and of those that members report. */
-  LeaderView highestReport(LeaderView own) {
+  LeaderView highestReport(LeaderView own, Predicate<PeerState> reporters) {
     LeaderView best = own;
     for (PeerState peer : reachable()) {
-      Commander reported = reportedBy(peer);
+      Commander reported = reporters.test(peer) ? reportedBy(peer) : null;
       Commander highest = best.commander();
       if (reported != null
           && (highest == null || reported.token().compareTo(highest.token()) > 0)) {

@@ -1,71 +1,90 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoteRule;
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
-import dev.starling.core.port.VoteStore;
 import dev.starling.core.topology.ElectionState.Candidate;
 import dev.starling.core.topology.ElectionState.Follower;
 import dev.starling.core.topology.ElectionState.Leader;
 import dev.starling.core.topology.ElectionState.Searching;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Election with a quorum above 1: a candidate asks for votes, and a winner commands as long as the
- * leases of a quorum run (Gray and Cheriton 1989). {@link Voter} is the side that votes.
+ * Election by vote: a candidate asks for votes, and a winner commands as long as the leases of a
+ * quorum run (Gray and Cheriton 1989). The voters change by the logless reconfiguration of Schultz,
+ * Zhou, Dardik and Tripakis (2021).
+ *
+ * <p><b>Invariant: of the nodes with one {@link VoterSet#id}, at most one commands at a time.</b> A
+ * commander counts each vote from before it was granted, and the voter is bound for longer, so two
+ * quorums of valid leases cannot share a voter. It remains to show that any two quorums do share
+ * one. Within one version of the set they are majorities. A commander changes one seat at a time,
+ * so majorities of neighboring versions overlap, too. It makes a change only when a majority has
+ * stored the present version in its term ({@link Command}), and these voters deny candidates with
+ * older ones ({@link VoteRules}). So only the present and the previous version can elect anybody.
+ *
+ * <p>A seat belongs to a memory of votes, not to a name. A process that has lost that memory is
+ * another voter, and has promised nothing. Without a set every member votes, and {@link
+ * VoteRecovery} makes up for lost memory.
  */
 final class QuorumElection implements Election {
+  /** A node that has had no commander for this many leases joins the set of any other one. */
+  private static final int ABANDONED_LEASES = 3;
+
+  /** A request that only a {@linkplain VoteRule#isTemporary temporary} rule forbids. */
+  private record Deferred(PeerState candidate, VoteMessage.Request request) {}
+
   private final Electorate electorate;
   private final PeerStates peers;
-  private final VoteSender sender;
+  private final Voter voter;
+  private final ProtocolEffects effects;
   private final Vacancy vacancy;
   private final VoteRecovery recovery;
-  private final Voter voter;
   private final CandidateOrder order;
+  private final Prospects prospects;
+  private final VoteRules rules;
+  private final QuorumReport report;
   private final MachineSuspension suspension;
-  private final int quorum;
   private final long candidacyNanos;
-  private final long leaseNanos;
-
-  /** A lease as the voter sees it: 10 % longer, since clocks run at different rates. */
-  private final long voterLeaseNanos;
-
-  private final long renewNanos;
-  private final long checkNanos;
-
   private ElectionState state = new Searching();
+  private @Nullable Deferred deferred;
+  private @Nullable Resizing resizing;
+  private boolean couldWin;
 
-  QuorumElection(
-      Now now,
-      Electorate electorate,
-      HealthConfig health,
-      Vote stored,
-      VoteStore store,
-      RandomGenerator random,
-      ProtocolEffects effects) {
+  /** When this node started, or last commanded or followed a commander. */
+  private long commandedNanos;
+
+  /** Whether this node leaves, and a commander has said that its vote is not needed. */
+  private boolean dismissed;
+
+  QuorumElection(Now now, Electorate electorate, RandomGenerator random, ProtocolEffects effects) {
     this.electorate = electorate;
     this.peers = electorate.peers;
-    this.sender = new VoteSender(electorate, effects);
-    this.quorum = electorate.config.quorum().size();
-    this.candidacyNanos = electorate.config.claimTimeout().toNanos();
-    this.leaseNanos = health.suspectAfter().toNanos();
-    this.voterLeaseNanos = leaseNanos + leaseNanos / 10;
-    this.checkNanos = health.pingInterval().toNanos();
-    this.renewNanos = Math.min(health.pingInterval().toNanos(), leaseNanos / 4);
-    this.voter = new Voter(now, stored, store, voterLeaseNanos);
-    this.recovery =
-        new VoteRecovery(
-            now, electorate, !stored.equals(Vote.NONE), voterLeaseNanos, renewNanos, effects);
-    this.order = new CandidateOrder(electorate, recovery);
+    this.voter = electorate.voter;
+    this.effects = effects;
+    this.candidacyNanos =
+        Math.min(electorate.config.claimTimeout().toNanos(), electorate.leaseNanos);
+    this.recovery = new VoteRecovery(now, electorate, effects);
+    this.order = new CandidateOrder(electorate);
+    this.prospects = new Prospects(electorate, order);
     this.vacancy = new Vacancy(now, candidacyNanos, random);
+    this.rules = new VoteRules(electorate, recovery, vacancy, order);
+    this.report = new QuorumReport(electorate, recovery, vacancy);
     this.suspension = new MachineSuspension(now);
+    this.commandedNanos = now.nanos();
   }
 
   @Override
@@ -74,28 +93,29 @@ final class QuorumElection implements Election {
   }
 
   @Override
-  public boolean isPresent(PeerState peer) {
-    return peers.isReachable(peer);
+  public ElectionStatus status(Now now, boolean commanded) {
+    return report.status(now, commanded);
   }
 
   /** Other pauses need no handling, since each read compares the leases with the clock. */
   @Override
   public boolean detectPause(Now now) {
-    boolean suspended = suspension.advance(now) > voterLeaseNanos - leaseNanos;
+    boolean suspended = suspension.advance(now) > electorate.marginNanos();
     if (!suspended || state.candidacy() == null) {
       return false;
     }
-    giveUp(now);
+    release(now);
     return true;
   }
 
   @Override
   public long commandEndNanos(Now now) {
-    return now.nanos() + Long.MAX_VALUE / 4;
+    return now.nanos()
+        + (state instanceof Leader leader ? leader.candidacy().untilQuorumLostNanos(now) : 0);
   }
 
   @Override
-  public long[] voteEndsNanos(Now now) {
+  public long[] voteEndsNanos() {
     return state instanceof Leader leader ? leader.candidacy().voteEndsNanos() : new long[0];
   }
 
@@ -107,116 +127,115 @@ final class QuorumElection implements Election {
 
   @Override
   public void handleMessage(Now now, String from, VoteMessage message) {
-    message.passTo(new Received(now, from));
+    PeerState peer = peers.get(from);
+    if (peer != null && peer.connected) {
+      message.passTo(new Received(now, peer));
+    }
   }
 
-  /** Handles one message of a member. */
+  /** Handles one message of a member that has sent its state on this connection. */
   private final class Received implements VoteMessage.Handler {
     private final Now now;
-    private final String from;
+    private final PeerState peer;
 
-    /** Null if the member has not sent its state yet. */
-    private final @Nullable PeerState peer;
-
-    Received(Now now, String from) {
+    Received(Now now, PeerState peer) {
       this.now = now;
-      this.from = from;
-      this.peer = peers.get(from);
+      this.peer = peer;
     }
 
     @Override
     public void handle(VoteMessage.Request request) {
-      if (peer != null && request.won()) {
-        handleRenewal(now, peer, request);
-      } else if (peer != null) {
-        handleRequest(now, peer, request);
+      prospects.handleRequest(request);
+      VoteRule rule =
+          request.won() ? handleRenewal(now, peer, request) : handleRequest(now, peer, request);
+      if (rule != null) {
+        effects.send(
+            peer.node,
+            new VoteMessage.Denied(request.term(), request.number(), voter.highestTerm(), rule));
       }
     }
 
     @Override
     public void handle(VoteMessage.Granted granted) {
-      if (peer != null) {
-        handleGranted(now, peer, granted);
-      }
+      handleGranted(now, peer, granted);
     }
 
     @Override
     public void handle(VoteMessage.Denied denied) {
-      handleDenied(now, from, denied);
+      handleDenied(now, peer.node, denied);
     }
 
     @Override
     public void handle(VoteMessage.TermReleased released) {
-      handleRelease(now, from, released.term());
+      handleRelease(now, peer, released.term());
     }
 
     @Override
     public void handle(VoteMessage.HistoryRequest request) {
-      recovery.handleRequest(from, request, voter.highestTerm());
+      recovery.handleRequest(peer.node, request);
     }
 
     @Override
     public void handle(VoteMessage.History history) {
-      long term = peer == null ? -1 : recovery.handleAnswer(now, peer, history);
-      if (term >= 0) {
-        voter.recover(now, term);
+      recovery.handleAnswer(now, peer, history);
+    }
+
+    @Override
+    public void handle(VoteMessage.Resize resize) {
+      if (state instanceof Leader leader) {
+        leader.command().resize(resize.wanted());
       }
     }
   }
 
-  /** A candidate asks for this node's vote. */
-  private void handleRequest(Now now, PeerState candidate, VoteMessage.Request request) {
+  /** A candidate asks for this node's vote. Returns the rule that forbids it, or null. */
+  private @Nullable VoteRule handleRequest(
+      Now now, PeerState candidate, VoteMessage.Request request) {
+    learn(now, request.voters());
     updateVacancy(now);
-    if (mayVote(now, candidate, request)) {
-      giveUp(now);
-      electorate.voters.learn(request.seats(), request.admitted());
-      Vote vote = new Vote(request.term(), candidate.node, candidate.incarnation());
-      vote(now, new Voter.Reply(vote, candidate.node, request.number()));
-    } else {
-      sender.deny(candidate.node, request, voter.highestTerm());
+    VoteRule rule = rules.ofCandidate(now, candidate, request, state instanceof Leader);
+    if (rule == null) {
+      deferred = null;
+      release(now);
+      vote(now, candidate, request);
+    } else if (rule.isTemporary()
+        && (deferred == null || deferred.request().term() <= request.term())) {
+      deferred = new Deferred(candidate, request);
     }
+    return rule;
   }
 
-  private boolean mayVote(Now now, PeerState candidate, VoteMessage.Request request) {
-    return vacancy.isOpen()
-        && request.term() > voter.highestTerm()
-        && (!voter.isBound(now) || isUnusedVoteForSelf())
-        && peers.isReachable(candidate)
-        && electorate.isEligible(candidate)
-        && electorate.selfVotes()
-        && electorate.voters.allowsVote(electorate.self, request.seats(), request.admitted())
-        && !recovery.isRunning()
-        && (vacancy.allowsAnyCandidate(now) || !order.reachesBefore(electorate.rank(candidate)));
-  }
-
-  /** A node that has not won its term can give up its vote for itself at any time. */
-  private boolean isUnusedVoteForSelf() {
-    return voter.lastVote().node().equals(electorate.self) && !(state instanceof Leader);
-  }
-
-  /** A commander asks to renew the lease. */
-  private void handleRenewal(Now now, PeerState peer, VoteMessage.Request request) {
+  /** A commander asks to renew the lease. Returns the rule that forbids it, or null. */
+  private @Nullable VoteRule handleRenewal(Now now, PeerState peer, VoteMessage.Request request) {
     Token token = new Token(request.term(), request.birth(), peer.node);
-    if (isOutdated(token)) {
-      sender.deny(peer.node, request, voter.highestTerm());
-      return;
+    if (rules.isOfOtherSet(request.voters())) {
+      if (!changeSides(now, peer, request.voters())) {
+        return VoteRule.OTHER_VOTERS;
+      }
+    } else if (isOutdated(token)) {
+      return VoteRule.LATER_TERM;
     }
     electorate.observe(token);
-    giveUp(now);
-    state = new Follower(new Commander(peer.incarnation(), token), now.nanos());
+    release(now);
+    learn(now, request.voters());
+    long leaseNanos = Electorate.withMargin(electorate.leaseNanos(request.leaseMillis()));
+    state = new Follower(new Commander(peer.incarnation(), token), now.nanos() + leaseNanos);
+    peer.lapsed = false;
+    deferred = null;
     vacancy.resetBackOff();
-    updateVacancy(now);
-    electorate.voters.learnFromCommander(request.seats(), request.admitted());
-    Vote vote = new Vote(request.term(), peer.node, peer.incarnation());
-    boolean renews = vote.equals(voter.lastVote());
-    boolean mayVote = renews || (voter.canSupport(request.term()) && !recovery.isRunning());
-    if (!mayVote
-        || !electorate.selfVotes()
-        || !electorate.voters.allowsVote(electorate.self, request.seats(), request.admitted())) {
-      sender.deny(peer.node, request, voter.highestTerm());
-    } else {
-      vote(now, new Voter.Reply(vote, peer.node, request.number()));
+    vacancy.close();
+
+    VoteRule rule = rules.ofCommander(peer, request);
+    dismissed |= request.verdict() == VoteMessage.Verdict.DISMISSED && electorate.isLeaving();
+    report.handleCommander(
+        !electorate.selfVotes()
+            || request.verdict() == VoteMessage.Verdict.COUNTED
+            // A commander of the first release has no verdicts.
+            || (request.leaseMillis() == 0 && rule == null));
+    if (rule == null) {
+      vote(now, peer, request);
     }
+    return rule;
   }
 
   /** Whether this node follows a later commander, or is one. */
@@ -227,86 +246,138 @@ final class QuorumElection implements Election {
     return state instanceof Follower follower && token.compareTo(follower.commander().token()) < 0;
   }
 
-  private void vote(Now now, Voter.Reply reply) {
+  /**
+   * Two sets meet, after a reset or because new nodes founded one while they were cut off. The
+   * later one wins, unless it has no commander. Returns whether this node has joined the other set.
+   */
+  private boolean changeSides(Now now, PeerState commander, @Nullable VoterSet theirs) {
+    VoterSet own = Objects.requireNonNull(electorate.voters());
+    boolean abandoned = now.nanos() - commandedNanos > ABANDONED_LEASES * electorate.leaseNanos;
+    if (theirs == null || (theirs.id() < own.id() && !abandoned)) {
+      return false;
+    }
+    if (state instanceof Leader) {
+      effects.emit(
+          new SwarmEvent.CommanderConflict(
+              now.epochMillis(), electorate.self, commander.node, commander.node));
+    }
+    release(now);
+    voter.startOver(now, vote -> vote.with(vote.voter(), theirs));
+    return true;
+  }
+
+  /** Takes over a newer version of this node's set, or any set if it has none. */
+  private void learn(Now now, @Nullable VoterSet theirs) {
+    VoterSet known = voter.lastVote().voters();
+    if (theirs == null || theirs.isProposal() || electorate.mode != Profile.Mode.SEATS) {
+      return;
+    }
+    boolean news =
+        known == null
+            || (known.id() == theirs.id()
+                ? theirs.isNewerThan(known)
+                : known.isDissolved() && !theirs.isDissolved());
+    if (news) {
+      // The votes that this node has were given for the earlier set.
+      release(now);
+      voter.adopt(now, theirs);
+      recovery.advance(now);
+    }
+  }
+
+  private void vote(Now now, PeerState candidate, VoteMessage.Request request) {
     recovery.voted();
-    if (!reply.candidate().equals(electorate.self)) {
-      voter.won(reply.vote().term());
-    }
-    if (voter.vote(now, reply)) {
-      handleVoteStored(now, reply.vote());
-    }
+    voter.won(request.term());
+    long leaseMillis = electorate.leaseNanos(request.leaseMillis()) / 1_000_000;
+    voter.vote(
+        now,
+        request.term(),
+        candidate.incarnation(),
+        leaseMillis,
+        new Voter.Reply(candidate.node, request));
+    sendVote(now);
   }
 
   @Override
   public void handleVoteStored(Now now, Vote vote) {
-    Voter.Reply reply = voter.handleStored(now, vote);
-    if (reply == null) {
-      return;
-    }
-    if (reply.candidate().equals(electorate.self)) {
-      requestVotes(now, vote.term());
-      return;
-    }
-    voter.renew(now);
-    sender.grant(reply);
+    voter.handleStored(vote);
+    sendVote(now);
   }
 
   @Override
   public void handleVoteNotStored(Now now, Vote vote) {
-    if (voter.handleNotStored(vote) && vote.node().equals(electorate.self)) {
-      giveUp(now);
+    Voter.Reply dropped = voter.handleNotStored(vote);
+    if (dropped != null && dropped.request() == null) {
+      release(now);
+    }
+  }
+
+  /** Sends the last vote once it is on disk. This node's vote for itself lets it ask the others. */
+  private void sendVote(Now now) {
+    Voter.Reply reply = voter.takeReply(now);
+    VoteMessage.Request request = reply == null ? null : reply.request();
+    if (reply != null && request != null) {
+      effects.send(
+          reply.candidate(),
+          new VoteMessage.Granted(
+              request.term(),
+              request.number(),
+              request.seats(),
+              request.admitted(),
+              request.leaseMillis(),
+              voter.id()));
+    } else if (reply != null && state instanceof Candidate candidate) {
+      Candidacy own = candidate.candidacy();
+      VoteMessage message = own.request(now, false);
+      for (PeerState peer : peers.reachable()) {
+        if (own.needs(peer)) {
+          own.asked.add(peer.node);
+          effects.send(peer.node, message);
+        }
+      }
     }
   }
 
   private void handleGranted(Now now, PeerState from, VoteMessage.Granted granted) {
     Candidacy own = state.candidacy();
-    if (own == null || own.term != granted.term() || !electorate.isVoter(from)) {
+    if (own == null || own.term != granted.term()) {
       return;
     }
     if (state instanceof Leader && !commands(now)) {
       // Others may have elected somebody since the lease ended: a late answer cannot renew it.
-      giveUp(now);
+      release(now);
       return;
     }
-    if (granted.admitted() > electorate.voters.admitted() && electorate.voters.admitted() > 0) {
-      electorate.voters.learn(granted.seats(), granted.admitted());
-    }
-    boolean admitted =
-        own.granted(from.node, granted.number())
-            && electorate.voters.acknowledged(from.node, granted.seats(), quorum);
-    if (state instanceof Candidate && own.hasQuorum(now)) {
-      state = new Leader(own, now.nanos());
-      vacancy.resetBackOff();
-      electorate.voters.won();
-      voter.won(own.term);
-      electorate.observe(token(own));
-      recovery.voted();
-      renew(now, own);
-    } else if (state instanceof Leader && admitted) {
-      // The new voter can vote for another commander only once the others know of its admission.
-      renew(now, own);
-    }
+    own.granted(from, granted);
   }
 
   private void handleDenied(Now now, String from, VoteMessage.Denied denied) {
     voter.raiseMinTerm(denied.promised());
     Candidacy own = state.candidacy();
+    VoteRule rule = denied.rule();
     if (own == null || own.term != denied.term()) {
       return;
     }
-    own.denied.add(from);
-    own.lost(from);
-    if (state instanceof Candidate && own.asked + 1 - own.denied.size() < quorum) {
-      giveUp(now);
+    if (state instanceof Leader) {
+      if (rule == VoteRule.LATER_TERM) {
+        // That member can never support this term. Win a higher one, which all can support.
+        release(now);
+      }
+      return;
+    }
+    if (rule != null) {
+      report.handleDenied(from, rule);
+    }
+    if ((rule == null || !rule.isTemporary()) && own.asked.remove(from) && !own.canStillWin()) {
+      release(now);
     }
   }
 
-  /** A node gave up its terms up to that one. */
-  private void handleRelease(Now now, String from, long term) {
-    voter.handleReleased(from, term);
-    if (state instanceof Follower follower
-        && follower.commander().node().equals(from)
-        && follower.commander().token().term() <= term) {
+  /** A process gave up its terms up to that one. */
+  private void handleRelease(Now now, PeerState peer, long term) {
+    peer.releasedTerm = Math.max(peer.releasedTerm, term);
+    voter.handleReleased(peer.node, peer.incarnation(), term);
+    if (state instanceof Follower follower && peer.hasReleased(follower.commander())) {
       state = new Searching();
     }
     updateVacancy(now);
@@ -314,86 +385,200 @@ final class QuorumElection implements Election {
 
   // News of members.
 
+  /** Nodes of the first release leave without releasing their term. */
   @Override
-  public void handleEnded(Now now, String node, boolean proven) {
-    if (proven) {
-      handleRelease(now, node, Long.MAX_VALUE);
-    }
-    Candidacy own = state.candidacy();
-    if (own != null) {
-      own.lost(node);
-    }
-    updateVacancy(now);
+  public void handleLeft(Now now, PeerState peer) {
+    handleRelease(now, peer, Long.MAX_VALUE);
   }
 
-  /**
-   * Voters would take the new incarnation for another process, and consider themselves free to vote
-   * again.
-   */
   @Override
-  public void handleIncarnationRaised(Now now) {
-    giveUp(now);
+  public void handleState(Now now, PeerState peer, boolean reconnected) {
+    learn(now, peer.voters());
+    if (reconnected && state instanceof Leader leader) {
+      leader.command().handleReconnected(peer.node);
+    }
+    if (electorate.isCopyOf(peer)) {
+      release(now);
+      voter.startOver(now, UnaryOperator.identity());
+    }
   }
 
-  /** A later incarnation that does not command proves that the earlier one has ended. */
-  @Override
-  public void handleState(PeerState peer, boolean reconnected) {
-    Vote vote = voter.lastVote();
-    if (vote.node().equals(peer.node)
-        && vote.incarnation() < peer.incarnation()
-        && peer.ownCommand() == null) {
-      voter.release();
+  // Requests of operators.
+
+  /** Asks for another number of voters. {@code outcome} receives null, or why that failed. */
+  void resize(Now now, int wanted, Consumer<@Nullable String> outcome) {
+    if (resizing != null) {
+      resizing.fail("a later request has replaced this one");
     }
+    long patienceNanos = Math.max(ABANDONED_LEASES * electorate.leaseNanos, 5_000_000_000L);
+    resizing = new Resizing(wanted, now.nanos() + patienceNanos, outcome);
+  }
+
+  /** Founds a set in which only this node has a seat. The others join it once this one commands. */
+  void reset(Now now) {
+    VoterSet known = voter.lastVote().voters();
+    int setting = electorate.config.quorum().seats();
+    int wanted = known == null ? setting : known.wanted();
+    long id =
+        electorate.nextTerm(now, Math.max(voter.highestTerm(), known == null ? 0 : known.id()));
+    release(now);
+    voter.raiseMinTerm(id);
+    voter.startOver(
+        now,
+        vote -> {
+          List<VoterSet.Seat> seats = List.of(new VoterSet.Seat(electorate.self, vote.voter()));
+          return vote.with(vote.voter(), new VoterSet(id, id, 1, wanted, setting, seats));
+        });
+    commandedNanos = now.nanos();
   }
 
   // What this node does by itself.
 
   @Override
   public LeaderView advance(Now now) {
-    if (recovery.advance(now)) {
-      voter.releaseStored();
-    }
-    if (state instanceof Follower follower
-        && now.nanos() - follower.heardNanos() >= voterLeaseNanos) {
+    recovery.advance(now);
+    if (state instanceof Follower follower && now.nanos() - follower.untilNanos() >= 0) {
+      peers.lapsed(follower.commander());
       state = new Searching();
-    } else if (state instanceof Leader leader) {
-      advanceCommand(now, leader);
-    } else if (state instanceof Candidate candidate
-        && now.nanos() - candidate.candidacy().startNanos >= candidacyNanos) {
-      giveUp(now);
     }
     updateVacancy(now);
-    if (state instanceof Searching && canWin(now)) {
+    answerDeferred(now);
+    if (state instanceof Searching && isOwnTurn(now)) {
       becomeCandidate(now);
     }
+    if (state instanceof Candidate candidate) {
+      advanceCandidacy(now, candidate.candidacy());
+    }
+    advanceResizing(now);
+    if (state instanceof Leader leader) {
+      advanceCommand(now, leader.command());
+      advanceResizing(now);
+    }
+    if (state instanceof Leader || state instanceof Follower) {
+      commandedNanos = now.nanos();
+    }
+    updateVacancy(now);
     return view(now);
   }
 
-  private void advanceCommand(Now now, Leader leader) {
-    for (String node : List.copyOf(leader.candidacy().supporters())) {
-      PeerState peer = peers.get(node);
-      if (peer == null || !electorate.isVoter(peer)) {
-        leader.candidacy().lost(node);
-      }
-    }
-    boolean yields = order.yieldsToPromoted();
-    if (!commands(now) || !electorate.selfVotes() || yields || isTokenTooLow(leader.candidacy())) {
-      giveUp(now);
-      vacancy.steppedDown(now, yields);
-      return;
-    }
-    if (order.addVoter() || now.nanos() - leader.nextRenewNanos() >= 0) {
-      renew(now, leader.candidacy());
+  private void answerDeferred(Now now) {
+    Deferred waiting = deferred;
+    deferred = null;
+    if (waiting != null
+        && waiting.candidate().connected
+        && waiting.candidate().releasedTerm < waiting.request().term()) {
+      handleRequest(now, waiting.candidate(), waiting.request());
     }
   }
 
-  /**
-   * Returns whether an earlier commander had a higher token, because its clock was ahead. Resources
-   * that have seen that token refuse this node's, so it has to win a higher term.
-   */
-  private boolean isTokenTooLow(Candidacy own) {
-    Token highest = electorate.highest();
-    return highest != null && highest.compareTo(token(own)) > 0;
+  private void advanceResizing(Now now) {
+    Commander commander = view(now).commander();
+    BiConsumer<String, VoteMessage> send = effects::send;
+    if (state instanceof Leader leader) {
+      send = (self, resize) -> leader.command().resize(((VoteMessage.Resize) resize).wanted());
+    }
+    if (resizing != null && resizing.advance(now, electorate.voters(), commander, send)) {
+      resizing = null;
+    }
+  }
+
+  /** Returns whether enough reachable members could vote for this node, and no elder is first. */
+  private boolean isOwnTurn(Now now) {
+    boolean before = couldWin;
+    couldWin = vacancy.isOpen() && !recovery.isRunning() && !dismissed && prospects.canWin();
+    if (before && !couldWin) {
+      vacancy.restartWaitForElder();
+    }
+    return couldWin
+        && vacancy.allowsCandidacy(now)
+        && !voter.isBound(now)
+        && (!order.reachesBefore(order.selfRank()) || vacancy.allowsTakeOver(now));
+  }
+
+  private void becomeCandidate(Now now) {
+    VoterSet known = voter.lastVote().voters();
+    long floor = Math.max(voter.highestTerm(), known == null ? 0 : known.term());
+    Candidacy own = new Candidacy(electorate.nextTerm(now, floor), now, electorate);
+    if (prospects.mustFound()) {
+      own.found(prospects.founders());
+    }
+    state = new Candidate(own);
+    recovery.voted();
+    voter.vote(
+        now,
+        own.term,
+        electorate.incarnation(),
+        electorate.leaseNanos / 1_000_000,
+        new Voter.Reply(electorate.self, null));
+    sendVote(now);
+  }
+
+  private void advanceCandidacy(Now now, Candidacy own) {
+    if (own.hasRequested() && own.hasQuorum(now)) {
+      VoterSet voters = own.voters();
+      own.won();
+      if (voters != null) {
+        // Versions that an earlier commander began, and that no majority has, are outdated now.
+        voter.adopt(now, voters.inTerm(own.term));
+      }
+      voter.won(own.term);
+      electorate.observe(token(own));
+      vacancy.resetBackOff();
+      state = new Leader(new Command(now, own, electorate, order, effects));
+    } else if (now.nanos() - own.startNanos >= candidacyNanos) {
+      release(now);
+    }
+  }
+
+  private void advanceCommand(Now now, Command command) {
+    if (!commands(now) || !electorate.selfVotes() || electorate.isOutbid(token(command.own))) {
+      release(now);
+      return;
+    }
+    command.advance(now);
+    report.handleCommander(true);
+    boolean resigned = electorate.hasResigned();
+    dismissed |= resigned && !command.doesAnyoneStay() && (command.isSettled() || !commands(now));
+    boolean yields =
+        resigned
+            ? dismissed || electorate.voters() == null || order.hasSuccessor(command::isPrepared)
+            : order.yieldsToPromoted(command::isPrepared);
+    if (yields) {
+      release(now);
+      vacancy.yielded(now);
+    }
+  }
+
+  @Override
+  public boolean preparesSuccessor() {
+    return state instanceof Leader leader
+        && electorate.voters() != null
+        && leader.command().doesAnyoneStay()
+        && !order.hasSuccessor(leader.command()::isPrepared);
+  }
+
+  @Override
+  public @Nullable Unfinished unfinished() {
+    VoterSet voters = electorate.voters();
+    if (voters == null || dismissed) {
+      return null;
+    }
+    // A commander may be about to give this node a seat.
+    boolean followed = state instanceof Follower follower && !peers.isEnded(follower.commander());
+    if (!electorate.hasSeat()) {
+      return followed
+          ? new Unfinished("the commander has not confirmed that it may go", true)
+          : null;
+    }
+    boolean possible = followed || state instanceof Leader || prospects.reachesMajority(voters);
+    if (!possible && (electorate.durable || !prospects.knowsOneThatStays())) {
+      return null;
+    }
+    return new Unfinished(
+        "its seat as a voter, because "
+            + (possible ? "no commander has passed it on" : "no majority can be reached")
+            + "; \"starling voters\" shows whether the others have a majority",
+        possible);
   }
 
   private LeaderView view(Now now) {
@@ -405,7 +590,7 @@ final class QuorumElection implements Election {
         state instanceof Follower follower && !peers.isEnded(follower.commander())
             ? new LeaderView(follower.commander(), List.of(follower.commander().node()))
             : LeaderView.NOBODY;
-    return peers.highestReport(own);
+    return peers.highestReport(own, PeerState::votes);
   }
 
   /** A commander that seems to have ended leaves no vacancy before its lease ends. */
@@ -417,54 +602,24 @@ final class QuorumElection implements Election {
     }
   }
 
-  /** Returns whether it is this node's turn, and enough reachable members could vote for it. */
-  private boolean canWin(Now now) {
-    return vacancy.allowsCandidacy(now)
-        && (!voter.isBound(now) || isUnusedVoteForSelf())
-        && order.canWin()
-        && (vacancy.allowsTakeOver(now) || !order.reachesBefore(electorate.selfRank()));
-  }
-
-  private void becomeCandidate(Now now) {
-    order.proposeVoters();
-    long term = electorate.nextTerm(now, voter.highestTerm());
-    state = new Candidate(new Candidacy(term, now, electorate, leaseNanos));
-    Vote vote = new Vote(term, electorate.self, electorate.incarnation());
-    vote(now, new Voter.Reply(vote, electorate.self, 0));
-  }
-
-  /** This node's vote for itself is on disk: asks the others. */
-  private void requestVotes(Now now, long term) {
-    if (!(state instanceof Candidate candidate)
-        || candidate.candidacy().term != term
-        || candidate.candidacy().requested) {
-      return;
-    }
-    sender.request(now, candidate.candidacy());
-  }
-
-  /** Asks all members to renew or to start their leases. */
-  private void renew(Now now, Candidacy own) {
-    state = new Leader(own, now.nanos() + renewNanos);
-    sender.renew(now, own);
-  }
-
   private Token token(Candidacy own) {
-    return new Token(own.term, electorate.joinOrder.birth(), electorate.self);
+    return new Token(own.term, own.birth, electorate.self);
   }
 
-  /**
-   * Gives up the term that this node wants or has won, if any, so that it can vote for another
-   * candidate.
-   */
-  private void giveUp(Now now) {
+  /** Gives up the term that this node wants or has won, and frees the voters from their leases. */
+  @Override
+  public void release(Now now) {
     Candidacy own = state.candidacy();
     if (own == null) {
       return;
     }
     state = new Searching();
-    sender.release(own);
-    voter.cancelOwn(electorate.self);
+    for (PeerState peer : own.hasRequested() ? peers.all() : List.<PeerState>of()) {
+      if (peer.connected) {
+        effects.send(peer.node, new VoteMessage.TermReleased(own.term));
+      }
+    }
+    voter.handleReleased(electorate.self, voter.lastVote().incarnation(), own.term);
     updateVacancy(now);
     vacancy.backOff(now);
   }
@@ -472,17 +627,14 @@ final class QuorumElection implements Election {
   @Override
   public long untilNextNanos(Now now) {
     // Members can stop to answer without an event.
-    long until = Math.min(voter.untilNextNanos(now), checkNanos);
-    until = Math.min(until, recovery.untilNextNanos(now));
+    long until = Math.min(voter.untilNextNanos(now), electorate.health.pingInterval().toNanos());
+    until = Math.min(until, Math.min(recovery.untilNextNanos(now), vacancy.untilNextNanos(now)));
     if (state instanceof Follower follower) {
-      until = Math.min(until, follower.heardNanos() + voterLeaseNanos - now.nanos());
+      until = Math.min(until, follower.untilNanos() - now.nanos());
     } else if (state instanceof Candidate candidate) {
       until = Math.min(until, candidate.candidacy().startNanos + candidacyNanos - now.nanos());
     } else if (state instanceof Leader leader) {
-      until = Math.min(until, leader.nextRenewNanos() - now.nanos());
-      until = Math.min(until, leader.candidacy().untilQuorumLostNanos(now));
-    } else {
-      until = Math.min(until, vacancy.untilNextNanos(now));
+      until = Math.min(until, leader.command().untilNextNanos(now));
     }
     return until;
   }

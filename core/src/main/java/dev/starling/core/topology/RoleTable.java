@@ -69,6 +69,10 @@ final class RoleTable {
     return !oldest.equals(assignment);
   }
 
+  boolean isEmpty() {
+    return assignments.isEmpty();
+  }
+
   List<RoleAssignment> all() {
     return List.copyOf(assignments.values());
   }

@@ -2,10 +2,11 @@ package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
-import dev.starling.core.message.Vote;
+import dev.starling.core.api.Voters;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.Now;
@@ -44,7 +45,8 @@ final class SeniorityElection implements Election {
   /** Other commanders for which an event was emitted. */
   private final Set<String> rivals = new TreeSet<>();
 
-  SeniorityElection(Electorate electorate, HealthConfig health, ProtocolEffects effects) {
+  SeniorityElection(Electorate electorate, ProtocolEffects effects) {
+    HealthConfig health = electorate.health;
     this.electorate = electorate;
     this.peers = electorate.peers;
     this.effects = effects;
@@ -60,18 +62,38 @@ final class SeniorityElection implements Election {
   }
 
   @Override
-  public boolean isPresent(PeerState peer) {
-    return peers.isLive(peer);
+  public ElectionStatus status(Now now, boolean commanded) {
+    int known = electorate.selfVotes() ? 1 : 0;
+    int present = known;
+    for (PeerState peer : peers.all()) {
+      if (electorate.isVoter(peer)) {
+        known++;
+        present += peers.isLive(peer) ? 1 : 0;
+      }
+    }
+    String unready = null;
+    if (present == 0) {
+      unready = "this node sees 0 of the 1 voters that a commander needs; it is an observer";
+    } else if (!mayFound()) {
+      unready = "this node has found no swarm, and may not found one (join-only)";
+    }
+    String why = unready != null ? unready : "the nodes are still looking for each other";
+    return new ElectionStatus(
+        electorate.config.quorum(),
+        present,
+        Quorum.ONE.isSafe(known),
+        commanded ? Voters.NONE : new Voters(0, List.of(), 0, why),
+        unready,
+        !mayFound() && electorate.search.isOver() ? unready : null);
+  }
+
+  private boolean mayFound() {
+    return !electorate.options.joinOnly() || electorate.highest() != null;
   }
 
   @Override
   public long commandEndNanos(Now now) {
     return lastRunNanos + limitNanos;
-  }
-
-  @Override
-  public long[] voteEndsNanos(Now now) {
-    return new long[0];
   }
 
   /**
@@ -138,26 +160,18 @@ final class SeniorityElection implements Election {
         unheard.remove(from);
       }
     }
+
+    @Override
+    public void handle(VoteMessage.Resize resize) {}
   }
 
   @Override
-  public void handleState(PeerState peer, boolean reconnected) {
+  public void handleState(Now now, PeerState peer, boolean reconnected) {
+    peer.usesVotes |= !peer.votes() && !electorate.electsAlike(peer) && peer.ownCommand() != null;
     if (reconnected) {
       unheard.remove(peer.node);
     }
   }
-
-  @Override
-  public void handleEnded(Now now, String node, boolean proven) {}
-
-  @Override
-  public void handleIncarnationRaised(Now now) {}
-
-  @Override
-  public void handleVoteStored(Now now, Vote vote) {}
-
-  @Override
-  public void handleVoteNotStored(Now now, Vote vote) {}
 
   private boolean awaitsAnswers(Now now) {
     unheard.removeIf(
@@ -182,6 +196,7 @@ final class SeniorityElection implements Election {
     }
     boolean candidate =
         electorate.selfVotes()
+            && mayFound()
             && (commands || electorate.joinOrder.mayCommand(now))
             && !awaitsAnswers(now);
     Rank best = candidate ? electorate.selfRank() : null;
@@ -229,7 +244,7 @@ final class SeniorityElection implements Election {
         elected = new LeaderView(own, List.of(peer.node));
       }
     }
-    return peers.highestReport(elected);
+    return peers.highestReport(elected, peer -> true);
   }
 
   private static boolean isBefore(Rank rank, @Nullable Rank best) {

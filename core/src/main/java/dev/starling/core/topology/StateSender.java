@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage.State;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
@@ -50,11 +51,15 @@ final class StateSender {
     State last = sent;
     // Each new member changes the highest birth. Usually it informs all members itself.
     boolean known = last != null && isSameButForHighest(current, last);
-    if (last != null) {
+    if (last != null && !isDeparture(current, last)) {
       if (known && current.highest() == last.highest()) {
         return Long.MAX_VALUE;
       }
-      boolean canWait = members.areMany() && (known || isOnlyAnotherCandidate(current, last));
+      boolean canWait =
+          members.areMany()
+              && (known
+                  || isOnlyAnotherCandidate(current, last)
+                  || isOnlyAnotherSet(current, last));
       long untilNanos = sentNanos + (canWait ? LONG_GAP_NANOS : GAP_NANOS) - now.nanos();
       Commander next = current.commander();
       if (lostNanos != null && next != null && !next.node().equals(self)) {
@@ -70,6 +75,25 @@ final class StateSender {
       effects.send(node, current);
     }
     return Long.MAX_VALUE;
+  }
+
+  /** Each step of a node that leaves is sent at once, since others wait for it or miss it. */
+  private static boolean isDeparture(State current, State last) {
+    Profile profile = current.profile();
+    return profile != null && profile.isLeaving() && !profile.equals(last.profile());
+  }
+
+  /** Members learn each version of the voters from the commander, too. */
+  private static boolean isOnlyAnotherSet(State current, State last) {
+    Profile profile = current.profile();
+    Profile before = last.profile();
+    return profile != null
+        && before != null
+        && profile.stage() == before.stage()
+        && profile.voter() == before.voter()
+        && !Objects.equals(profile.voters(), before.voters())
+        && current.memory() == last.memory()
+        && Objects.equals(current.commander(), last.commander());
   }
 
   /** While a swarm forms, the oldest known node changes many times before one takes command. */
@@ -90,6 +114,7 @@ final class StateSender {
         && current.birth() == last.birth()
         && current.standing() == last.standing()
         && current.role() == last.role()
-        && current.memory() == last.memory();
+        && current.memory() == last.memory()
+        && Objects.equals(current.profile(), last.profile());
   }
 }

@@ -6,16 +6,21 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.RoleAssignment;
+import dev.starling.core.api.StoredLease;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.api.Voters;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.MessageCheck;
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.LeasePort;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.Timed;
@@ -43,17 +48,20 @@ public final class TopologyManager implements Timed {
 
   private final String self;
   private final TopologyConfig config;
+  private final ElectionOptions options;
   private final HealthConfig health;
   private final MembershipView members;
   private final RandomGenerator random;
   private final Vote stored;
   private final VoteStore store;
+  private final boolean durable;
   private final ProtocolEffects effects;
   private final PeerStates peers;
   private final RoleTable roles;
   private long incarnation;
   private BooleanSupplier contacting = () -> false;
   private BooleanSupplier learning = () -> false;
+  private BooleanSupplier inconclusive = () -> false;
   private Predicate<String> mayLead = node -> true;
   private @Nullable Running running;
 
@@ -68,6 +76,10 @@ public final class TopologyManager implements Timed {
     final ShownTopology shown;
     final TopologySnapshots snapshots;
     LeaderView view = LeaderView.NOBODY;
+    ElectionStatus status;
+
+    /** How the settings of members differ from this node's; null if they do not. */
+    @Nullable String difference;
 
     /** Whether there was an input since the last decision. */
     boolean dirty = true;
@@ -80,12 +92,21 @@ public final class TopologyManager implements Timed {
 
     Running(Now now) {
       joinOrder = new JoinOrder(now, config.discoveryGrace());
-      electorate = new Electorate(self, incarnation, config, peers, roles, joinOrder);
       Vote vote = MessageCheck.isPlausible(stored, now.epochMillis()) ? stored : Vote.NONE;
-      election =
-          config.quorum().size() > 1
-              ? new QuorumElection(now, electorate, health, vote, store, random, effects)
-              : new SeniorityElection(electorate, health, effects);
+      boolean takesSeats = Electorate.mode(config.quorum(), options) == Profile.Mode.SEATS;
+      Voter voter = new Voter(vote, takesSeats, store, random);
+      electorate =
+          new Electorate(
+              self, incarnation, config, options, health, peers, roles, joinOrder, voter, durable);
+      LeasePort leases = options.leases();
+      if (leases != null) {
+        election = new LeaseElection(now, electorate, leases, random, effects);
+      } else if (electorate.mode == Profile.Mode.SENIORITY) {
+        election = new SeniorityElection(electorate, effects);
+      } else {
+        election = new QuorumElection(now, electorate, random, effects);
+      }
+      status = election.status(now, false);
       shown = new ShownTopology(electorate, effects);
       snapshots = new TopologySnapshots(electorate, election, members, health);
     }
@@ -96,15 +117,18 @@ public final class TopologyManager implements Timed {
    *
    * @param stored the last vote on disk, {@link Vote#NONE} if there is none
    * @param store writes votes to disk
+   * @param durable whether a later process of this node finds them there
    */
   public TopologyManager(
       String self,
       long incarnation,
       TopologyConfig config,
+      ElectionOptions options,
       HealthConfig health,
       MembershipView members,
       Vote stored,
       VoteStore store,
+      boolean durable,
       RandomGenerator random,
       ProtocolEffects effects) {
     this.self = self;
@@ -114,6 +138,8 @@ public final class TopologyManager implements Timed {
     this.members = members;
     this.stored = stored;
     this.store = store;
+    this.options = options;
+    this.durable = durable;
     this.random = random;
     this.effects = effects;
     this.peers = new PeerStates(self, members);
@@ -133,6 +159,11 @@ public final class TopologyManager implements Timed {
     contacting = isContacting;
   }
 
+  /** Sets how to find out whether discovery fails, or has found nodes that have not answered. */
+  public void searchWhile(BooleanSupplier isInconclusive) {
+    inconclusive = isInconclusive;
+  }
+
   /** Sets which nodes may vote, command and assign roles. All others are observers. */
   public void restrictLeaders(Predicate<String> nodes) {
     mayLead = nodes;
@@ -145,6 +176,7 @@ public final class TopologyManager implements Timed {
   public void handleDiscoveryStarted(Now now) {
     Running run = running(now);
     run.joinOrder.handleDiscoveryStarted(now);
+    run.electorate.search.start(now);
     run.dirty = true;
   }
 
@@ -183,9 +215,19 @@ public final class TopologyManager implements Timed {
       Running run = running(now);
       run.dirty = true;
       Commander followed = run.view.commander();
-      if (followed != null && followed.node().equals(node) && config.quorum().size() == 1) {
+      if (followed != null
+          && followed.node().equals(node)
+          && run.electorate.mode == Profile.Mode.SENIORITY) {
         sender.handleCommanderLost(now);
       }
+    }
+  }
+
+  /** A member has announced on its connection that it leaves. The connection ends next. */
+  public void handleLeft(Now now, String node) {
+    PeerState peer = peers.get(node);
+    if (peer != null && peer.connected) {
+      running(now).election.handleLeft(now, peer);
     }
   }
 
@@ -200,9 +242,6 @@ public final class TopologyManager implements Timed {
     if (event instanceof SwarmEvent.NodeDown down && down.reason() != DownReason.TIMEOUT) {
       peers.ended(down.node());
       connected.stateChanged(down.node());
-      boolean proven =
-          down.reason() == DownReason.LEFT || down.reason() == DownReason.NEW_INCARNATION;
-      run.election.handleEnded(now, down.node(), proven);
       Commander followed = run.view.commander();
       run.urgent |= followed != null && followed.node().equals(down.node());
     } else if (event instanceof SwarmEvent.StatusChange change
@@ -220,8 +259,9 @@ public final class TopologyManager implements Timed {
   public void handleIncarnationChanged(Now now, long higher) {
     incarnation = higher;
     Running run = running(now);
+    // Voters take the new incarnation for another process.
+    run.election.release(now);
     run.electorate.incarnationRaised(higher);
-    run.election.handleIncarnationRaised(now);
     run.urgent = true;
   }
 
@@ -240,10 +280,36 @@ public final class TopologyManager implements Timed {
   }
 
   /**
+   * The {@link LeasePort} has answered.
+   *
+   * @param lease null if the store has refused a write because it has another version
+   */
+  public void handleLeaseAnswer(Now now, @Nullable StoredLease lease) {
+    Running run = running(now);
+    ((LeaseElection) run.election).handleAnswer(now, lease);
+    run.urgent = true;
+  }
+
+  /** A call of the {@link LeasePort} has failed. */
+  public void handleLeaseFailure(Now now, String why) {
+    Running run = running(now);
+    ((LeaseElection) run.election).handleFailure(now, why);
+    run.urgent = true;
+  }
+
+  /** Returns the requests with which an operator changes the voters. Call it within an input. */
+  public VoterAdmin voterAdmin(Now now) {
+    Running run = running(now);
+    run.urgent = true;
+    return new VoterAdmin(run.electorate, run.election, run.status, commander());
+  }
+
+  /**
    * Assigns a role to a node. {@link Role#AUTO} removes the assignment.
    *
    * @throws IllegalArgumentException if no Starling node of that name is known, or if this node or
    *     that one lacks the right to lead
+   * @throws IllegalStateException if the assignment could not have its effect
    */
   public void promote(Now now, String node, Role role) {
     for (String leader : List.of(self, node)) {
@@ -257,9 +323,9 @@ public final class TopologyManager implements Timed {
       throw new IllegalArgumentException(
           "node: " + node + " is no Starling node that is known here");
     }
+    voterAdmin(now).checkPromotion(node, peer, role);
     long nodeIncarnation = peer == null ? incarnation : peer.incarnation();
     spread(roles.assign(now, node, nodeIncarnation, role), "");
-    running(now).dirty = true;
   }
 
   /**
@@ -320,15 +386,18 @@ public final class TopologyManager implements Timed {
     PeerState before = peers.get(from);
     boolean reconnected = before == null || !before.connected;
     PeerState peer = peers.update(from, state);
+    if (!peer.equals(before)) {
+      peer.elder = state.ageMillis() > run.joinOrder.ageMillis(now);
+    }
     connected.stateChanged(from);
     run.electorate.observe(state.token());
     Commander reported = state.commander();
     if (reported != null) {
       run.electorate.observe(reported.token());
     }
-    run.urgent |= peer.ownCommand() != null;
+    run.urgent |= peer.ownCommand() != null || peer.isLeaving();
     run.joinOrder.handleState(now, peer);
-    run.election.handleState(peer, reconnected);
+    run.election.handleState(now, peer, reconnected);
   }
 
   /** A member has published a record. Ignored while the member sends its state itself. */
@@ -366,7 +435,108 @@ public final class TopologyManager implements Timed {
 
   /** Returns whether this node votes in elections with a quorum above 1. */
   public boolean votes() {
-    return config.quorum().size() > 1 && running != null && running.electorate.selfVotes();
+    Running run = running;
+    return run != null
+        && run.election instanceof QuorumElection
+        && (run.electorate.voters() == null
+            ? run.electorate.selfVotes()
+            : run.electorate.hasSeat());
+  }
+
+  /** Returns the names of the voters; empty unless the swarm has a set of them. */
+  public List<String> voterNames() {
+    VoterSet voters = running == null ? null : running.electorate.voters();
+    return voters == null ? List.of() : voters.names();
+  }
+
+  /** Returns the voters after the last decision. */
+  public Voters voters() {
+    return running == null ? Voters.NONE : running.status.voters();
+  }
+
+  /** Returns why nobody commands, once that lasts; otherwise null. */
+  public @Nullable String problem() {
+    return running == null ? null : running.status.problem();
+  }
+
+  /** Returns how the settings of members differ from those of this node; null if they do not. */
+  public @Nullable String difference() {
+    return running == null ? null : running.difference;
+  }
+
+  /** Returns why this node cannot vote or take over a vote; null if it can. */
+  public @Nullable String unready(Now now) {
+    return running(now).status.unready();
+  }
+
+  /** Returns whether this node has looked for others for long enough to find any that exist. */
+  public boolean hasSearched() {
+    return running != null && running.electorate.search.isOver();
+  }
+
+  /** Returns the stage of a connected member; null if it has not sent its state. */
+  public Profile.@Nullable Stage stageOf(String node) {
+    PeerState peer = peers.get(node);
+    return peer == null || !peer.connected ? null : peer.stage();
+  }
+
+  /** Returns whether a member has been running for longer than this node. */
+  public boolean isElder(String node) {
+    PeerState peer = peers.get(node);
+    return peer != null && peer.elder;
+  }
+
+  /** Returns whether a member has lost its connection, and is neither down nor leaving. */
+  public boolean isAnyoneAway() {
+    return peers.all().stream()
+        .anyMatch(
+            p -> !p.connected && p.state.profile() != null && peers.isLive(p) && !p.isLeaving());
+  }
+
+  /** Sets whether the members refuse this process. It is an observer meanwhile. */
+  public void setRefused(Now now, boolean refused) {
+    Running run = running(now);
+    run.urgent |= run.electorate.refused != refused;
+    run.electorate.refused = refused;
+  }
+
+  /** This process enters a stage, and announces it at once. A stage never falls. */
+  public void enter(Now now, Profile.Stage stage) {
+    Running run = running(now);
+    run.electorate.enter(stage);
+    if (stage == Profile.Stage.GONE) {
+      run.electorate.resign();
+      run.election.release(now);
+    }
+    if (run.electorate.isLeaving()) {
+      sender.update(now, state(now, run));
+    }
+    run.urgent = true;
+  }
+
+  /** This node ends, with or without a handover. It releases its term. */
+  public void handleLeave(Now now) {
+    enter(now, Profile.Stage.GONE);
+    Running run = running(now);
+    if (run.electorate.mode != Profile.Mode.SENIORITY) {
+      run.shown.update(now, null);
+    }
+  }
+
+  /** Returns whether this node leaves, and should command until its successor has a seat. */
+  public boolean preparesSuccessor() {
+    return running != null && running.election.preparesSuccessor();
+  }
+
+  /** This node leaves, and its tasks have ended. It passes on the command as soon as it can. */
+  public void resign(Now now) {
+    running(now).electorate.resign();
+    enter(now, Profile.Stage.LEAVING);
+  }
+
+  /** Returns what this node has resigned and could not hand over yet; null if there is nothing. */
+  public @Nullable Unfinished unfinished() {
+    return running == null ? null : running.election.unfinished();
   }
 
   /** Processes the inputs since the last call, and performs what is due. */
@@ -377,6 +547,7 @@ public final class TopologyManager implements Timed {
     if (run.joinOrder.mayHaveToWait(now)) {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
+    run.urgent |= run.electorate.search.advance(now, inconclusive);
     if (!paused && untilDueNanos(now, run) > 0) {
       return;
     }
@@ -385,10 +556,41 @@ public final class TopologyManager implements Timed {
     run.decidedNanos = now.nanos();
     run.snapshots.nodesChanged();
     run.joinOrder.advance(now);
+    stepAside(now, run);
     run.view = run.election.advance(now);
     run.shown.update(now, run.view.commanding());
+    run.status = run.election.status(now, run.shown.commander() != null);
+    run.difference = difference(run);
     long untilNanos = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));
+    untilNanos = Math.min(untilNanos, run.electorate.search.untilNextNanos(now));
     run.dueNanos = now.nanos() + Math.min(untilNanos, sender.update(now, state(now, run)));
+  }
+
+  /** Without votes, a commander that has resigned becomes an observer, which all nodes accept. */
+  private void stepAside(Now now, Running run) {
+    Electorate electorate = run.electorate;
+    if (electorate.mode == Profile.Mode.SENIORITY
+        && electorate.hasResigned()
+        && electorate.selfVotes()
+        && commands()
+        && peers.live().stream().anyMatch(p -> electorate.isEligible(p) && !p.isLeaving())) {
+      spread(roles.assign(now, self, incarnation, Role.OBSERVER), "");
+    }
+  }
+
+  private @Nullable String difference(Running run) {
+    Profile own = run.electorate.profile();
+    for (PeerState peer : peers.all()) {
+      Profile theirs = peer.state.profile();
+      if (peer.connected
+          && theirs != null
+          && (theirs.mode() != own.mode() || theirs.number() != own.number())) {
+        return ("%s is configured with %s, this node with %s; unless a deployment is changing"
+                + " that setting, give all nodes the same")
+            .formatted(peer.node, theirs.setting(), own.setting());
+      }
+    }
+    return null;
   }
 
   private TopologyMessage.State state(Now now, Running run) {
@@ -404,7 +606,8 @@ public final class TopologyManager implements Timed {
         run.election.memory(),
         run.electorate.highest(),
         far ? null : followed,
-        far ? List.of() : run.view.path());
+        far ? List.of() : run.view.path(),
+        run.electorate.profile());
   }
 
   /** Returns whether a node is known and has the role of a relay. */
@@ -445,6 +648,6 @@ public final class TopologyManager implements Timed {
   /** An immutable view for other threads. */
   public TopologySnapshot snapshot(Now now) {
     Running run = running(now);
-    return run.snapshots.build(now, run.shown.commander());
+    return run.snapshots.build(now, run.shown.commander(), run.status);
   }
 }

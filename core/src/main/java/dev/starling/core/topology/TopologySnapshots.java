@@ -37,28 +37,21 @@ final class TopologySnapshots {
     nodes = null;
   }
 
-  TopologySnapshot build(Now now, @Nullable Commander commander) {
-    int presentVoters = electorate.selfVotes() ? 1 : 0;
-    int knownVoters = presentVoters;
-    for (PeerState peer : electorate.peers.all()) {
-      if (electorate.isVoter(peer)) {
-        knownVoters++;
-        presentVoters += election.isPresent(peer) ? 1 : 0;
-      }
-    }
+  TopologySnapshot build(Now now, @Nullable Commander commander, ElectionStatus status) {
     if (nodes == null) {
       nodes = readNodes(now);
     }
     boolean commands = commander != null && commander.node().equals(electorate.self);
     return new TopologySnapshot(
         electorate.self,
-        electorate.config.quorum(),
+        status.quorum(),
         commander,
         commands ? election.commandEndNanos(now) : now.nanos() + downAfterNanos,
-        election.voteEndsNanos(now),
+        election.voteEndsNanos(),
         nodes,
-        presentVoters,
-        electorate.config.quorum().isSafe(knownVoters));
+        status.present(),
+        status.safe(),
+        status.voters());
   }
 
   private List<TopologyNode> readNodes(Now now) {

@@ -2,6 +2,7 @@ package dev.starling.core.topology;
 
 import dev.starling.core.port.Now;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the election timers: decides when this node may become a candidate. A vacancy is open while
@@ -14,11 +15,13 @@ final class Vacancy {
   private final long candidacyNanos;
   private final long shortPauseNanos;
   private final RandomGenerator random;
-
   private boolean open = true;
   private long sinceNanos;
 
-  /** After this time, the node may become a candidate even if a higher-ranked node is reachable. */
+  /** When this node stops waiting for an elder before it votes; null until one was in the way. */
+  private @Nullable Long anyCandidateNanos;
+
+  /** When it stops waiting before it becomes a candidate itself. */
   private long takeOverNanos;
 
   /** The node does not become a candidate before this time. */
@@ -37,7 +40,6 @@ final class Vacancy {
     this.shortPauseNanos = candidacyNanos / 20;
     this.random = random;
     this.sinceNanos = now.nanos();
-    this.takeOverNanos = now.nanos();
     this.nextCandidacyNanos = now.nanos();
   }
 
@@ -46,7 +48,7 @@ final class Vacancy {
     if (!open) {
       open = true;
       sinceNanos = now.nanos();
-      takeOverNanos = now.nanos() + candidacyNanos + random.nextLong(candidacyNanos / 2 + 1);
+      anyCandidateNanos = null;
       nextCandidacyNanos = now.nanos();
     }
   }
@@ -59,19 +61,36 @@ final class Vacancy {
     return open;
   }
 
-  /** Returns whether one election timeout has passed, so this node may vote for any candidate. */
+  /** Returns for how long there has been no commander; 0 if there is one. */
+  long lengthNanos(Now now) {
+    return open ? now.nanos() - sinceNanos : 0;
+  }
+
+  /**
+   * Returns whether this node has waited for an elder for one election timeout, so that it may vote
+   * for any candidate. The wait begins with the first call, since only then could the elder win.
+   */
   boolean allowsAnyCandidate(Now now) {
-    return now.nanos() - sinceNanos >= candidacyNanos;
+    if (anyCandidateNanos == null) {
+      anyCandidateNanos = now.nanos() + candidacyNanos;
+      takeOverNanos = anyCandidateNanos + random.nextLong(candidacyNanos / 2 + 1);
+    }
+    return now.nanos() - anyCandidateNanos >= 0;
+  }
+
+  /** Returns whether this node has waited for long enough to be a candidate before an elder. */
+  boolean allowsTakeOver(Now now) {
+    return allowsAnyCandidate(now) && now.nanos() - takeOverNanos >= 0;
+  }
+
+  /** No election is possible any more, so the elder gets the whole wait again. */
+  void restartWaitForElder() {
+    anyCandidateNanos = null;
   }
 
   /** Returns whether a vacancy is open, and the pause after the last candidacy has ended. */
   boolean allowsCandidacy(Now now) {
     return open && now.nanos() - nextCandidacyNanos >= 0;
-  }
-
-  /** Returns whether this node has stopped waiting for higher-ranked nodes. */
-  boolean allowsTakeOver(Now now) {
-    return now.nanos() - takeOverNanos >= 0;
   }
 
   /** This node has given up a term. It pauses for a random time that grows with each failure. */
@@ -86,20 +105,19 @@ final class Vacancy {
     failures = 0;
   }
 
-  /**
-   * This node has stopped commanding.
-   *
-   * @param forSuccessor whether it stepped down for a promoted node, which needs time to win
-   */
-  void steppedDown(Now now, boolean forSuccessor) {
-    nextCandidacyNanos = now.nanos() + (forSuccessor ? 2 * candidacyNanos : shortPauseNanos);
+  /** This node has stopped commanding for a successor, which needs time to win. */
+  void yielded(Now now) {
+    nextCandidacyNanos = now.nanos() + 2 * candidacyNanos;
   }
 
   /** Returns the nanoseconds until the next wait ends; {@link Long#MAX_VALUE} if there is none. */
   long untilNextNanos(Now now) {
-    return open
-        ? Math.min(untilNanos(now, nextCandidacyNanos), untilNanos(now, takeOverNanos))
-        : Long.MAX_VALUE;
+    long until = open ? untilNanos(now, nextCandidacyNanos) : Long.MAX_VALUE;
+    if (open && anyCandidateNanos != null) {
+      until = Math.min(until, untilNanos(now, anyCandidateNanos));
+      until = Math.min(until, untilNanos(now, takeOverNanos));
+    }
+    return until;
   }
 
   private static long untilNanos(Now now, long atNanos) {

@@ -1,5 +1,6 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.Now;
@@ -8,19 +9,20 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a voter that has just started may vote. An earlier incarnation of this node may have
  * voted for a commander that still counts on the vote. A stored vote does not rule that out either:
- * the data directory may be an old copy. So the voter waits until every such lease has ended. It
- * skips the wait only if all voters are present and none of them can hold a lease.
+ * the data directory may be an old copy. So the voter waits until every such lease has ended.
+ *
+ * <p>In a {@link VoterSet}, a node without a stored vote is a new voter and need not wait. Where
+ * every member votes, it has to ask the others in which terms it may have voted.
  */
 final class VoteRecovery {
   private final Electorate electorate;
   private final ProtocolEffects effects;
   private final boolean hasStoredVote;
-  private final long waitNanos;
-  private final long intervalNanos;
   private final long startNanos;
   private final Map<String, VoteMessage.History> answers = new HashMap<>();
 
@@ -30,27 +32,27 @@ final class VoteRecovery {
   private VoteMemory memory = VoteMemory.FRESH;
   private long nextRequestNanos;
 
-  /**
-   * Starts the wait.
-   *
-   * @param hasStoredVote whether the journal had a vote of an earlier incarnation
-   * @param waitNanos how long a vote of an earlier incarnation may count, with a margin for clocks
-   * @param intervalNanos time between two requests for the votes of others
-   */
-  VoteRecovery(
-      Now now,
-      Electorate electorate,
-      boolean hasStoredVote,
-      long waitNanos,
-      long intervalNanos,
-      ProtocolEffects effects) {
+  /** The longest lease that an earlier incarnation may have granted, with a margin for clocks. */
+  private long waitNanos;
+
+  VoteRecovery(Now now, Electorate electorate, ProtocolEffects effects) {
     this.electorate = electorate;
     this.effects = effects;
-    this.hasStoredVote = hasStoredVote;
-    this.waitNanos = waitNanos;
-    this.intervalNanos = intervalNanos;
+    this.hasStoredVote = electorate.voter.recovered.term() > 0;
     this.startNanos = now.nanos();
-    this.nextRequestNanos = now.nanos() + waitNanos;
+    this.nextRequestNanos = now.nanos();
+    waitFor(electorate.profile());
+  }
+
+  private void waitFor(@Nullable Profile profile) {
+    if (profile != null) {
+      waitNanos = Math.max(waitNanos, Electorate.withMargin(profile.leaseMillis() * 1_000_000));
+    }
+  }
+
+  /** Returns whether every lease from before the start of this node has ended. */
+  boolean hasWaited(Now now) {
+    return now.nanos() - startNanos >= waitNanos;
   }
 
   VoteMemory memory() {
@@ -69,30 +71,36 @@ final class VoteRecovery {
     }
   }
 
-  /**
-   * Ends the recovery if that is safe by now, or asks the other voters for what is missing.
-   *
-   * @return whether this call found that no node can hold a lease
-   */
-  boolean advance(Now now) {
+  /** Ends the recovery if that is safe by now, or asks the other voters for what is missing. */
+  void advance(Now now) {
+    if (!hasWaited(now)) {
+      electorate.peers.all().forEach(peer -> waitFor(peer.state.profile()));
+    }
+    boolean mayFound = !electorate.options.joinOnly();
+    if (electorate.mode == Profile.Mode.SEATS) {
+      boolean mayVote =
+          electorate.voters() != null
+              ? !hasStoredVote || hasWaited(now)
+              : mayFound
+                  && electorate.search.allowsFounding(now, !electorate.peers.all().isEmpty())
+                  && hasWaited(now);
+      memory = mayVote ? VoteMemory.KEPT : VoteMemory.FRESH;
+      return;
+    }
     if (memory != VoteMemory.FRESH || !electorate.selfVotes()) {
-      return false;
+      return;
     }
-    if (isNoLeasePossible()) {
+    if (mayFound && isNoLeasePossible()) {
       memory = VoteMemory.FOUNDING;
-      return true;
-    }
-    if (now.nanos() - startNanos < waitNanos) {
-      return false;
-    }
-    if (hasStoredVote) {
+    } else if (!hasWaited(now)) {
+      return;
+    } else if (hasStoredVote) {
       memory = VoteMemory.KEPT;
-    } else if (hearsQuorumWithoutVotes()) {
+    } else if (mayFound && hearsQuorumWithoutVotes()) {
       memory = VoteMemory.FOUNDING;
     } else {
       askOthers(now);
     }
-    return false;
   }
 
   /**
@@ -101,7 +109,7 @@ final class VoteRecovery {
    */
   private void askOthers(Now now) {
     if (now.nanos() - nextRequestNanos >= 0) {
-      nextRequestNanos = now.nanos() + intervalNanos;
+      nextRequestNanos = now.nanos() + electorate.renewNanos;
       asked.clear();
     }
     for (PeerState peer : electorate.peers.reachable()) {
@@ -132,7 +140,8 @@ final class VoteRecovery {
   }
 
   /** Answers a voter that may have lost its votes. */
-  void handleRequest(String from, VoteMessage.HistoryRequest request, long highestTerm) {
+  void handleRequest(String from, VoteMessage.HistoryRequest request) {
+    long highestTerm = electorate.voter.highestTerm();
     int voters = electorate.selfVotes() ? 1 : 0;
     for (PeerState peer : electorate.peers.all()) {
       voters += electorate.isVoter(peer) ? 1 : 0;
@@ -140,37 +149,34 @@ final class VoteRecovery {
     effects.send(from, new VoteMessage.History(request.number(), highestTerm, memory, voters));
   }
 
-  /**
-   * A member answered with the highest term that it voted in.
-   *
-   * @return the term above which this node may vote; -1 if more answers are needed
-   */
-  long handleAnswer(Now now, PeerState from, VoteMessage.History answer) {
+  /** A member answered with the highest term that it voted in. */
+  void handleAnswer(Now now, PeerState from, VoteMessage.History answer) {
     if (memory != VoteMemory.FRESH
+        || electorate.mode != Profile.Mode.OPEN
         || answer.number() != electorate.incarnation()
         || answer.memory() != VoteMemory.KEPT
         || answer.voters() == 0 // It has no quorum configured, and so no votes to remember.
-        || now.nanos() - startNanos < waitNanos
+        || !hasWaited(now)
         || !electorate.isVoter(from)) {
-      return -1;
+      return;
     }
     answers.put(from.node, answer);
     long highest = 0;
-    int voters = electorate.config.quorum().seats();
+    int voters = 0;
     for (VoteMessage.History each : answers.values()) {
       highest = Math.max(highest, each.promised());
-      voters = Math.max(voters, electorate.voters.isFixed() ? 0 : each.voters());
+      voters = Math.max(voters, each.voters());
     }
-    if (answers.size() < Math.max(1, voters - electorate.config.quorum().size() + 1)) {
-      return -1;
+    if (answers.size() >= voters - electorate.config.quorum().size() + 1) {
+      memory = VoteMemory.KEPT;
+      answers.clear();
+      electorate.voter.recover(now, highest);
     }
-    memory = VoteMemory.KEPT;
-    answers.clear();
-    return highest;
   }
 
   long untilNextNanos(Now now) {
-    long untilRequest = nextRequestNanos - now.nanos();
-    return memory == VoteMemory.FRESH && untilRequest > 0 ? untilRequest : Long.MAX_VALUE;
+    long untilNanos =
+        hasWaited(now) ? nextRequestNanos - now.nanos() : startNanos + waitNanos - now.nanos();
+    return untilNanos > 0 ? untilNanos : Long.MAX_VALUE;
   }
 }

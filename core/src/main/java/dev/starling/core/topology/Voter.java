@@ -1,26 +1,39 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.message.Vote;
+import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.VoteStore;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The votes of this node: one for each term, in ascending terms, and each on disk before it is
- * sent. Paxos (Lamport 1998) and Raft (Ongaro and Ousterhout 2014) have the same rule.
+ * The memory of this node as a voter: one vote for each term, in ascending terms, and the newest
+ * set of voters. Both are on disk before a vote is sent. Paxos (Lamport 1998) and Raft (Ongaro and
+ * Ousterhout 2014) have the same rule.
  */
 final class Voter {
   /**
    * A vote that waits for the disk.
    *
-   * @param number of the request that it answers
+   * @param request what it answers; null for this node's vote for itself
    */
-  record Reply(Vote vote, String candidate, long number) {}
+  record Reply(String candidate, VoteMessage.@Nullable Request request) {}
+
+  /** What the node remembered when it started. */
+  final Vote recovered;
 
   private final VoteStore store;
-  private final VoteLease lease;
+  private final RandomGenerator random;
+  private Vote current;
   private Vote stored;
+  private @Nullable Vote writing;
   private @Nullable Reply pending;
+
+  /** Until when the candidate of the last vote may count on it; null if it does not. */
+  private @Nullable Long boundUntilNanos;
 
   /** This node votes for candidates only in terms above this one. */
   private long minTerm;
@@ -31,25 +44,66 @@ final class Voter {
    */
   private long wonTerm;
 
-  Voter(Now now, Vote stored, VoteStore store, long leaseNanos) {
+  /**
+   * Creates the voter of a node that starts.
+   *
+   * @param takesSeats whether the node is configured for a {@link VoterSet}
+   */
+  Voter(Vote stored, boolean takesSeats, VoteStore store, RandomGenerator random) {
     this.store = store;
+    this.random = random;
     this.stored = stored;
+    this.recovered = takesSeats ? stored : stored.with(0, null);
+    this.current = takesSeats && stored.voter() == 0 ? stored.with(newId(), null) : recovered;
     this.minTerm = stored.term();
     this.wonTerm = stored.term();
-    this.lease = new VoteLease(now, stored, leaseNanos);
+  }
+
+  private long newId() {
+    return 1 + random.nextLong(1L << 62);
+  }
+
+  long id() {
+    return current.voter();
   }
 
   Vote lastVote() {
-    return lease.vote();
+    return current;
+  }
+
+  /** Returns whether everything that this voter knows is on disk. */
+  boolean isStored() {
+    return writing == null && current.equals(stored);
+  }
+
+  /** Replaces the set of voters. */
+  void adopt(Now now, VoterSet voters) {
+    current = current.with(id(), voters);
+    store(now);
+  }
+
+  /** Gives up any seat for good, by taking another identity. */
+  void startOver(Now now, UnaryOperator<Vote> change) {
+    pending = null;
+    current = change.apply(current.with(newId(), current.voters()));
+    store(now);
+  }
+
+  /** Writes what is not on disk yet. The outcome may be reported within this call. */
+  void store(Now now) {
+    if (!isStored() && !current.equals(writing)) {
+      writing = current;
+      store.store(now, current);
+    }
   }
 
   boolean isBound(Now now) {
-    return lease.isBinding(now);
+    return boundUntilNanos != null && boundUntilNanos - now.nanos() > 0;
   }
 
   /** Returns the highest term in which this node no longer votes. */
   long highestTerm() {
-    return Math.max(minTerm, lease.vote().term());
+    return Math.max(minTerm, current.term());
   }
 
   void raiseMinTerm(long term) {
@@ -75,86 +129,66 @@ final class Voter {
   void recover(Now now, long term) {
     raiseMinTerm(term);
     won(term);
-    store.store(now, new Vote(minTerm, "", 0));
+    current = new Vote(highestTerm(), "", 0);
+    store(now);
   }
 
-  /**
-   * Votes, and stores the vote if it is new. {@link #handleStored} gives the reply.
-   *
-   * @return whether the vote is on disk already
-   */
-  boolean vote(Now now, Reply reply) {
-    Reply before = pending;
+  /** Votes, and stores the vote if it is new. {@link #takeReply} gives the reply. */
+  void vote(Now now, long term, long incarnation, long leaseMillis, Reply reply) {
+    raiseMinTerm(current.term());
+    current = new Vote(term, reply.candidate(), incarnation, leaseMillis, id(), current.voters());
     pending = reply;
-    if (reply.vote().equals(stored)) {
-      return true;
-    }
-    if (before == null || !before.vote().equals(reply.vote())) {
-      if (!reply.vote().equals(lease.vote())) {
-        raiseMinTerm(lease.vote().term());
-        lease.vote(now, reply.vote());
-      }
-      store.store(now, reply.vote());
-    }
-    return false;
+    bind(now);
+    store(now);
   }
 
-  /** Returns the reply that waited for this vote; null if there is none any more. */
-  @Nullable Reply handleStored(Now now, Vote vote) {
+  private void bind(Now now) {
+    boundUntilNanos = now.nanos() + Electorate.withMargin(current.leaseMillis() * 1_000_000);
+  }
+
+  void handleStored(Vote vote) {
     stored = vote;
+    if (vote.equals(writing)) {
+      writing = null;
+    }
+  }
+
+  /** Returns the reply once its vote is on disk. The candidate counts on it from now on. */
+  @Nullable Reply takeReply(Now now) {
     Reply reply = pending;
-    if (reply == null || !reply.vote().equals(vote)) {
+    if (reply == null || !isStored()) {
       return null;
     }
     pending = null;
+    bind(now);
     return reply;
   }
 
-  /** The disk did not take the vote. Returns whether a reply waited for it, which is dropped. */
-  boolean handleNotStored(Vote vote) {
-    Reply reply = pending;
-    if (reply == null || !reply.vote().equals(vote)) {
-      return false;
+  /** The disk did not take a vote. Returns the reply that waited for it, which is dropped. */
+  @Nullable Reply handleNotStored(Vote vote) {
+    if (!vote.equals(writing)) {
+      return null;
     }
-    release();
-    return true;
-  }
-
-  /** The vote is about to be sent: the candidate counts on it from now on. */
-  void renew(Now now) {
-    lease.renew(now);
-  }
-
-  /** Nobody counts on the last vote any more. */
-  void release() {
-    lease.release();
+    Reply dropped = pending;
+    writing = null;
     pending = null;
+    return dropped;
   }
 
-  /** Nobody counts on a vote of an earlier incarnation. */
-  void releaseStored() {
-    lease.release();
-  }
-
-  /** Drops the reply if it is this node's vote for itself. */
-  void cancelOwn(String self) {
-    Reply reply = pending;
-    if (reply != null && reply.candidate().equals(self)) {
+  /**
+   * A process gave up all its terms up to {@code term}. Only this ends a lease early: another
+   * process with the same name, or a refused connection, proves nothing about the holder.
+   */
+  void handleReleased(String node, long incarnation, long term) {
+    if (current.node().equals(node)
+        && current.incarnation() == incarnation
+        && current.term() <= term) {
+      boundUntilNanos = null;
       pending = null;
-    }
-    if (lease.vote().node().equals(self)) {
-      lease.release();
-    }
-  }
-
-  /** A candidate gave up all its terms up to {@code term}. */
-  void handleReleased(String node, long term) {
-    if (lease.vote().node().equals(node) && lease.vote().term() <= term) {
-      release();
     }
   }
 
   long untilNextNanos(Now now) {
-    return lease.untilNextNanos(now);
+    return boundUntilNanos != null && isBound(now) ? boundUntilNanos - now.nanos() : Long.MAX_VALUE;
   }
 }

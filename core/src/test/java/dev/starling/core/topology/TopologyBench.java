@@ -66,10 +66,12 @@ final class TopologyBench implements ProtocolEffects {
             SELF,
             1,
             TopologyConfig.DEFAULT.withQuorum(Quorum.ofSize(quorum)),
+            ElectionOptions.DEFAULT,
             HealthConfig.DEFAULT,
             new Connected(),
             kept,
             this::keep,
+            true,
             new SplittableRandom(3),
             this);
     topology.handleDiscoveryStarted(now());
@@ -126,6 +128,13 @@ final class TopologyBench implements ProtocolEffects {
   void join(String node, long birth) {
     connect(node);
     receive(node, state(birth, JoinState.JOINED, 0, null));
+  }
+
+  /** Adds such a member that has started after this node, so that this node stays the elder. */
+  void joinYounger(String node) {
+    connect(node);
+    receive(node, state(YOUNGER, JoinState.LONE, 0, null));
+    receive(node, state(YOUNGER, JoinState.FOUNDED, 0, null));
   }
 
   /** Connects a member that has not sent its state yet. */

@@ -92,7 +92,7 @@ class TopologyManagerTest {
   @Test
   void aSnapshotShowsAnExpiredLeaseEvenIfNothingRan() {
     TopologyBench bench = new TopologyBench(2, KEPT, true);
-    bench.join("b", YOUNGER);
+    bench.joinYounger("b");
     bench.advance(LEASE.plus(LEASE.dividedBy(10)).plusMillis(10));
     VoteMessage.Request claim = last(bench.sent(VoteMessage.Request.class));
     bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), List.of(), 0));
@@ -109,7 +109,7 @@ class TopologyManagerTest {
   @Test
   void aCommanderGivesUpAfterItsMachineWasSuspended() {
     TopologyBench bench = new TopologyBench(2, KEPT, true);
-    bench.join("b", YOUNGER);
+    bench.joinYounger("b");
     bench.advance(LEASE.plus(LEASE.dividedBy(10)).plusMillis(10));
     VoteMessage.Request claim = last(bench.sent(VoteMessage.Request.class));
     bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), List.of(), 0));
@@ -127,7 +127,7 @@ class TopologyManagerTest {
     bench.join("b", ELDER);
     bench.advance(LEASE.multipliedBy(2));
     bench.receive("b", new VoteMessage.Request(1L << 42, 1, ELDER, false, List.of(), 0));
-    assertEquals(new Vote(1L << 42, "b", 1), last(bench.beingKept));
+    assertEquals(new Vote(1L << 42, "b", 1, LEASE.toMillis(), 0, null), last(bench.beingKept));
     assertEquals(List.of(), bench.sent(VoteMessage.Granted.class));
     bench.kept();
     assertEquals(
@@ -154,7 +154,7 @@ class TopologyManagerTest {
   @Test
   void dueActionsDoNotWaitForTheNextPing() {
     TopologyBench bench = new TopologyBench(2, KEPT, true);
-    bench.join("b", YOUNGER);
+    bench.joinYounger("b");
     bench.advance(LEASE.plus(LEASE.dividedBy(10)).minusMillis(1));
     assertEquals(List.of(), bench.sent(VoteMessage.Request.class));
     bench.advance(Duration.ofMillis(1));
@@ -257,7 +257,7 @@ class TopologyManagerTest {
   @Test
   void aTermFarInTheFutureIsIgnoredFromPeersAndFromTheDisk() {
     TopologyBench bench = new TopologyBench(2, new Vote(1L << 62, "a", 1), true);
-    bench.join("b", YOUNGER);
+    bench.joinYounger("b");
     for (long promised : new long[] {1L << 46, (1L << 62) - 1, Long.MAX_VALUE}) {
       bench.receive("b", new VoteMessage.Denied(1, 1, promised));
     }

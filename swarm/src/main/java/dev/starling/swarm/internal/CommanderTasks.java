@@ -206,7 +206,15 @@ public final class CommanderTasks {
 
     synchronized boolean runsElsewhere() {
       CommanderRun current = run;
-      return current != null && !current.isOver() && current.thread() != Thread.currentThread();
+      return current != null && !current.isOver() && !neverReturns(current.thread());
+    }
+
+    /** A task that closes the node or calls {@code System.exit} waits for the handover itself. */
+    private static boolean neverReturns(@Nullable Thread thread) {
+      return Thread.currentThread().equals(thread)
+          || (thread != null
+              && Arrays.stream(thread.getStackTrace())
+                  .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown")));
     }
 
     @Override

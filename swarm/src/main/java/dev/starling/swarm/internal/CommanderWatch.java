@@ -16,10 +16,9 @@ import org.jspecify.annotations.Nullable;
  * own, so that tasks also end while the event loop is blocked. The thread starts with the first
  * task.
  */
-final class CommanderWatch implements AutoCloseable {
+final class CommanderWatch {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final String node;
   private final CommanderTasks tasks;
@@ -77,16 +76,20 @@ final class CommanderWatch implements AutoCloseable {
     }
   }
 
-  /** Ends the tasks, and waits for them for at most 10 s. */
-  @Override
-  public void close() {
+  /** Ends the tasks, and waits for them. Returns whether they have ended in time. */
+  boolean end(long waitNanos) {
     closed = true;
     wake();
+    boolean interrupted = Thread.currentThread().isInterrupted();
     tasks.end();
-    long endNanos = System.nanoTime() + CLOSE_NANOS;
+    if (!interrupted) {
+      // A task that closes the node has just interrupted itself. The handover must still happen.
+      Thread.interrupted();
+    }
+    long endNanos = System.nanoTime() + waitNanos;
     synchronized (this) {
       try {
-        for (long left = CLOSE_NANOS;
+        for (long left = waitNanos;
             left > 0 && tasks.runsElsewhere();
             left = endNanos - System.nanoTime()) {
           TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -96,5 +99,6 @@ final class CommanderWatch implements AutoCloseable {
       }
     }
     tasks.update();
+    return !tasks.runsElsewhere();
   }
 }

@@ -8,6 +8,7 @@ import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologySnapshot;
@@ -122,6 +123,11 @@ final class CoreLoop implements CoreAccess {
   @Override
   public TopologySnapshot topology() {
     return snapshots.topology;
+  }
+
+  /** Returns the readiness after the latest input. */
+  Readiness readiness() {
+    return snapshots.readiness;
   }
 
   long incarnation() {

@@ -1,6 +1,8 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Readiness;
+import dev.starling.core.api.Voters;
 import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.overlay.TacticalOverlay;
 import java.util.HashMap;
@@ -34,8 +36,12 @@ final class CoreMetrics {
   private final long candidates;
   private final long unsettledMembers;
   private final StoreMemory memory;
+  private final Voters voters;
+  private final boolean ready;
 
-  CoreMetrics(SwarmCore core) {
+  CoreMetrics(SwarmCore core, Readiness readiness) {
+    voters = core.topology().voters();
+    ready = readiness.isReady();
     candidates = core.connector().candidates();
     unsettledMembers = core.overlay().unsettledMembers();
     memory = core.overlay().memory();
@@ -65,7 +71,16 @@ final class CoreMetrics {
 
   /** Returns values that rise and fall. */
   Map<String, Long> gauges() {
+    long seats = voters.seats().size();
     return Map.of(
+        "ready",
+        ready ? 1L : 0L,
+        "voters",
+        seats,
+        "voters_present",
+        seats - voters.missing().size(),
+        "voters_wanted",
+        (long) voters.wanted(),
         "candidates",
         candidates,
         "overlay_unsettled_members",

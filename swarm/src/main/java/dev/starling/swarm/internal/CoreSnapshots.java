@@ -8,6 +8,7 @@ import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
@@ -40,6 +41,7 @@ final class CoreSnapshots {
 
   volatile OverlaySnapshot overlay;
   volatile TopologySnapshot topology;
+  volatile Readiness readiness;
   volatile List<NodeHealth> nodes = List.of();
   volatile List<Link> links = List.of();
   volatile Map<Priority, MessageCounts> messageCounts = Map.of();
@@ -57,19 +59,22 @@ final class CoreSnapshots {
     this.core = core;
     this.overlay = core.overlay().snapshot();
     this.topology = core.topology().snapshot(now);
+    this.readiness = core.lifecycle().readiness(now);
     this.incarnation = core.incarnation();
-    this.metrics = new CoreMetrics(core);
+    this.metrics = new CoreMetrics(core, readiness);
     this.allowedNanos = now.nanos() - BURST_NANOS;
   }
 
   /** Updates what readers must see after each input. */
   void updateUrgent(Now now) {
     overlay = core.overlay().snapshot();
-    if (!Objects.equals(commander, core.topology().commander())) {
+    if (!Objects.equals(commander, core.topology().commander())
+        || !topology.voters().equals(core.topology().voters())) {
       // Another node may take command as soon as this one yields.
       commander = core.topology().commander();
       topology = core.topology().snapshot(now);
     }
+    readiness = core.lifecycle().readiness(now);
   }
 
   /** Returns the nanoseconds until the rate allows {@link #update}; 0 or less if it does now. */
@@ -98,7 +103,7 @@ final class CoreSnapshots {
     messageCounts = core.comms().counts();
     topology = core.topology().snapshot(now);
     incarnation = core.incarnation();
-    metrics = new CoreMetrics(core);
+    metrics = new CoreMetrics(core, readiness);
     strategies = core.discovery().strategies();
     List<Problem> latest = core.problems().all();
     if (latest != problems) {

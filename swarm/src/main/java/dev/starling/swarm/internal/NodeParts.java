@@ -9,10 +9,12 @@ import dev.starling.core.message.Message;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.erldist.tls.TlsFiles;
+import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.SwarmException;
@@ -20,7 +22,9 @@ import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.internal.beam.BeamServers;
 import dev.starling.swarm.internal.beam.Requests;
 import dev.starling.swarm.internal.disk.DiskJournal;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,7 @@ final class NodeParts {
   final DiscoveryReports reports;
   final MessageInbox inbox;
   final CommanderWatch commanderWatch;
+  final @Nullable LeaseCalls leases;
 
   /** The API for the program. */
   final SwarmViews views;
@@ -77,6 +82,7 @@ final class NodeParts {
             .build();
     this.executor = new ListenerExecutor(settings.listenerExecutor(), node.name());
     ErlTransport transport = new ErlTransport(node, new TransportOutcomes());
+    this.leases = leaseCalls();
     this.loop =
         new CoreLoop(node.eventLoop(), sink -> core(incarnation, transport, sink), this::emit);
     this.reports = new DiscoveryReports(node, loop);
@@ -109,7 +115,17 @@ final class NodeParts {
         new ConnectionReports(loop, transport, connector, mesh, preferTls, this::emit));
   }
 
+  private @Nullable LeaseCalls leaseCalls() {
+    SwarmSettings.Deployment deployment = settings.deployment();
+    LeaseStore store = deployment.leases();
+    Duration lease =
+        Objects.requireNonNullElse(deployment.lease(), settings.health().suspectAfter());
+    return store == null ? null : new LeaseCalls(store, lease, node.name(), () -> loop);
+  }
+
   private SwarmCore core(long incarnation, ErlTransport transport, EventSink events) {
+    SwarmSettings.Deployment deployment = settings.deployment();
+    boolean discovers = !settings.strategies().isEmpty() || !settings.namedStrategies().isEmpty();
     CoreConfig config =
         new CoreConfig(
             node.name(),
@@ -121,7 +137,9 @@ final class NodeParts {
             memory.applyTo(settings.comms()),
             settings.topology(),
             settings.mesh() == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
-            settings.rights());
+            settings.rights(),
+            new ElectionOptions(deployment.lease(), deployment.joinOnly(), discovers, leases),
+            deployment.swarmName());
     StateJournal.Image kept = disk == null ? StateJournal.Image.EMPTY : disk.recoveredState();
     return new SwarmCore(
         config, incarnation, kept, disk, new SplittableRandom(), transport, events);

@@ -70,6 +70,9 @@ final class SessionCodec {
     hello.seen().ifPresent(seen -> out.put("seen", seen));
     out.put("release", hello.release());
     out.put("features", hello.features());
+    if (!hello.swarm().isEmpty()) {
+      out.put("swarm", hello.swarm());
+    }
     out.put("versions", ListTerm.of(IntegerTerm.of(MessageCodec.VERSION)));
   }
 
@@ -95,7 +98,8 @@ final class SessionCodec {
     }
     OptionalLong seen =
         in.get("seen") == null ? OptionalLong.empty() : OptionalLong.of(in.integer("seen"));
-    return new Hello(in.integer("incarnation"), seen, in.text("release"), features);
+    String swarm = in.get("swarm") == null ? "" : in.text("swarm");
+    return new Hello(in.integer("incarnation"), seen, in.text("release"), features, swarm);
   }
 
   private static List<Term> bounded(String key, ListTerm list) throws FieldException {

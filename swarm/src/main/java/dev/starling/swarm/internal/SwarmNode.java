@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
@@ -12,6 +13,7 @@ import dev.starling.erldist.connection.NettyDefaults;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.Beam;
 import dev.starling.swarm.Comms;
+import dev.starling.swarm.Handover;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Overlay;
@@ -52,6 +54,8 @@ public final class SwarmNode implements Swarm {
   private final BeamView beam;
   private final ExposedFunctions functions;
   private final DiscoveryRunner discovery = new DiscoveryRunner();
+  private final Departure departure;
+  private final Thread shutdownHook;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
@@ -74,7 +78,8 @@ public final class SwarmNode implements Swarm {
     try {
       swarm.open(strategies);
     } catch (RuntimeException | Error e) {
-      swarm.close();
+      swarm.refuseCalls();
+      swarm.stop();
       throw e;
     }
     return swarm;
@@ -93,6 +98,11 @@ public final class SwarmNode implements Swarm {
     this.views = parts.views;
     this.beam = parts.beam();
     this.functions = new ExposedFunctions(parts.node, parts.permissions, parts.executor);
+    this.departure =
+        new Departure(loop, parts.commanderWatch, settings.deployment().leaveTimeout());
+    // It does not close the node, since other hooks of the program may still use it.
+    this.shutdownHook =
+        new Thread(() -> departure.handOver(() -> {}), "starling-shutdown-" + parts.node.name());
   }
 
   private void open(List<DiscoveryStrategy> strategies) {
@@ -121,6 +131,17 @@ public final class SwarmNode implements Swarm {
     }
     discovery.start(strategies, ErlNodeFactory.place(settings, parts.node), parts.reports);
     loop.input((core, now) -> core.topology().handleDiscoveryStarted(now));
+    if (settings.deployment().handOverOnShutdown()) {
+      changeHook(Runtime.getRuntime()::addShutdownHook);
+    }
+  }
+
+  private void changeHook(Consumer<Thread> change) {
+    try {
+      change.accept(shutdownHook);
+    } catch (IllegalStateException e) {
+      // The JVM is already shutting down.
+    }
   }
 
   private void changeRights(Rights rights) {
@@ -260,28 +281,43 @@ public final class SwarmNode implements Swarm {
   }
 
   @Override
+  public Readiness readiness() {
+    return loop.readiness();
+  }
+
+  @Override
+  public Handover leave() {
+    close();
+    return departure.result();
+  }
+
+  @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
     // Frameworks often close from an interrupted thread. That must not cut short the waiting.
     boolean interrupted = Thread.interrupted();
+    Handover handover = new Handover(List.of("anything, because closing the node has failed"));
     try {
-      leaveAndStop();
+      handover = departure.handOver(this::refuseCalls);
+      stop();
     } finally {
+      departure.handleLeft(handover);
+      changeHook(Runtime.getRuntime()::removeShutdownHook);
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
     }
   }
 
-  private void leaveAndStop() {
-    // First, so that no other node takes over while a task still runs here.
-    parts.commanderWatch.close();
-    discovery.close();
+  private void refuseCalls() {
     views.calls.refuseNew();
     parts.beamViews.calls.refuseNew();
-    LastWrites.await(loop);
+  }
+
+  private void stop() {
+    discovery.close();
     if (parts.disk != null) {
       parts.disk.drain();
     }
@@ -292,8 +328,11 @@ public final class SwarmNode implements Swarm {
           parts.beamViews.calls.end();
         });
     loop.flushInputs();
-    LastWrites.awaitFarewell(loop);
+    departure.awaitFarewell();
     parts.node.close();
+    if (parts.leases != null) {
+      parts.leases.close();
+    }
     views.calls.end();
     parts.beamViews.calls.end();
     if (parts.disk != null) {

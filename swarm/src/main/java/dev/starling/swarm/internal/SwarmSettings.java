@@ -7,10 +7,12 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Fsync;
+import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -40,7 +42,8 @@ public record SwarmSettings(
     @Nullable Path dataDirectory,
     Fsync fsync,
     @Nullable Executor listenerExecutor,
-    long bufferBytes) {
+    long bufferBytes,
+    Deployment deployment) {
 
   /** Omits all values, because some are secret. */
   @Override
@@ -53,4 +56,13 @@ public record SwarmSettings(
 
   /** A discovery strategy, given by name. */
   public record NamedStrategy(String name, Map<String, String> options) {}
+
+  /** How the node joins and leaves. The swarm name is empty if there is none. */
+  public record Deployment(
+      String swarmName,
+      @Nullable Duration lease,
+      @Nullable LeaseStore leases,
+      boolean joinOnly,
+      Duration leaveTimeout,
+      boolean handOverOnShutdown) {}
 }

@@ -6,10 +6,11 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.JoinState;
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
-import dev.starling.erldist.term.Atom;
+import dev.starling.core.message.VoteRule;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
@@ -19,6 +20,7 @@ import dev.starling.swarm.internal.FieldReader.FieldException;
 import dev.starling.swarm.internal.MessageType.Lane;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The format of election messages, which {@code docs/protocols/topology.md} describes. */
@@ -52,6 +54,11 @@ final class TopologyCodec {
                 out.put("won", request.won());
                 out.put("seats", request.seats());
                 out.put("admitted", request.admitted());
+                putUnlessZero(out, "lease", request.leaseMillis());
+                VotersCodec.put(out, request.voters());
+                if (request.verdict() != VoteMessage.Verdict.NONE) {
+                  out.put("verdict", request.verdict());
+                }
               },
               in -> {
                 List<String> seats = names(in, "seats", Quorum.MAX_SEATS);
@@ -61,7 +68,12 @@ final class TopologyCodec {
                     number(in, "birth", 1),
                     in.bool("won"),
                     seats,
-                    admitted(in, seats));
+                    admitted(in, seats),
+                    zeroIfAbsent(in, "lease"),
+                    VotersCodec.get(in),
+                    Objects.requireNonNullElse(
+                        known(VoteMessage.Verdict.class, in.get("verdict")),
+                        VoteMessage.Verdict.NONE));
               }),
           MessageType.of(
               VoteMessage.Granted.class,
@@ -72,11 +84,18 @@ final class TopologyCodec {
                 out.put("seq", granted.number());
                 out.put("seats", granted.seats());
                 out.put("admitted", granted.admitted());
+                putUnlessZero(out, "lease", granted.leaseMillis());
+                putUnlessZero(out, "voter", granted.voter());
               },
               in -> {
                 List<String> seats = names(in, "seats", Quorum.MAX_SEATS);
                 return new VoteMessage.Granted(
-                    number(in, "term", 0), in.integer("seq"), seats, admitted(in, seats));
+                    number(in, "term", 0),
+                    in.integer("seq"),
+                    seats,
+                    admitted(in, seats),
+                    zeroIfAbsent(in, "lease"),
+                    zeroIfAbsent(in, "voter"));
               }),
           MessageType.of(
               VoteMessage.Denied.class,
@@ -86,10 +105,23 @@ final class TopologyCodec {
                 out.put("term", denied.term());
                 out.put("seq", denied.number());
                 out.put("promised", denied.promised());
+                VoteRule rule = denied.rule();
+                if (rule != null) {
+                  out.put("rule", rule);
+                }
               },
               in ->
                   new VoteMessage.Denied(
-                      number(in, "term", 0), in.integer("seq"), number(in, "promised", 0))),
+                      number(in, "term", 0),
+                      in.integer("seq"),
+                      number(in, "promised", 0),
+                      known(VoteRule.class, in.get("rule")))),
+          MessageType.of(
+              VoteMessage.Resize.class,
+              "topology_resize",
+              Lane.STATE,
+              (resize, out) -> out.put("wanted", resize.wanted()),
+              in -> new VoteMessage.Resize(count("wanted", in.get("wanted")))),
           MessageType.of(
               VoteMessage.TermReleased.class,
               "topology_release",
@@ -149,6 +181,16 @@ final class TopologyCodec {
               IntegerTerm.of(commander.token().term())));
     }
     out.put("path", state.path());
+    Profile profile = state.profile();
+    if (profile != null) {
+      out.put("mode", profile.mode());
+      out.put("number", profile.number());
+      putUnlessZero(out, "voter", profile.voter());
+      out.put("lease", profile.leaseMillis());
+      out.put("durable", profile.durable());
+      out.put("stage", profile.stage());
+      VotersCodec.put(out, profile.voters());
+    }
   }
 
   private static void encodeRoles(TopologyMessage.Roles assigned, FieldWriter out) {
@@ -195,7 +237,33 @@ final class TopologyCodec {
         constant(VoteMemory.class, "memory", in.get("memory")),
         token,
         commander,
-        names(in, "path", MAX_PATH));
+        names(in, "path", MAX_PATH),
+        in.get("mode") == null ? null : profile(in));
+  }
+
+  private static Profile profile(FieldReader in) throws FieldException {
+    return new Profile(
+        constant(Profile.Mode.class, "mode", in.get("mode")),
+        count("number", in.get("number")),
+        zeroIfAbsent(in, "voter"),
+        number(in, "lease", 0),
+        in.bool("durable"),
+        constant(Profile.Stage.class, "stage", in.get("stage")),
+        VotersCodec.get(in));
+  }
+
+  private static void putUnlessZero(FieldWriter out, String key, long value) {
+    if (value != 0) {
+      out.put(key, value);
+    }
+  }
+
+  private static long zeroIfAbsent(FieldReader in, String key) throws FieldException {
+    return in.get(key) == null ? 0 : number(in, key, 0);
+  }
+
+  static int count(String key, @Nullable Term term) throws FieldException {
+    return (int) Math.min(Integer.MAX_VALUE, number(key, term, 0));
   }
 
   private static TopologyMessage.Roles roles(FieldReader in) throws FieldException {
@@ -236,14 +304,21 @@ final class TopologyCodec {
 
   static <E extends Enum<E>> E constant(Class<E> type, String key, @Nullable Term term)
       throws FieldException {
-    if (term instanceof Atom atom) {
-      for (E constant : type.getEnumConstants()) {
-        if (FieldWriter.atom(constant).equals(atom)) {
-          return constant;
-        }
+    E constant = known(type, term);
+    if (constant == null) {
+      throw new FieldException(key + " is none of " + List.of(type.getEnumConstants()));
+    }
+    return constant;
+  }
+
+  /** Returns null if the field is absent, or names a constant of a later release. */
+  private static <E extends Enum<E>> @Nullable E known(Class<E> type, @Nullable Term term) {
+    for (E constant : term == null ? List.<E>of() : List.of(type.getEnumConstants())) {
+      if (FieldWriter.atom(constant).equals(term)) {
+        return constant;
       }
     }
-    throw new FieldException(key + " is none of " + List.of(type.getEnumConstants()));
+    return null;
   }
 
   private static List<String> names(FieldReader in, String key, int max) throws FieldException {

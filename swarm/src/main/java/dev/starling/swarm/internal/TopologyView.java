@@ -1,10 +1,13 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyNode;
+import dev.starling.core.api.Voters;
+import dev.starling.core.port.Now;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.StaleTokenException;
 import dev.starling.swarm.Subscription;
@@ -78,8 +81,51 @@ public final class TopologyView implements Topology {
   }
 
   @Override
+  public Voters voters() {
+    return loop.topology().voters();
+  }
+
+  @Override
+  public CompletionStage<Void> setVoters(int voters) {
+    return change(
+        (core, now, outcome) -> core.topology().voterAdmin(now).resize(now, voters, outcome));
+  }
+
+  @Override
+  public CompletionStage<Void> resetVoters() {
+    return change(
+        (core, now, outcome) -> {
+          core.topology().voterAdmin(now).reset(now);
+          outcome.accept(null);
+        });
+  }
+
+  @Override
   public CompletionStage<Void> promote(String node, Role role) {
+    return change(
+        (core, now, outcome) -> {
+          core.topology().promote(now, node, role);
+          outcome.accept(null);
+        });
+  }
+
+  /** An input that reports null, or why it has failed. */
+  private interface Change {
+    void apply(SwarmCore core, Now now, Consumer<@Nullable String> outcome);
+  }
+
+  private CompletionStage<Void> change(Change change) {
     CompletableFuture<Void> done = calls.open();
+    Consumer<@Nullable String> outcome =
+        why ->
+            loop.afterInput(
+                () -> {
+                  if (why == null) {
+                    done.complete(null);
+                  } else {
+                    done.completeExceptionally(new IllegalStateException(why));
+                  }
+                });
     boolean accepted =
         loop.input(
             (core, now) -> {
@@ -87,8 +133,7 @@ public final class TopologyView implements Topology {
                 return;
               }
               try {
-                core.topology().promote(now, node, role);
-                loop.afterInput(() -> done.complete(null));
+                change.apply(core, now, outcome);
               } catch (Throwable e) {
                 done.completeExceptionally(e);
               }

@@ -337,7 +337,10 @@ public final class HealthChecker implements Observer {
       case LEFT ->
           check(
               input.message() instanceof SessionMessage.Leave
-                  || (self.core().view().isActive() && world.hasLeft(node)),
+                  || ((self.core().view().isActive()
+                          || input.kind() == CoreInput.Kind.DISCONNECTED
+                          || input.kind() == CoreInput.Kind.CONNECTED)
+                      && world.hasLeft(node)),
               "%s did not leave",
               node);
     }

@@ -63,7 +63,8 @@ public final class TopologyScenario {
           case 2 -> Quorum.majorityOf(nodes);
           default -> Quorum.ofSize(nodes / 2 + 1);
         };
-    boolean persistentVotes = random.nextBoolean();
+    // Voters that lose their memory together need an operator; DeploymentScenario has one.
+    boolean persistentVotes = random.nextBoolean() || quorum.seats() > 0;
     checker = new CommanderChecker(quorum, quorum.size() > 1, persistentVotes);
     world =
         new World(
@@ -325,7 +326,11 @@ public final class TopologyScenario {
         (core, now) -> {
           if (core.topology().snapshot(now).nodes(now.nanos()).stream()
               .anyMatch(known -> known.node().equals(node) && known.birth().isPresent())) {
-            core.topology().promote(now, node, role);
+            try {
+              core.topology().promote(now, node, role);
+            } catch (IllegalStateException e) {
+              world.trace().log(world.nowNanos(), "--- refused: " + e.getMessage());
+            }
           }
         });
   }

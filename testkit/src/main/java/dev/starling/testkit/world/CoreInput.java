@@ -34,10 +34,12 @@ public record CoreInput(
     CALL,
     KEPT,
     NOT_KEPT,
+    HANDOVER,
     LEAVE
   }
 
   public static final CoreInput TIMER = new CoreInput(Kind.TIMER, null, 0, null, null);
+  public static final CoreInput HANDOVER = new CoreInput(Kind.HANDOVER, null, 0, null, null);
   public static final CoreInput LEAVE = new CoreInput(Kind.LEAVE, null, 0, null, null);
 
   public static CoreInput of(Kind kind, String about) {

@@ -71,7 +71,8 @@ public enum ElectionBug {
           state.memory(),
           state.token(),
           state.commander(),
-          state.path());
+          state.path(),
+          state.profile());
     }
     return message;
   }

@@ -15,6 +15,7 @@ public final class EventQueue {
   private final Queue<Long> times = new PriorityQueue<>();
   private final Map<Long, Queue<Runnable>> actions = new HashMap<>();
   private long nowNanos;
+  private boolean running;
 
   /** Returns the virtual time in nanoseconds, starting at 0. */
   public long nowNanos() {
@@ -36,7 +37,21 @@ public final class EventQueue {
     at(nowNanos + nanos, action);
   }
 
+  /** Returns whether the caller is one of the scheduled actions. */
+  public boolean isRunning() {
+    return running;
+  }
+
   public void runUntil(long nanos) {
+    running = true;
+    try {
+      runDue(nanos);
+    } finally {
+      running = false;
+    }
+  }
+
+  private void runDue(long nanos) {
     for (Long time = times.peek(); time != null && time <= nanos; time = times.peek()) {
       Queue<Runnable> due = Objects.requireNonNull(actions.get(time));
       Runnable next = due.remove();

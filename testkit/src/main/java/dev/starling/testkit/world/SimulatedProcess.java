@@ -109,7 +109,9 @@ public final class SimulatedProcess implements Transport {
                 world.commsConfig(),
                 world.topologyConfig(host),
                 world.viewConfig(node),
-                world.rights()),
+                world.rights(),
+                world.electionOptions(this),
+                world.swarmName()),
             incarnation,
             kept,
             journal,
@@ -179,6 +181,11 @@ public final class SimulatedProcess implements Transport {
 
   public boolean isDead() {
     return dead;
+  }
+
+  /** Returns whether the caller runs within an input of this process. */
+  public boolean isHandling() {
+    return handling;
   }
 
   public boolean isPaused() {

@@ -5,11 +5,13 @@ import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.message.Vote;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.journal.JournalException;
 import java.time.Duration;
@@ -61,6 +63,11 @@ public final class World {
   private ElectionBug electionBug = ElectionBug.NONE;
   private Collection<String> staticHosts = processes.keySet();
   private HealthConfig health = HealthConfig.DEFAULT;
+  private @Nullable Duration lease;
+  private @Nullable LeaseServer leases;
+  private boolean joinOnly;
+  private String swarmName = "";
+  private TopologyConfig topology;
   private long creations;
   private long interruptions;
   private long skippedMillis;
@@ -68,6 +75,7 @@ public final class World {
   /** Creates a world without nodes. */
   public World(WorldSettings settings) {
     this.settings = settings;
+    this.topology = settings.topology();
     this.random = new SplittableRandom(settings.seed());
     this.trace = new Trace(settings.printed());
     this.disks = new Disks(this, settings, random);
@@ -115,12 +123,46 @@ public final class World {
   }
 
   TopologyConfig topologyConfig(String node) {
-    return settings.topology().withRole(roles.getOrDefault(node, Role.AUTO));
+    return topology.withRole(roles.getOrDefault(node, Role.AUTO));
   }
 
   /** Sets the role with which the node starts from its next start on. */
   public void setRole(String node, Role role) {
     roles.put(node, role);
+  }
+
+  ElectionOptions electionOptions(SimulatedProcess process) {
+    return new ElectionOptions(
+        lease, joinOnly, true, leases == null ? null : leases.portOf(process));
+  }
+
+  /** Sets the lease of processes that start from now on. */
+  public void setLease(Duration length) {
+    lease = length;
+  }
+
+  /** Sets where processes that start from now on keep the commander's lease; null for voters. */
+  public void setLeases(@Nullable LeaseServer server) {
+    leases = server;
+  }
+
+  /** Sets whether processes that start from now on refuse to found a swarm. */
+  public void setJoinOnly(boolean only) {
+    joinOnly = only;
+  }
+
+  /** Sets the quorum of processes that start from now on. */
+  public void setQuorum(Quorum quorum) {
+    topology = topology.withQuorum(quorum);
+  }
+
+  String swarmName() {
+    return swarmName;
+  }
+
+  /** Sets the swarm name of processes that start from now on; empty for none. */
+  public void setSwarmName(String name) {
+    swarmName = name;
   }
 
   ViewConfig viewConfig(String node) {

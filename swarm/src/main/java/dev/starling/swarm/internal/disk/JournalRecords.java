@@ -18,7 +18,6 @@ import dev.starling.erldist.codec.TermEncoder;
 import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;
 import dev.starling.erldist.term.Atom;
-import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Queue;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +55,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JournalRecords {
   private static final Atom LIFE = Atom.of("life");
-  private static final Atom PROMISE = Atom.of("promise");
-  private static final Atom ALIVE = Atom.of("alive");
   private static final Atom CHANGES = Atom.of("changes");
   private static final Atom PART = Atom.of("part");
   private static final Atom RANGE = Atom.of("range");
@@ -81,7 +79,7 @@ public final class JournalRecords {
     if (entry instanceof StateJournal.IncarnationChanged started) {
       return List.of(incarnation(started.incarnation()));
     } else if (entry instanceof StateJournal.Voted promised) {
-      return List.of(promise(promised.vote()));
+      return promise(promised.vote());
     } else if (entry instanceof StateJournal.Superseded) {
       throw new IllegalArgumentException("superseded state is not part of the journal");
     }
@@ -98,14 +96,8 @@ public final class JournalRecords {
     return all;
   }
 
-  private byte[] promise(Vote promise) {
-    return bytes(
-        TupleTerm.of(
-            PROMISE,
-            TupleTerm.of(
-                IntegerTerm.of(promise.term()),
-                BinaryTerm.utf8(promise.node()),
-                IntegerTerm.of(promise.incarnation()))));
+  private List<byte[]> promise(Vote promise) {
+    return VoteRecords.encode(promise).stream().map(this::bytes).toList();
   }
 
   private byte[] incarnation(long incarnation) {
@@ -117,7 +109,9 @@ public final class JournalRecords {
     return () ->
         new Iterator<>() {
           private final Iterator<byte[]> first =
-              List.of(incarnation(image.incarnation()), promise(image.vote())).iterator();
+              Stream.concat(
+                      Stream.of(incarnation(image.incarnation())), promise(image.vote()).stream())
+                  .iterator();
           private final Queue<OverlayMessage.Range> pieces = new ArrayDeque<>();
           private int from;
           private boolean ended;
@@ -332,20 +326,10 @@ public final class JournalRecords {
           && incarnation.isLong()) {
         parts.clear();
         image = image.with(new StateJournal.IncarnationChanged(incarnation.small()));
-      } else if (tuple.get(0).equals(PROMISE)
-          && content instanceof TupleTerm promise
-          && promise.arity() == 3
-          && promise.get(0) instanceof IntegerTerm number
-          && number.isLong()
-          && promise.get(1) instanceof BinaryTerm node
-          && promise.get(2) instanceof IntegerTerm incarnation
-          && incarnation.isLong()) {
+      } else if (VoteRecords.reads(tuple.get(0))) {
         image =
             image.with(
-                new StateJournal.Voted(new Vote(number.small(), node.utf8(), incarnation.small())));
-      } else if (tuple.get(0).equals(ALIVE)) {
-        // Ignored: earlier releases stored when the node last ran, to discard old data.
-        return;
+                new StateJournal.Voted(VoteRecords.apply(image.vote(), tuple.get(0), content)));
       } else if (tuple.get(0).equals(PART) && content instanceof ListTerm envelopes) {
         addParts(envelopes);
       } else if (tuple.get(0).equals(CHANGES) && content instanceof ListTerm envelopes) {

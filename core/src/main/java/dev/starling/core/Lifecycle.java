@@ -1,0 +1,203 @@
+package dev.starling.core;
+
+import dev.starling.core.Sessions.Session;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
+import dev.starling.core.api.Right;
+import dev.starling.core.message.Profile.Stage;
+import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.ElectionOptions;
+import dev.starling.core.topology.TopologyManager;
+import dev.starling.core.topology.Unfinished;
+import dev.starling.core.view.Protocols;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The start and the end of a process as an orchestrator sees them: when it is ready, and when it
+ * has handed over what it had. See {@code docs/protocols/lifecycle.md}.
+ *
+ * <p>A node leaves in this order: {@link #handleLeaving}; once {@link #mayEndTasks}, it ends its
+ * tasks and calls {@link #handleTasksEnded}; after its last write, {@link #handleLastWrite}; once
+ * {@link #isHandoverOver} or at its deadline, {@link #finish}. Each step may be repeated.
+ */
+public final class Lifecycle {
+  private final Sessions sessions;
+  private final SessionManager manager;
+  private final TacticalOverlay overlay;
+  private final TopologyManager topology;
+  private final Problems problems;
+  private final ElectionOptions options;
+  private final boolean durable;
+
+  /** Whether this node has the data of a member that serves, or has found that none exists. */
+  private boolean hasData;
+
+  /** Whether it started a swarm by itself, and has now met an older node whose data it lacks. */
+  private boolean awaitsElder;
+
+  /** Whether nothing about the data can make this node unready any more. */
+  private boolean joined;
+
+  private boolean leaving;
+  private @Nullable String reportedProblem;
+  private @Nullable String reportedDifference;
+
+  Lifecycle(
+      Sessions sessions,
+      SessionManager manager,
+      Protocols protocols,
+      Problems problems,
+      ElectionOptions options,
+      boolean durable) {
+    this.sessions = sessions;
+    this.manager = manager;
+    this.overlay = protocols.overlay();
+    this.topology = protocols.topology();
+    this.problems = problems;
+    this.options = options;
+    this.durable = durable;
+  }
+
+  /** Called after each input. */
+  void update(Now now) {
+    if (!joined) {
+      updateData(now);
+    }
+    String subject = options.leases() == null ? "majority" : "lease-store";
+    reportedProblem = report(now, subject, reportedProblem, topology.problem());
+    reportedDifference = report(now, "settings", reportedDifference, topology.difference());
+  }
+
+  private @Nullable String report(
+      Now now, String subject, @Nullable String before, @Nullable String text) {
+    if (text == null && before != null) {
+      problems.solved(Problem.Kind.QUORUM, subject);
+    } else if (text != null && !text.equals(before)) {
+      problems.report(now.epochMillis(), Problem.Kind.QUORUM, subject, text);
+    }
+    return text;
+  }
+
+  private void updateData(Now now) {
+    boolean anyMember = false;
+    boolean hasAll = true;
+    boolean hasSource = false;
+    awaitsElder = false;
+    for (Session session : sessions.all()) {
+      if (passesDataOn(session)) {
+        String node = session.node();
+        Stage stage = topology.stageOf(node);
+        boolean has = overlay.hasDataOf(node);
+        boolean source = has && stage != null && stage != Stage.JOINING;
+        anyMember = true;
+        hasAll &= has;
+        hasSource |= source;
+        joined |= source && topology.isElder(node);
+        // Without discovery, the program has just connected to this member to get its data.
+        awaitsElder |= !has && (stage == null ? !options.discovers() : topology.isElder(node));
+      }
+    }
+    boolean mayStartEmpty = !options.joinOnly() || topology.unready(now) == null;
+    if (!hasData && (hasSource || (hasAll && mayStartEmpty && topology.hasSearched()))) {
+      hasData = true;
+      topology.enter(now, Stage.SERVING);
+    }
+    joined |= hasData && anyMember && hasAll;
+  }
+
+  private static boolean passesDataOn(Session session) {
+    return session.sharesOverlay && session.rights.contains(Right.WRITE);
+  }
+
+  /** Returns whether an orchestrator may stop another node because this one runs. */
+  public Readiness readiness(Now now) {
+    if (leaving) {
+      return new Readiness(List.of("this node is leaving the swarm"));
+    }
+    if (manager.isRefusedTwin()) {
+      return new Readiness(List.of(manager.twins().refusal()));
+    }
+    String vote = topology.unready(now);
+    boolean lacksData = !joined && (!hasData || awaitsElder);
+    if (vote == null && !lacksData) {
+      return Readiness.READY;
+    }
+    List<String> waitingFor = new ArrayList<>();
+    if (vote != null) {
+      waitingFor.add(vote);
+    }
+    if (lacksData) {
+      waitingFor.add(
+          overlay.hasMembers()
+              ? "this node does not have the shared data of the other nodes yet"
+              : "this node is still looking for other nodes, which may have shared data");
+    }
+    return new Readiness(waitingFor);
+  }
+
+  /** This node begins to leave. It is not ready any more, and others prepare to take over. */
+  public void handleLeaving(Now now) {
+    leaving = true;
+    topology.enter(now, Stage.LEAVING);
+  }
+
+  /** Returns whether another node could command at once, or none will. */
+  public boolean mayEndTasks() {
+    return !topology.preparesSuccessor();
+  }
+
+  /** The tasks of the commander have ended, so another node may command. */
+  public void handleTasksEnded(Now now) {
+    topology.resign(now);
+  }
+
+  /** The program has written for the last time. */
+  public void handleLastWrite(Now now) {
+    overlay.markForHandover(now);
+  }
+
+  /** Returns whether everything is handed over that can be. */
+  public boolean isHandoverOver() {
+    return unfinished().stream().noneMatch(Unfinished::worthWaiting);
+  }
+
+  /** Ends the handover, and returns what it has missed, each in one line. */
+  public List<String> finish(Now now) {
+    List<String> missed = unfinished().stream().map(Unfinished::text).toList();
+    topology.enter(now, Stage.GONE);
+    return missed;
+  }
+
+  private List<Unfinished> unfinished() {
+    return Stream.of(unfinishedData(), topology.unfinished()).filter(Objects::nonNull).toList();
+  }
+
+  /** One member that stays is enough, since the members exchange their data. */
+  private @Nullable Unfinished unfinishedData() {
+    boolean hasHeir = !durable && topology.isAnyoneAway();
+    for (Session session : sessions.all()) {
+      Stage stage = topology.stageOf(session.node());
+      if (passesDataOn(session) && stage != Stage.LEAVING && stage != Stage.GONE) {
+        if (overlay.isDataHeldBy(session.node())) {
+          return null;
+        }
+        hasHeir = true;
+      }
+    }
+    if (hasHeir
+        && manager.ownRights().contains(Right.WRITE)
+        && !overlay.staged().vector().equals(VersionVector.EMPTY)) {
+      return new Unfinished(
+          "the shared data, because no node that stays has confirmed all of it", true);
+    }
+    return overlay.areOwnWritesReceived() || (!overlay.hasMembers() && !manager.isJoining())
+        ? null
+        : new Unfinished("its last writes, because no other node has confirmed them", true);
+  }
+}

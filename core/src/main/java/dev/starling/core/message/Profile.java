@@ -1,0 +1,67 @@
+package dev.starling.core.message;
+
+import dev.starling.core.api.Quorum;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a node takes part in elections and deployments. Nodes of the first release send none.
+ *
+ * @param number the number of {@link Mode#SEATS} or {@link Mode#OPEN}; otherwise 1
+ * @param voter see {@link Vote#voter}
+ * @param leaseMillis the longer of its own lease and the one that it last granted
+ * @param durable whether it has a data directory, and so can return to its seat
+ * @param voters the newest set that it knows; null if it has heard of none
+ */
+public record Profile(
+    Mode mode,
+    int number,
+    long voter,
+    long leaseMillis,
+    boolean durable,
+    Stage stage,
+    @Nullable VoterSet voters) {
+  /** How a node is configured to choose the commander. */
+  public enum Mode {
+    /** The oldest node commands, without a vote. */
+    SENIORITY,
+    /** A fixed number of votes among all members. */
+    OPEN,
+    /** A majority of a {@link VoterSet}. */
+    SEATS,
+    /** The holder of a lease in a store. */
+    STORE
+  }
+
+  /** How far a process is. The stage only rises. */
+  public enum Stage {
+    /** It does not have the data of the swarm yet. */
+    JOINING,
+    SERVING,
+    /** It hands over what it has. */
+    LEAVING,
+    /** It has finished the handover. The end of its connection means that it has left. */
+    GONE
+  }
+
+  public boolean isLeaving() {
+    return stage.compareTo(Stage.LEAVING) >= 0;
+  }
+
+  /** Returns the setting as an operator would name it. */
+  public String setting() {
+    return switch (mode) {
+      case SENIORITY -> "no quorum";
+      case OPEN -> "quorum-size " + number;
+      case SEATS -> number + " voters";
+      case STORE -> "a lease store";
+    };
+  }
+
+  void check(MessageCheck check) {
+    check.range("number", number, 1, mode == Mode.OPEN ? Integer.MAX_VALUE : Quorum.MAX_SEATS);
+    check.lease(leaseMillis);
+    if (voters != null) {
+      voters.check(check);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.message.Profile;
+import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoteMessage.Verdict;
+import dev.starling.core.message.VoterSet;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work of a commander that was elected by vote: it renews its leases, changes the voters as
+ * {@link SeatPlan} proposes, and tells each member when that is finished.
+ *
+ * <p>Before each change it sends a request, and waits for the answers of two majorities. That of
+ * the present set shows that the set is stored in this term, so that no candidate with an older one
+ * can win any more. That of the next set shows that the change does not cost the quorum.
+ */
+final class Command {
+  /**
+   * What a connected member was told last.
+   *
+   * @param sinceNanos when it was first asked for its vote
+   */
+  private record Told(long number, Verdict verdict, long sinceNanos) {}
+
+  final Candidacy own;
+  private final Electorate electorate;
+  private final CandidateOrder order;
+  private final ProtocolEffects effects;
+  private final Map<String, Told> told = new HashMap<>();
+  private VoteMessage.Request request;
+  private long nextRenewNanos;
+
+  /** Number of the first request with the present set. */
+  private long setNumber;
+
+  /** The next set, and the number of the request whose answers allow it. */
+  private @Nullable VoterSet planned;
+
+  private long planNumber;
+  private int wanted;
+  private boolean settled;
+  private boolean anyoneStays = true;
+
+  /** Begins a term that this node has won, with a set that has this term. */
+  Command(
+      Now now,
+      Candidacy own,
+      Electorate electorate,
+      CandidateOrder order,
+      ProtocolEffects effects) {
+    this.own = own;
+    this.electorate = electorate;
+    this.order = order;
+    this.effects = effects;
+    this.request = own.request(now, true);
+    this.setNumber = request.number();
+    this.nextRenewNanos = now.nanos() + electorate.renewNanos;
+  }
+
+  /** An operator asks for another number of voters. */
+  void resize(int seats) {
+    wanted = seats;
+  }
+
+  /** A member has a new connection, and has missed what it was told. */
+  void handleReconnected(String node) {
+    told.remove(node);
+  }
+
+  /** Returns whether a majority has the present set, and no change is planned. */
+  boolean isSettled() {
+    return settled;
+  }
+
+  /** Returns whether a member stays that has a seat or could get one. */
+  boolean doesAnyoneStay() {
+    return anyoneStays;
+  }
+
+  /** Returns whether a member has the present set, so that it can win the next term. */
+  boolean isPrepared(PeerState peer) {
+    return settled && own.hasAnswered(peer, setNumber);
+  }
+
+  void advance(Now now) {
+    if (now.nanos() - nextRenewNanos >= 0) {
+      renew(now);
+      electorate.voter.store(now);
+    }
+    settled = electorate.voters() == null;
+    VoterSet voters = electorate.voters();
+    while (voters != null && changeVoters(now, voters)) {
+      voters = electorate.voters();
+    }
+    told.keySet().removeIf(node -> electorate.peers.get(node) == null);
+    for (PeerState peer : electorate.peers.all()) {
+      if (peer.connected) {
+        tell(now, peer);
+      }
+    }
+  }
+
+  private long renew(Now now) {
+    request = own.request(now, true);
+    nextRenewNanos = now.nanos() + electorate.renewNanos;
+    return request.number();
+  }
+
+  /** Returns whether it has replaced the set. */
+  private boolean changeVoters(Now now, VoterSet voters) {
+    SeatPlan plan = new SeatPlan(voters, self(), others(now));
+    anyoneStays = plan.doesAnyoneStay();
+    VoterSet next = plan.next(wanted == 0 ? voters.wanted() : wanted);
+    if (next != null && next.isDissolved() && !electorate.hasResigned()) {
+      next = null;
+    }
+    if (next != null && !next.equals(planned)) {
+      planNumber = renew(now);
+    }
+    planned = next;
+    if (!electorate.voter.isStored() || !own.isAnsweredByMajority(voters, setNumber)) {
+      return false;
+    }
+    settled = next == null;
+    if (next == null || !isConfirmed(voters, next)) {
+      return false;
+    }
+    electorate.voter.adopt(now, next);
+    wanted = next.wanted() == voters.wanted() ? wanted : 0;
+    setNumber = next.isDissolved() ? setNumber : renew(now);
+    return true;
+  }
+
+  private boolean isConfirmed(VoterSet voters, VoterSet next) {
+    return own.isAnsweredByMajority(voters, planNumber)
+        && (next.isDissolved() || own.isAnsweredByMajority(next, planNumber))
+        && next.seats().stream()
+            .allMatch(seat -> voters.hasSeat(seat.voter()) || own.hasAnswered(seat, planNumber));
+  }
+
+  private SeatPlan.Member self() {
+    return new SeatPlan.Member(electorate.ownSeat(), electorate.profile(), true, true, false);
+  }
+
+  private List<SeatPlan.Member> others(Now now) {
+    List<PeerState> reachable = electorate.peers.reachable();
+    reachable.sort(Comparator.comparing(order::rank));
+    List<SeatPlan.Member> others = new ArrayList<>();
+    for (PeerState peer : reachable) {
+      Profile profile = peer.state.profile();
+      boolean supports = own.isSupportedBy(now, peer);
+      if (profile != null && electorate.electsAlike(peer) && (supports || isAwaited(now, peer))) {
+        others.add(
+            new SeatPlan.Member(
+                peer.seat(),
+                profile,
+                electorate.isVoter(peer),
+                supports && peer.isSettled() && profile.stage() == Profile.Stage.SERVING,
+                order.rank(peer).tier() == 0));
+      }
+    }
+    return others;
+  }
+
+  /** A member that has not voted yet has two leases to do so, since it may have just restarted. */
+  private boolean isAwaited(Now now, PeerState peer) {
+    Told last = told.get(peer.node);
+    return last == null
+        || (!own.hasAnswered(peer, 0)
+            && now.nanos() - last.sinceNanos() < 2 * electorate.leaseNanos);
+  }
+
+  /** Sends the last request to a member, unless it has it with the same verdict. */
+  private void tell(Now now, PeerState peer) {
+    Verdict verdict = Verdict.NONE;
+    if (settled && peer.isLeaving()) {
+      verdict = Verdict.DISMISSED;
+    } else if (settled && !peer.isJoining() && own.isSupportedBy(now, peer)) {
+      verdict = Verdict.COUNTED;
+    }
+    Told last = told.get(peer.node);
+    if (last == null
+        || last.number() != request.number()
+        || (verdict != Verdict.NONE && verdict != last.verdict())) {
+      long sinceNanos = last == null ? now.nanos() : last.sinceNanos();
+      told.put(peer.node, new Told(request.number(), verdict, sinceNanos));
+      effects.send(peer.node, request.with(verdict));
+    }
+  }
+
+  long untilNextNanos(Now now) {
+    return Math.min(nextRenewNanos - now.nanos(), own.untilQuorumLostNanos(now));
+  }
+}

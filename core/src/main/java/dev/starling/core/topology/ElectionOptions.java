@@ -1,0 +1,18 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.port.LeasePort;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Settings of the election beyond {@link dev.starling.core.api.TopologyConfig}.
+ *
+ * @param lease how long a commander counts on a vote; null for the time until a node is suspect
+ * @param joinOnly whether this node refuses to help found a swarm
+ * @param discovers whether discovery may still find other nodes after the start
+ * @param leases keeps the commander's lease instead of voters; null if there is no such store
+ */
+public record ElectionOptions(
+    @Nullable Duration lease, boolean joinOnly, boolean discovers, @Nullable LeasePort leases) {
+  public static final ElectionOptions DEFAULT = new ElectionOptions(null, false, true, null);
+}

@@ -1,0 +1,27 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Voters;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an election shows of itself after a decision.
+ *
+ * @param quorum the votes that a commander needs now
+ * @param present number of voters that this node can reach, including itself
+ * @param safe whether any two quorums share a voter
+ * @param unready why this node cannot vote or take over a vote; null if it can
+ * @param problem why nobody commands, once that lasts; otherwise null
+ */
+record ElectionStatus(
+    Quorum quorum,
+    int present,
+    boolean safe,
+    Voters voters,
+    @Nullable String unready,
+    @Nullable String problem) {
+  /** Returns whether the swarm has voters, and this node cannot reach a majority of them. */
+  boolean lacksMajority() {
+    return !voters.seats().isEmpty() && present < quorum.size();
+  }
+}

@@ -1,0 +1,349 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.StoredLease;
+import dev.starling.core.api.Token;
+import dev.starling.core.api.Voters;
+import dev.starling.core.message.MessageCheck;
+import dev.starling.core.message.VoteMemory;
+import dev.starling.core.message.VoteMessage;
+import dev.starling.core.port.LeasePort;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Election by a lease in a store that can compare and set one record.
+ *
+ * <p><b>Invariant: at most one node commands at a time.</b> The holder counts its lease from the
+ * start of the write that created a version. Another node replaces that version only if the holder
+ * has released it, or after it has seen the version for longer than the lease, counted from the end
+ * of a read. No clocks are compared, only their speeds matter. A record that is missing or has no
+ * term may have been deleted while somebody held it, so its first holder waits for a lease before
+ * it commands.
+ */
+final class LeaseElection implements Election {
+  private final Electorate electorate;
+  private final LeasePort store;
+  private final ProtocolEffects effects;
+  private final CandidateOrder order;
+  private final Vacancy vacancy;
+  private final MachineSuspension suspension;
+
+  /** The latest version, and when it was first seen; null before the first answer. */
+  private @Nullable StoredLease seen;
+
+  private long seenNanos;
+
+  /** The longest lease of any holder, which may have been in a record that is gone. */
+  private long longestNanos;
+
+  /** Whether the store may have a later version than {@link #seen}. */
+  private boolean stale = true;
+
+  private boolean busy;
+  private @Nullable StoredLease writing;
+  private long sentNanos;
+  private long nextNanos;
+
+  /** The term that this node holds or is taking; null if there is none. */
+  private @Nullable Token held;
+
+  /** Whether the store has confirmed that term. */
+  private boolean confirmed;
+
+  /** Whether this node took a record without a term, and has not commanded since. */
+  private boolean unproven;
+
+  /** This node commands between these two times. */
+  private long fromNanos;
+
+  private long endNanos;
+  private @Nullable String failure;
+  private boolean failedToWrite;
+
+  LeaseElection(
+      Now now,
+      Electorate electorate,
+      LeasePort store,
+      RandomGenerator random,
+      ProtocolEffects effects) {
+    this.electorate = electorate;
+    this.store = store;
+    this.effects = effects;
+    this.order = new CandidateOrder(electorate);
+    this.vacancy = new Vacancy(now, electorate.config.claimTimeout().toNanos(), random);
+    this.suspension = new MachineSuspension(now);
+    this.longestNanos = electorate.leaseNanos;
+    this.nextNanos = now.nanos();
+  }
+
+  /**
+   * The store has answered.
+   *
+   * @param lease null if it has refused a write because it has another version
+   */
+  void handleAnswer(Now now, @Nullable StoredLease lease) {
+    StoredLease written = writing;
+    writing = null;
+    busy = false;
+    stale = lease == null;
+    if (lease == null) {
+      held = confirmed ? held : null;
+      nextNanos = now.nanos();
+      return;
+    }
+    StoredLease before = seen;
+    seen = lease;
+    if (before == null || !before.version().equals(lease.version())) {
+      seenNanos = now.nanos();
+      longestNanos = Math.max(longestNanos, durationNanos(lease));
+      failure = written != null || !isOwn(lease) ? null : failure;
+    }
+    failure = failedToWrite ? failure : null;
+    if (held == null || !isOwn(lease) || lease.term() != held.term()) {
+      held = null;
+    } else if (written == null) {
+      // Somebody has changed a label, or a write has happened although it seemed to fail.
+      nextNanos = now.nanos();
+    } else if (!confirmed) {
+      confirmed = true;
+      fromNanos = now.nanos() + (unproven ? Electorate.withMargin(longestNanos) : 0);
+      endNanos = sentNanos + electorate.leaseNanos;
+    } else if (endNanos - now.nanos() > 0) {
+      endNanos = sentNanos + electorate.leaseNanos;
+    }
+    if (written != null && written.holder().isEmpty()) {
+      for (PeerState peer : electorate.peers.reachable()) {
+        effects.send(peer.node, new VoteMessage.TermReleased(written.term()));
+      }
+    }
+  }
+
+  /** The store could not be reached, or has refused. A write may have happened nevertheless. */
+  void handleFailure(Now now, String why) {
+    failedToWrite = writing != null;
+    failure = store.name() + ": " + why;
+    held = confirmed ? held : null;
+    writing = null;
+    busy = false;
+    stale = true;
+    nextNanos = now.nanos() + electorate.renewNanos;
+  }
+
+  @Override
+  public void handleMessage(Now now, String from, VoteMessage message) {
+    if (message instanceof VoteMessage.TermReleased && held == null) {
+      stale = true;
+      nextNanos = now.nanos();
+    } else if (message instanceof VoteMessage.HistoryRequest request) {
+      effects.send(from, new VoteMessage.History(request.number(), 0, VoteMemory.KEPT, 0));
+    }
+  }
+
+  @Override
+  public void handleState(Now now, PeerState peer, boolean reconnected) {
+    Commander own = peer.ownCommand();
+    if (own != null && held == null && (seen == null || own.token().term() > seen.term())) {
+      nextNanos = now.nanos();
+    }
+  }
+
+  @Override
+  public void release(Now now) {
+    held = null;
+  }
+
+  @Override
+  public boolean detectPause(Now now) {
+    boolean suspended = suspension.advance(now) > electorate.marginNanos() && held != null;
+    held = suspended ? null : held;
+    return suspended;
+  }
+
+  @Override
+  public LeaderView advance(Now now) {
+    if (held != null && confirmed) {
+      if (endNanos - now.nanos() <= 0 || !electorate.selfVotes() || electorate.isOutbid(held)) {
+        held = null;
+      } else if (electorate.hasResigned() || order.yieldsToPromoted(peer -> true)) {
+        held = null;
+        vacancy.open(now);
+        vacancy.yielded(now);
+      }
+    }
+    StoredLease lease = seen;
+    if (lease != null && isFree(now, lease)) {
+      vacancy.open(now);
+    } else if (held != null || lease == null || !isOwn(lease)) {
+      vacancy.close();
+    }
+    if (!busy) {
+      call(now, lease);
+    }
+    return view(now);
+  }
+
+  /** Starts the next call of the store, if one is due. */
+  private void call(Now now, @Nullable StoredLease lease) {
+    boolean due = now.nanos() - nextNanos >= 0;
+    if (lease == null || stale) {
+      if (due) {
+        read(now);
+      }
+    } else if (held != null) {
+      if (due) {
+        write(now, lease, holder(held), held.term());
+      }
+    } else if (isOwn(lease)) {
+      // Without a term, the next holder waits as this one would have.
+      write(now, lease, "", unproven ? 0 : lease.term());
+    } else if (isFree(now, lease) && isOwnTurn(now, lease)) {
+      boolean plausible =
+          MessageCheck.isPlausible(new Token(lease.term(), 0, ""), now.epochMillis());
+      long term = electorate.nextTerm(now, plausible ? lease.term() : 0);
+      held = new Token(term, electorate.joinOrder.birth(), electorate.self);
+      confirmed = false;
+      unproven = lease.term() <= 0;
+      write(now, lease, holder(held), term);
+    } else if (due) {
+      read(now);
+    }
+  }
+
+  private void read(Now now) {
+    busy = true;
+    nextNanos = now.nanos() + electorate.renewNanos;
+    store.read();
+  }
+
+  private void write(Now now, StoredLease before, String holder, long term) {
+    busy = true;
+    sentNanos = now.nanos();
+    nextNanos = now.nanos() + electorate.renewNanos;
+    writing =
+        new StoredLease(before.version(), holder, term, Duration.ofNanos(electorate.leaseNanos));
+    store.write(writing);
+  }
+
+  private boolean isFree(Now now, StoredLease lease) {
+    return untilFreeNanos(now, lease) <= 0;
+  }
+
+  private long untilFreeNanos(Now now, StoredLease lease) {
+    return lease.holder().isEmpty()
+        ? 0
+        : seenNanos + Electorate.withMargin(durationNanos(lease)) - now.nanos();
+  }
+
+  private long durationNanos(StoredLease lease) {
+    Duration most = Duration.ofMillis(MessageCheck.MAX_LEASE_MILLIS);
+    Duration duration = lease.duration().compareTo(most) > 0 ? most : lease.duration();
+    return duration.isZero() || duration.isNegative() ? longestNanos : duration.toNanos();
+  }
+
+  private boolean isOwnTurn(Now now, StoredLease lease) {
+    Commander lapsed = commanderOf(lease);
+    if (lapsed != null) {
+      electorate.peers.lapsed(lapsed);
+    }
+    return electorate.selfVotes()
+        && !electorate.isLeaving()
+        && !(electorate.options.joinOnly() && lease.version().isEmpty())
+        && vacancy.allowsCandidacy(now)
+        && (!order.reachesBefore(order.selfRank()) || vacancy.allowsTakeOver(now));
+  }
+
+  /** The holder names a process, since two processes can have one node name. */
+  private String holder(Token token) {
+    return electorate.self + "/" + electorate.incarnation() + "/" + token.birth();
+  }
+
+  private boolean isOwn(StoredLease lease) {
+    return lease.holder().startsWith(electorate.self + "/" + electorate.incarnation() + "/");
+  }
+
+  /** Returns the holder as a commander; null if there is none, or if it is another program. */
+  private static @Nullable Commander commanderOf(StoredLease lease) {
+    String[] parts = lease.holder().split("/", -1);
+    try {
+      return parts.length != 3 || lease.term() <= 0
+          ? null
+          : new Commander(
+              Long.parseLong(parts[1]),
+              new Token(lease.term(), Long.parseLong(parts[2]), parts[0]));
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
+  private LeaderView view(Now now) {
+    if (held != null && confirmed && now.nanos() - fromNanos >= 0) {
+      unproven = false;
+      electorate.observe(held);
+      return new LeaderView(new Commander(electorate.incarnation(), held), List.of());
+    }
+    Commander other = seen == null || isFree(now, seen) ? null : commanderOf(seen);
+    if (other == null
+        || other.node().equals(electorate.self)
+        || other.token().birth() <= 0
+        || !MessageCheck.isPlausible(other.token(), now.epochMillis())) {
+      return LeaderView.NOBODY;
+    }
+    electorate.observe(other.token());
+    return electorate.peers.isEnded(other)
+        ? LeaderView.NOBODY
+        : new LeaderView(other, List.of(other.node()));
+  }
+
+  @Override
+  public VoteMemory memory() {
+    return seen == null || failure != null ? VoteMemory.FRESH : VoteMemory.KEPT;
+  }
+
+  @Override
+  public ElectionStatus status(Now now, boolean commanded) {
+    String problem = failure;
+    if (problem == null
+        && seen != null
+        && seen.version().isEmpty()
+        && electorate.options.joinOnly()) {
+      problem = store.name() + " does not exist, and this node may not create it (join-only)";
+    }
+    String why = problem != null ? problem : "nobody holds " + store.name() + " yet";
+    // A later failure ends the term, but does not take the service out of its load balancer.
+    String unready =
+        seen != null ? null : problem != null ? problem : store.name() + " has not answered yet";
+    return new ElectionStatus(
+        Quorum.ONE, 1, true, new Voters(0, List.of(), 0, commanded ? "" : why), unready, problem);
+  }
+
+  @Override
+  public @Nullable Unfinished unfinished() {
+    return held == null && writing == null && (seen == null || !isOwn(seen))
+        ? null
+        : new Unfinished(
+            "its lease in " + store.name() + ", so the next commander waits until it has ended",
+            failure == null);
+  }
+
+  @Override
+  public long commandEndNanos(Now now) {
+    return endNanos;
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    long until =
+        Math.min(busy ? Long.MAX_VALUE : nextNanos - now.nanos(), vacancy.untilNextNanos(now));
+    if (held != null && confirmed) {
+      until = Math.min(until, endNanos - now.nanos());
+      return fromNanos - now.nanos() > 0 ? Math.min(until, fromNanos - now.nanos()) : until;
+    }
+    return seen == null || isFree(now, seen) ? until : Math.min(until, untilFreeNanos(now, seen));
+  }
+}

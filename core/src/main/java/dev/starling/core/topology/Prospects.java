@@ -1,0 +1,93 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.message.Profile;
+import dev.starling.core.message.VoteMemory;
+import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoterSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Decides whether this node can reach enough voters to win an election, or to found a set. */
+final class Prospects {
+  private final Electorate electorate;
+  private final PeerStates peers;
+  private final CandidateOrder order;
+
+  /** The voters that a candidate of the first release named last; empty if none did. */
+  private List<String> earlierVoters = List.of();
+
+  Prospects(Electorate electorate, CandidateOrder order) {
+    this.electorate = electorate;
+    this.peers = electorate.peers;
+    this.order = order;
+  }
+
+  void handleRequest(VoteMessage.Request request) {
+    if (request.voters() == null) {
+      earlierVoters = request.seats();
+    }
+  }
+
+  /** Returns whether this node needs a set of voters, and knows none. */
+  boolean mustFound() {
+    return electorate.mode == Profile.Mode.SEATS && electorate.voters() == null;
+  }
+
+  /** Returns whether this node may be a candidate, and can reach enough voters that are free. */
+  boolean canWin() {
+    if (!electorate.mayStand()) {
+      return false;
+    }
+    VoterSet voters = electorate.voters();
+    int size = electorate.config.quorum().size();
+    if (voters != null) {
+      return 1 + count(peer -> electorate.isSeated(peer) && isFree(peer)) >= voters.majority();
+    }
+    if (mustFound()) {
+      return 1 + founders().size() >= size && count(this::electsWithoutSet) < size;
+    }
+    return count(peer -> peer.voters() != null && !peer.voters().isDissolved()) == 0
+        && 1 + count(peer -> electorate.isVoter(peer) && peer.votes() && isFree(peer)) >= size;
+  }
+
+  /** Returns the members that could found a set with this node, the oldest first. */
+  List<PeerState> founders() {
+    return peers.reachable().stream()
+        .filter(peer -> electorate.isEligible(peer) && electorate.electsAlike(peer))
+        .filter(peer -> !peer.isLeaving() && peer.state.memory() != VoteMemory.FRESH)
+        .sorted(Comparator.comparing(order::rank))
+        .toList();
+  }
+
+  /**
+   * Returns whether a member votes in the elections of the first release or of {@code quorumSize}.
+   * While a quorum of them is left, they elect the commander, and the others only support it.
+   */
+  private boolean electsWithoutSet(PeerState peer) {
+    return electorate.isVoter(peer)
+        && peer.votes()
+        && !electorate.electsAlike(peer)
+        && (earlierVoters.isEmpty() || earlierVoters.contains(peer.node));
+  }
+
+  private boolean isFree(PeerState peer) {
+    Commander followed = peer.state.commander();
+    return peer.state.memory() != VoteMemory.FRESH && (followed == null || peers.isEnded(followed));
+  }
+
+  /** Returns whether this node, which has a seat, can reach a majority of its set. */
+  boolean reachesMajority(VoterSet voters) {
+    return 1 + count(electorate::isSeated) >= voters.majority();
+  }
+
+  /** Returns whether a member is not known to leave or to have ended. */
+  boolean knowsOneThatStays() {
+    return peers.all().stream().anyMatch(peer -> !peer.isLeaving());
+  }
+
+  private long count(Predicate<PeerState> condition) {
+    return peers.reachable().stream().filter(condition).count();
+  }
+}

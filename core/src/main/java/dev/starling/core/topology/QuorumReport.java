@@ -1,0 +1,162 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Voters;
+import dev.starling.core.message.Profile;
+import dev.starling.core.message.Vote;
+import dev.starling.core.message.VoteRule;
+import dev.starling.core.message.VoterSet;
+import dev.starling.core.port.Now;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the voters that this node can reach, and explains what it and the swarm wait for. */
+final class QuorumReport {
+  /** A vacancy that lasts for this many leases is a problem, even with enough voters. */
+  private static final int LASTING_LEASES = 3;
+
+  private final Electorate electorate;
+  private final VoteRecovery recovery;
+  private final Vacancy vacancy;
+
+  /** Whether this node has won or followed a term since its start. */
+  private boolean hasKnownCommander;
+
+  /** Whether this node has been able to vote or to take over a vote since its start. */
+  private boolean able;
+
+  private String lastDenial = "";
+
+  QuorumReport(Electorate electorate, VoteRecovery recovery, Vacancy vacancy) {
+    this.electorate = electorate;
+    this.recovery = recovery;
+    this.vacancy = vacancy;
+  }
+
+  /**
+   * This node commands, or has a request of a commander.
+   *
+   * @param counted whether the commander needs nothing more from this node
+   */
+  void handleCommander(boolean counted) {
+    hasKnownCommander = true;
+    able |= counted && !recovery.isRunning();
+    lastDenial = "";
+  }
+
+  void handleDenied(String node, VoteRule rule) {
+    lastDenial = "; " + node + " has denied its vote, because " + rule.text();
+  }
+
+  ElectionStatus status(Now now, boolean commanded) {
+    VoterSet set = electorate.voters();
+    Quorum quorum =
+        set == null ? electorate.config.quorum() : new Quorum(set.majority(), set.seats().size());
+    List<Voters.Voter> seats = set == null ? List.of() : seats(set);
+    int present = set == null ? openVoters(electorate.peers.reachable()) : present(seats);
+    boolean met = present >= quorum.size();
+    String why = commanded && met ? "" : why(quorum, present, seats);
+
+    // Discovery may list only ready nodes, so the first ones of a swarm are ready without others.
+    boolean first = !hasKnownCommander && isAmongFirst(set);
+    boolean started = electorate.search.isOver() && recovery.hasWaited(now);
+    able |= first && !met && started;
+    String unready = able && (met || first) ? null : why;
+    if (unready != null && unready.isEmpty()) {
+      unready = recovery.isRunning() ? justStarted() : "the commander does not have its vote yet";
+    }
+
+    boolean lasts =
+        met
+            ? vacancy.lengthNanos(now)
+                > LASTING_LEASES * Math.max(electorate.leaseNanos, 5_000_000_000L)
+            : started || hasKnownCommander;
+    int wanted = set == null ? quorum.seats() : set.wanted();
+    return new ElectionStatus(
+        quorum,
+        present,
+        isSafe(set),
+        new Voters(wanted, seats, set == null ? 0 : set.version(), commanded ? "" : why),
+        unready,
+        !commanded && lasts && !electorate.isLeaving() ? why : null);
+  }
+
+  /** Returns whether this node starts a new swarm, or restarts one from its data directory. */
+  private boolean isAmongFirst(@Nullable VoterSet set) {
+    Vote recovered = electorate.voter.recovered;
+    if (set != null) {
+      return recovered.voters() != null;
+    }
+    return !electorate.options.joinOnly()
+        || (electorate.mode == Profile.Mode.OPEN && recovered.term() > 0);
+  }
+
+  private List<Voters.Voter> seats(VoterSet set) {
+    Set<Long> reached = new HashSet<>(Set.of(electorate.voter.id()));
+    electorate.peers.reachable().forEach(peer -> reached.add(peer.voter()));
+    return set.seats().stream()
+        .sorted(Comparator.comparing(VoterSet.Seat::node))
+        .map(
+            seat ->
+                new Voters.Voter(
+                    seat.node(),
+                    reached.contains(seat.voter())
+                        ? Voters.Voter.State.PRESENT
+                        : Voters.Voter.State.MISSING))
+        .toList();
+  }
+
+  private static int present(List<Voters.Voter> seats) {
+    return (int) seats.stream().filter(seat -> seat.state() == Voters.Voter.State.PRESENT).count();
+  }
+
+  private int openVoters(Collection<PeerState> peers) {
+    long others = peers.stream().filter(peer -> electorate.isVoter(peer) && peer.votes()).count();
+    return (int) others + (electorate.selfVotes() ? 1 : 0);
+  }
+
+  private boolean isSafe(@Nullable VoterSet set) {
+    if (set == null) {
+      return electorate.config.quorum().isSafe(openVoters(electorate.peers.all()));
+    }
+    return electorate.peers.reachable().stream()
+        .filter(peer -> peer.ownCommand() != null)
+        .map(PeerState::voters)
+        .allMatch(theirs -> theirs != null && theirs.id() == set.id());
+  }
+
+  private String why(Quorum quorum, int present, List<Voters.Voter> seats) {
+    String count =
+        "this node sees %d of the %d voters that a commander needs"
+            .formatted(present, quorum.size());
+    if (present < quorum.size() && !seats.isEmpty()) {
+      return count
+          + "; missing: "
+          + String.join(", ", new Voters(0, seats, 0, "").missing())
+          + ". Restore the network, or start them with their data directories. If they are gone"
+          + " for good, run \"starling voters reset\" on one node";
+    }
+    if (electorate.options.joinOnly() && !hasKnownCommander && isFounding(seats)) {
+      return "this node has found no swarm, and may not found one (join-only); check discovery,"
+          + " or start the first nodes without that option";
+    }
+    if (present < quorum.size()) {
+      return count + "; start more nodes, or check that discovery finds them";
+    }
+    return recovery.isRunning()
+        ? justStarted()
+        : "the voters are electing a commander" + lastDenial;
+  }
+
+  private boolean isFounding(List<Voters.Voter> seats) {
+    return seats.isEmpty() && recovery.isRunning();
+  }
+
+  private static String justStarted() {
+    return "this node has just started, and waits before it votes";
+  }
+}

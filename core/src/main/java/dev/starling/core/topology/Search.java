@@ -1,0 +1,65 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.port.Now;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a node that has just started has looked for others for long enough to conclude that
+ * no swarm exists.
+ */
+final class Search {
+  /** How much longer than the grace it waits while discovery fails or a node has not answered. */
+  static final long PATIENCE_NANOS = 10_000_000_000L;
+
+  private final long graceNanos;
+  private final boolean discovers;
+  private @Nullable Long endNanos;
+  private boolean over;
+
+  /** From when on this node may help to found a swarm; null while it knows no other node. */
+  private @Nullable Long foundingNanos;
+
+  Search(Duration grace, boolean discovers) {
+    this.graceNanos = discovers ? grace.toNanos() : 0;
+    this.discovers = discovers;
+  }
+
+  void start(Now now) {
+    endNanos = now.nanos() + graceNanos;
+  }
+
+  boolean isOver() {
+    return over;
+  }
+
+  /** Returns whether the search has ended with this call. */
+  boolean advance(Now now, BooleanSupplier isInconclusive) {
+    if (over || endNanos == null || now.nanos() - endNanos < 0) {
+      return false;
+    }
+    over = !discovers || now.nanos() - endNanos >= PATIENCE_NANOS || !isInconclusive.getAsBoolean();
+    return over;
+  }
+
+  /**
+   * Returns whether this node has searched for long enough to help found a swarm. Discovery may
+   * list a node only once it is ready. If it meets its first member after that, the nodes of an
+   * existing swarm have had no more time to find it than that member, so they get another grace.
+   */
+  boolean allowsFounding(Now now, boolean knowsMember) {
+    if (foundingNanos == null && knowsMember) {
+      foundingNanos = now.nanos() + (over ? graceNanos : 0);
+    }
+    return over && foundingNanos != null && now.nanos() - foundingNanos >= 0;
+  }
+
+  long untilNextNanos(Now now) {
+    if (over || endNanos == null) {
+      return Long.MAX_VALUE;
+    }
+    long untilNanos = endNanos - now.nanos();
+    return untilNanos > 0 ? untilNanos : untilNanos + PATIENCE_NANOS;
+  }
+}

@@ -1,0 +1,109 @@
+package dev.starling.swarm.internal;
+
+import dev.starling.swarm.Handover;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Takes a node through the steps of {@link dev.starling.core.Lifecycle} that hand over its command,
+ * vote and data. Several threads may do so at once, such as a shutdown hook and a call of {@code
+ * close}.
+ */
+final class Departure {
+  private static final Logger LOG = System.getLogger("dev.starling.swarm");
+
+  /** Time for the event loop to report the result, even after the deadline. */
+  private static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final CoreLoop loop;
+  private final CommanderWatch tasks;
+  private final long timeoutNanos;
+
+  /** Completes when the node has left, so that no other thread waits for its event loop. */
+  private final CompletableFuture<Handover> left = new CompletableFuture<>();
+
+  Departure(CoreLoop loop, CommanderWatch tasks, Duration timeout) {
+    this.loop = loop;
+    this.tasks = tasks;
+    this.timeoutNanos = timeout.toNanos();
+  }
+
+  /**
+   * Hands over within the timeout, and logs what was missed. The node keeps running.
+   *
+   * @param endWrites runs once the tasks have ended, before the data is handed over
+   */
+  Handover handOver(Runnable endWrites) {
+    long startNanos = System.nanoTime();
+    List<String> missed = new ArrayList<>();
+    loop.input((core, now) -> core.lifecycle().handleLeaving(now));
+    await(loop.when(core -> core.lifecycle().mayEndTasks()), timeoutNanos / 4);
+    // Before the command is released, so that no other node takes over while a task runs here.
+    if (!tasks.end(timeoutNanos / 2)) {
+      missed.add("the end of its tasks: one still runs, and may overlap with the next commander's");
+    }
+    loop.input((core, now) -> core.lifecycle().handleTasksEnded(now));
+    endWrites.run();
+    if (!awaitWrites(leftNanos(startNanos))) {
+      missed.add("writes that the disk has not stored");
+    }
+    loop.input((core, now) -> core.lifecycle().handleLastWrite(now));
+    await(loop.when(core -> core.lifecycle().isHandoverOver()), leftNanos(startNanos));
+
+    CompletableFuture<List<String>> rest = new CompletableFuture<>();
+    loop.input((core, now) -> rest.complete(core.lifecycle().finish(now)));
+    await(rest, Math.max(leftNanos(startNanos), LAST_STEP_NANOS));
+    if (left.isDone()) {
+      return left.join();
+    }
+    missed.addAll(rest.getNow(List.of("its vote and data, because it was interrupted or stalled")));
+    missed.forEach(what -> LOG.log(Level.WARNING, "this node could not hand over " + what));
+    return new Handover(missed);
+  }
+
+  /** Waits until the other nodes have read that this one has left. Others find it down. */
+  void awaitFarewell() {
+    await(loop.when(core -> !core.sessions().awaitsFarewell()), LAST_STEP_NANOS);
+  }
+
+  /** The node has ended. */
+  void handleLeft(Handover result) {
+    left.complete(result);
+  }
+
+  /** Waits until the node has ended. */
+  Handover result() {
+    return left.join();
+  }
+
+  private long leftNanos(long startNanos) {
+    return timeoutNanos - (System.nanoTime() - startNanos);
+  }
+
+  private boolean awaitWrites(long nanos) {
+    try {
+      return loop.backlog().awaitEmpty(nanos);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
+  }
+
+  private void await(CompletableFuture<?> step, long nanos) {
+    try {
+      CompletableFuture.anyOf(step, left).get(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | CancellationException | TimeoutException e) {
+      // The last step reports what is missing.
+    }
+  }
+}

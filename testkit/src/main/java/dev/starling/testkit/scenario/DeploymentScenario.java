@@ -1,0 +1,447 @@
+package dev.starling.testkit.scenario;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.api.Voters;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.VoterAdmin;
+import dev.starling.testkit.check.TermChecker;
+import dev.starling.testkit.world.CoreInput;
+import dev.starling.testkit.world.LeaseServer;
+import dev.starling.testkit.world.Shutdown;
+import dev.starling.testkit.world.SimulatedProcess;
+import dev.starling.testkit.world.World;
+import dev.starling.testkit.world.WorldSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A random history of deployments and faults under an {@link Orchestrator}, with voters or with a
+ * lease store, with or without disks. {@link TermChecker} watches throughout. After each step the
+ * swarm must have a commander again. An operator resets the voters only after steps that may
+ * destroy a majority, and only if every instance reports that.
+ */
+public final class DeploymentScenario {
+  private static final int STEPS = 6;
+  private static final int MAX_INSTANCES = 6;
+  private static final Duration SETTLED_WITHIN = Duration.ofMinutes(3);
+
+  /** The longest pause of the job in a step without faults. */
+  private static final Duration HANDOVER = Duration.ofMillis(250);
+
+  private final SplittableRandom random;
+  private final TermChecker checker = new TermChecker();
+  private final World world;
+  private final Orchestrator orchestrator;
+  private final @Nullable LeaseServer leases;
+  private final boolean disks;
+  private int voters;
+  private Duration longestHandover = Duration.ZERO;
+  private int resets;
+
+  /** Creates a scenario; {@link #run} starts it. */
+  public DeploymentScenario(long seed, boolean printed) {
+    random = new SplittableRandom(seed);
+    boolean stored = random.nextInt(5) == 0;
+    voters = stored ? 1 : 3 + random.nextInt(3) * random.nextInt(2);
+    disks = random.nextBoolean();
+    world =
+        new World(
+            new WorldSettings(
+                seed,
+                true,
+                printed,
+                OverlayConfig.DEFAULT,
+                TopologyConfig.DEFAULT.withQuorum(stored ? Quorum.ONE : Quorum.majorityOf(voters)),
+                disks,
+                false,
+                List.of(checker::observe)));
+    leases = stored ? new LeaseServer(world, seed) : null;
+    world.setLeases(leases);
+    orchestrator =
+        new Orchestrator(world, random.split(), random.nextInt(3) == 0, checker::tasksEnded);
+    changeLease();
+  }
+
+  public World world() {
+    return world;
+  }
+
+  /** Returns the number of terms. */
+  public long terms() {
+    return checker.terms();
+  }
+
+  /** Returns how often an operator had to reset the voters. */
+  public int resets() {
+    return resets;
+  }
+
+  /** Returns the longest pause of the job in the steps without faults. */
+  public Duration longestHandover() {
+    return longestHandover;
+  }
+
+  /**
+   * Runs the scenario.
+   *
+   * @throws AssertionError if two nodes command, a token does not rise, or the swarm is stuck
+   */
+  public void run() {
+    startInstances(Math.min(MAX_INSTANCES, voters + random.nextInt(3)));
+    settle();
+    for (int step = 0; step < STEPS; step++) {
+      switch (random.nextInt(12)) {
+        case 0 -> withoutFault(this::surge);
+        case 1 -> withoutFault(this::rollingRestart);
+        case 2 -> withoutFault(this::blueGreen);
+        case 3 -> withoutFault(this::scale);
+        case 4 -> withoutFault(this::evict);
+        case 5 -> crashMinority();
+        case 6 -> replaceZone(tolerated());
+        case 7 -> replaceZone(random.nextInt(orchestrator.instances().size()));
+        case 8 -> pauseCommander();
+        case 9 -> restartAll();
+        case 10 -> disturbHandover();
+        default -> disturbLinks();
+      }
+      settle();
+    }
+  }
+
+  // Steps without faults.
+
+  private void withoutFault(Runnable step) {
+    checker.takeLongestGap();
+    step.run();
+    settle();
+    Duration gap = checker.takeLongestGap();
+    longestHandover = Collections.max(List.of(longestHandover, gap));
+    if (gap.compareTo(HANDOVER) > 0) {
+      throw new AssertionError("the job has paused for " + gap + ": " + orchestrator.describe());
+    }
+  }
+
+  private void surge() {
+    changeLease();
+    for (String old : shuffled()) {
+      orchestrator.awaitReady(startInstances(1));
+      stop(List.of(old));
+    }
+  }
+
+  private void rollingRestart() {
+    // The seat of an instance with a disk waits for it, so two voters cannot spare one.
+    ensureInstances(3);
+    changeLease();
+    for (String host : shuffled()) {
+      stop(List.of(host));
+      world.advance(millis(3_000));
+      orchestrator.awaitReady(List.of(orchestrator.restart(host)));
+    }
+  }
+
+  private void blueGreen() {
+    List<String> blue = shuffled();
+    changeLease();
+    orchestrator.awaitReady(startInstances(1 + random.nextInt(blue.size())));
+    stop(blue);
+  }
+
+  private void scale() {
+    int wanted = 1 + random.nextInt(MAX_INSTANCES);
+    if (leases == null && random.nextBoolean()) {
+      voters = 1 + random.nextInt(5);
+      admin(
+          shuffled().get(0),
+          (admin, now) -> admin.resize(now, voters, DeploymentScenario::require));
+    }
+    List<String> all = shuffled();
+    stop(all.subList(Math.min(wanted, all.size()), all.size()));
+    ensureInstances(wanted);
+  }
+
+  private void evict() {
+    List<String> all = shuffled();
+    List<String> evicted = all.subList(0, random.nextInt(all.size()));
+    stop(evicted);
+    startInstances(evicted.size());
+  }
+
+  private void stop(List<String> hosts) {
+    List<String> missed = orchestrator.stop(hosts);
+    if (!missed.isEmpty()) {
+      throw new AssertionError(hosts + " missed " + missed + ": " + orchestrator.describe());
+    }
+  }
+
+  // Steps with faults.
+
+  private void crashMinority() {
+    List<String> crashed = commanderFirst().subList(0, tolerated());
+    crashed.forEach(orchestrator::kill);
+    world.advance(millis(8_000));
+    for (String host : crashed) {
+      orchestrator.restart(host);
+    }
+  }
+
+  /** Cuts instances off, and starts replacements beside the others, some under the same names. */
+  private void replaceZone(int size) {
+    boolean tolerable = size <= tolerated();
+    List<String> zone = commanderFirst().subList(0, size);
+    orchestrator.abandon(zone, random.nextBoolean());
+    setCutOffFromLeases(zone, random.nextBoolean());
+    world.advance(millis(random.nextBoolean() ? 300 : 8_000));
+    boolean twins = random.nextBoolean();
+    for (String host : zone) {
+      if (twins) {
+        orchestrator.startAs(world.nodeOn(host));
+      } else {
+        orchestrator.start();
+      }
+    }
+    world.advance(Duration.ofSeconds(20).plus(millis(30_000)));
+    if (twins || random.nextBoolean()) {
+      orchestrator.destroyAbandoned();
+      if (!tolerable) {
+        resetIfNeeded();
+      }
+    } else {
+      orchestrator.takeBack();
+      setCutOffFromLeases(zone, false);
+      settle();
+      orchestrator.stop(zone);
+    }
+  }
+
+  private void pauseCommander() {
+    String host = commanderFirst().get(0);
+    world.stop(host);
+    world.advance(millis(12_000));
+    world.resume(host);
+  }
+
+  /** Ends all instances, and starts them again. Without disks they found a new swarm. */
+  private void restartAll() {
+    List<String> all = shuffled();
+    if (random.nextBoolean()) {
+      orchestrator.stop(all);
+    } else {
+      all.forEach(orchestrator::kill);
+    }
+    world.advance(millis(3_000));
+    boolean inOrder = random.nextBoolean();
+    for (String host : all) {
+      orchestrator.restart(host);
+      world.advance(millis(inOrder ? 10_000 : 100));
+    }
+    if (!disks) {
+      startInstances(Math.max(0, Math.min(3, MAX_INSTANCES - all.size())));
+    }
+  }
+
+  /** Kills or cuts off an instance in the milliseconds in which others hand over. */
+  private void disturbHandover() {
+    orchestrator.awaitReady(startInstances(random.nextInt(3)));
+    List<String> all = shuffled();
+    if (all.size() < 3) {
+      return;
+    }
+    List<Shutdown> shutdowns = new ArrayList<>();
+    all.subList(0, 1 + random.nextInt(all.size() - 2))
+        .forEach(host -> shutdowns.add(orchestrator.terminate(host)));
+    world.advance(Duration.ofNanos(random.nextLong(60_000_000)));
+    List<String> running = all.stream().filter(host -> world.process(host) != null).toList();
+    SimulatedProcess commander = checker.commander();
+    String victim =
+        commander != null && random.nextBoolean()
+            ? commander.host()
+            : running.get(random.nextInt(running.size()));
+    if (random.nextBoolean()) {
+      orchestrator.kill(victim);
+    } else {
+      running.forEach(other -> world.cut(victim, other));
+      running.forEach(other -> world.cut(other, victim));
+      world.advance(millis(15_000));
+      running.forEach(other -> world.heal(victim, other));
+    }
+    orchestrator.await(shutdowns);
+    resetIfNeeded();
+  }
+
+  /** Cuts and heals random links and pauses instances while the voters change. */
+  private void disturbLinks() {
+    List<String> all = orchestrator.instances();
+    for (int round = 0; round < 25; round++) {
+      String one = all.get(random.nextInt(all.size()));
+      String other = all.get(random.nextInt(all.size()));
+      switch (random.nextInt(7)) {
+        case 0 -> world.cutOneWay(one, other);
+        case 1 -> world.reject(one, other);
+        case 2 -> all.forEach(each -> world.cut(one, each));
+        case 3 -> all.forEach(each -> world.heal(one, each));
+        case 4 -> world.stall(one, other, millis(6_000));
+        case 5 -> resizeOrDisturbStore(one);
+        default -> {
+          if (disks) {
+            orchestrator.kill(one);
+            orchestrator.restart(one);
+          }
+        }
+      }
+      world.advance(millis(random.nextBoolean() ? 20 : 3_000));
+    }
+    all.forEach(one -> all.forEach(other -> world.heal(one, other)));
+    if (leases != null) {
+      leases.setLostAnswers(0);
+    }
+  }
+
+  private void resizeOrDisturbStore(String host) {
+    if (leases == null) {
+      int wanted = 1 + random.nextInt(5);
+      admin(
+          host,
+          (admin, now) -> {
+            if (world.requireProcess(host).core().topology().commander() != null) {
+              admin.resize(now, wanted, why -> {});
+            }
+          });
+    } else if (random.nextInt(3) == 0) {
+      leases.delete();
+    } else {
+      leases.touch();
+      leases.setLostAnswers(random.nextDouble(0.3));
+    }
+  }
+
+  // What an operator does and sees.
+
+  private void resetIfNeeded() {
+    BooleanSupplier reported =
+        () ->
+            orchestrator.instances().stream()
+                .map(host -> world.requireProcess(host).core())
+                .allMatch(
+                    core ->
+                        core.topology().problem() != null
+                            && !core.topology().voters().missing().isEmpty());
+    if (!world.advanceUntil(this::isSettled, Duration.ofSeconds(80)) && reported.getAsBoolean()) {
+      resets++;
+      admin(shuffled().get(0), VoterAdmin::reset);
+    }
+  }
+
+  private void admin(String host, BiConsumer<VoterAdmin, Now> request) {
+    world
+        .requireProcess(host)
+        .input(
+            CoreInput.of(CoreInput.Kind.PROMOTE, host),
+            (core, now) -> request.accept(core.topology().voterAdmin(now), now));
+  }
+
+  private static void require(@Nullable String failure) {
+    if (failure != null) {
+      throw new AssertionError(failure);
+    }
+  }
+
+  /** Waits until all instances are ready and connected, and follow one commander. */
+  private void settle() {
+    if (!world.advanceUntil(this::isSettled, SETTLED_WITHIN)) {
+      throw new AssertionError("the swarm is stuck " + orchestrator.describe());
+    }
+    world.advance(millis(1_000).plusMillis(200));
+  }
+
+  private boolean isSettled() {
+    SimulatedProcess commander = checker.commander();
+    List<String> all = orchestrator.instances();
+    if (commander == null || !all.contains(commander.host())) {
+      return false;
+    }
+    Voters seats = commander.core().topology().voters();
+    int present = seats.seats().size() - seats.missing().size();
+    return present == Math.min(seats.wanted(), all.size())
+        && all.stream().allMatch(host -> follows(host, commander, all));
+  }
+
+  private boolean follows(String host, SimulatedProcess commander, List<String> all) {
+    SwarmCore core = world.requireProcess(host).core();
+    return orchestrator.isReady(host)
+        && Objects.equals(core.topology().commander(), commander.core().topology().commander())
+        && all.stream()
+            .allMatch(
+                other ->
+                    other.equals(host)
+                        || core.monitor().members().isReachable(world.nodeOn(other)));
+  }
+
+  /** Returns how many instances may fail now. */
+  private int tolerated() {
+    SimulatedProcess commander = checker.commander();
+    int others = orchestrator.instances().size() - 1;
+    if (leases != null || commander == null) {
+      return leases == null ? 0 : Math.min(2, others);
+    }
+    Voters seats = commander.core().topology().voters();
+    return Math.max(0, (seats.seats().size() - 1) / 2 - seats.missing().size());
+  }
+
+  /** Processes that start from now on have another lease. */
+  private void changeLease() {
+    world.setLease(Duration.ofSeconds(List.of(1, 2, 5).get(random.nextInt(3))));
+  }
+
+  private void setCutOffFromLeases(List<String> hosts, boolean cutOff) {
+    if (leases != null) {
+      hosts.forEach(host -> leases.setCutOff(host, cutOff));
+    }
+  }
+
+  private void ensureInstances(int least) {
+    startInstances(Math.max(0, least - orchestrator.instances().size()));
+    settle();
+  }
+
+  private List<String> startInstances(int number) {
+    List<String> started = new ArrayList<>();
+    for (int i = 0; i < number; i++) {
+      started.add(orchestrator.start());
+      world.advance(millis(random.nextBoolean() ? 10 : 1_000));
+    }
+    return started;
+  }
+
+  private List<String> shuffled() {
+    List<String> all = new ArrayList<>(orchestrator.instances());
+    for (int i = all.size() - 1; i > 0; i--) {
+      Collections.swap(all, i, random.nextInt(i + 1));
+    }
+    return all;
+  }
+
+  /** Returns the instances in random order, in most cases with the commander first. */
+  private List<String> commanderFirst() {
+    List<String> all = shuffled();
+    SimulatedProcess commander = checker.commander();
+    if (commander != null && random.nextInt(4) > 0 && all.remove(commander.host())) {
+      all.add(0, commander.host());
+    }
+    return all;
+  }
+
+  private Duration millis(int most) {
+    return Duration.ofMillis(random.nextInt(most));
+  }
+}

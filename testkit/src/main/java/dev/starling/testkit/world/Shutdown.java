@@ -1,0 +1,77 @@
+package dev.starling.testkit.world;
+
+import dev.starling.core.Lifecycle;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Takes a process through the steps of {@link Lifecycle}, as {@code Swarm.close} does. */
+public final class Shutdown {
+  private static final long TIMEOUT_NANOS = 25_000_000_000L;
+  private static final long LOOK_NANOS = 2_000_000;
+
+  private final SimulatedProcess process;
+  private final World world;
+  private final long startNanos;
+  private List<String> missed = List.of();
+
+  /**
+   * Begins the handover, which continues while time advances. The process ends after it.
+   *
+   * @param endTasks ends the tasks that the process runs as the commander
+   */
+  public Shutdown(SimulatedProcess process, Runnable endTasks) {
+    this.process = process;
+    this.world = process.world();
+    this.startNanos = world.nowNanos();
+    world.log("hand over", process.host);
+    process.input(CoreInput.HANDOVER, (core, now) -> core.lifecycle().handleLeaving(now));
+    when(
+        Lifecycle::mayEndTasks,
+        TIMEOUT_NANOS / 4,
+        () -> {
+          endTasks.run();
+          process.input(
+              CoreInput.HANDOVER,
+              (core, now) -> {
+                core.lifecycle().handleTasksEnded(now);
+                core.lifecycle().handleLastWrite(now);
+              });
+          when(Lifecycle::isHandoverOver, TIMEOUT_NANOS, this::finish);
+        });
+  }
+
+  private void when(Predicate<Lifecycle> condition, long limitNanos, Runnable next) {
+    world
+        .eventQueue()
+        .after(
+            LOOK_NANOS,
+            () -> {
+              if (process.isDead()) {
+                return;
+              }
+              boolean due = world.nowNanos() - startNanos >= limitNanos;
+              if (!process.isPaused()
+                  && !process.hasDelayedInputs()
+                  && (due || condition.test(process.core.lifecycle()))) {
+                next.run();
+              } else {
+                when(condition, limitNanos, next);
+              }
+            });
+  }
+
+  private void finish() {
+    process.input(CoreInput.HANDOVER, (core, now) -> missed = core.lifecycle().finish(now));
+    world.leave(process.host);
+  }
+
+  /** Returns whether the process has ended. */
+  public boolean isOver() {
+    return process.isDead();
+  }
+
+  /** Returns what the process could not hand over. */
+  public List<String> missed() {
+    return missed;
+  }
+}
