@@ -8,9 +8,6 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    if (arguments.length > 0 && arguments[0].equals("node")) {
-      ClassPreloader.start();
-    }
     PrintWriter out = StandardOutput.open();
     int exitCode = Cli.commandLine(System.getenv(), arguments).setOut(out).execute(arguments);
     System.exit(StandardOutput.exitCode(out, exitCode));

@@ -150,16 +150,12 @@ public enum SocketTransport {
     return new ServerBootstrap()
         .group(loop)
         .channel(of(loop).serverSocket)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, accepts)
-        .childOption(ChannelOption.ALLOCATOR, SocketBuffers.INSTANCE);
+        .option(ChannelOption.RECVBUF_ALLOCATOR, accepts);
   }
 
   /** Returns a bootstrap for an outbound connection on {@code loop}. */
   public static Bootstrap client(EventLoop loop) {
-    return new Bootstrap()
-        .group(loop)
-        .channel(of(loop).socket)
-        .option(ChannelOption.ALLOCATOR, SocketBuffers.INSTANCE);
+    return new Bootstrap().group(loop).channel(of(loop).socket);
   }
 
   public Class<? extends ServerChannel> serverSocket() {

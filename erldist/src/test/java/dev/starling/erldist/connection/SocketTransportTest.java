@@ -1,7 +1,6 @@
 package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -173,30 +172,6 @@ class SocketTransportTest {
   /** Stands for work that blocks the event loop. */
   private static void workFor(int millis) {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
-  }
-
-  @Test
-  void inboundAndOutboundSocketsRoundUpSmallBuffers() throws Exception {
-    EventLoopGroup group = transport.newNodeLoop();
-    try {
-      CompletableFuture<Channel> inbound = new CompletableFuture<>();
-      Channel server =
-          server(group, inbound::complete)
-              .bind(InetAddress.getLoopbackAddress(), 0)
-              .sync()
-              .channel();
-      Channel outbound =
-          SocketTransport.client(group.next())
-              .handler(new ChannelInboundHandlerAdapter())
-              .connect(server.localAddress())
-              .sync()
-              .channel();
-
-      assertSame(SocketBuffers.INSTANCE, outbound.alloc());
-      assertSame(SocketBuffers.INSTANCE, inbound.get(30, TimeUnit.SECONDS).alloc());
-    } finally {
-      group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
-    }
   }
 
   @Test
