@@ -1,13 +1,16 @@
 package dev.starling.app;
 
 import dev.starling.app.cli.Cli;
+import dev.starling.erldist.connection.NettyDefaults;
 import java.io.PrintWriter;
 
 /** Entry point of {@code ./starling}. */
 public final class Main {
   private Main() {}
 
+  @SuppressWarnings("deprecation") // Unlike a library, this program owns its JVM.
   public static void main(String[] arguments) {
+    NettyDefaults.apply();
     PrintWriter out = StandardOutput.open();
     int exitCode = Cli.commandLine(System.getenv(), arguments).setOut(out).execute(arguments);
     System.exit(StandardOutput.exitCode(out, exitCode));

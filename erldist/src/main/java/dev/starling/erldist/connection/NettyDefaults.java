@@ -2,7 +2,13 @@ package dev.starling.erldist.connection;
 
 import java.util.SplittableRandom;
 
-/** Settings of Netty that shorten the start of a node. Those of the user take precedence. */
+/**
+ * Settings of Netty that shorten the start of a node. Those of the user take precedence.
+ *
+ * @deprecated These system properties affect all users of Netty in the JVM, so the library does not
+ *     set them. A program that wants the shorter start passes {@code -Dio.netty.jfr.enabled=false}.
+ */
+@Deprecated
 public final class NettyDefaults {
   private static final int MACHINE_BYTES = 8;
 

@@ -1,7 +1,6 @@
 package dev.starling.server.http;
 
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.connection.NettyDefaults;
 import dev.starling.erldist.internal.LogLimiter;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -28,10 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class HttpListener implements AutoCloseable {
   private static final int MAX_HEAD_BYTES = 8_192;
   private static final long MAX_SHUTDOWN_MILLIS = 1_000;
-
-  static {
-    NettyDefaults.apply();
-  }
 
   private final MultiThreadIoEventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(

@@ -9,7 +9,6 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.erldist.connection.Causes;
-import dev.starling.erldist.connection.NettyDefaults;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.Beam;
 import dev.starling.swarm.Comms;
@@ -43,10 +42,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Swarm}: runs the protocol core on an Erlang node, together with discovery. */
 public final class SwarmNode implements Swarm {
-  static {
-    NettyDefaults.apply();
-  }
-
   private final SwarmSettings settings;
   private final NodeParts parts;
   private final CoreLoop loop;
