@@ -120,18 +120,14 @@ public enum SocketTransport {
   /** Returns a group with the one event loop of a node. The caller has to shut it down. */
   public MultiThreadIoEventLoopGroup newNodeLoop() {
     BusyPoll polling = new BusyPoll();
-    TakingTurns turns = new TakingTurns(selectStrategy(polling));
-    MultiThreadIoEventLoopGroup group =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("erl-node"), handlerFactory(() -> turns)) {
-          @Override
-          protected IoEventLoop newChild(
-              Executor executor, IoHandlerFactory handlers, Object... arguments) {
-            return new NodeEventLoop(this, executor, handlers, polling);
-          }
-        };
-    group.terminationFuture().addListener(ended -> turns.close());
-    return group;
+    return new MultiThreadIoEventLoopGroup(
+        1, new DefaultThreadFactory("erl-node"), handlerFactory(() -> selectStrategy(polling))) {
+      @Override
+      protected IoEventLoop newChild(
+          Executor executor, IoHandlerFactory handlers, Object... arguments) {
+        return new NodeEventLoop(this, executor, handlers, polling);
+      }
+    };
   }
 
   public Class<? extends Channel> socket() {

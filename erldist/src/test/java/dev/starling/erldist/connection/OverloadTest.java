@@ -1,7 +1,6 @@
 package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.internal.PatientTimeout;
@@ -15,7 +14,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -82,36 +80,5 @@ class OverloadTest {
       clock.advanceTimeBy(1, TimeUnit.MILLISECONDS);
       clock.runScheduledPendingTasks();
     }
-  }
-
-  @Test
-  void aLoopWaitsUntilAnotherEndsItsTurn() throws Exception {
-    TurnQueue queue = new TurnQueue(2, TimeUnit.HOURS.toNanos(1));
-    queue.begin("a");
-    queue.begin("b");
-    FutureTask<String> third = turn(queue, "c");
-    Thread thread = new Thread(third);
-    thread.start();
-    Await.until("the third loop waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
-    assertFalse(third.isDone());
-    queue.end("b");
-    assertEquals("c", third.get(30, TimeUnit.SECONDS));
-  }
-
-  @Test
-  void aBlockedLoopDoesNotStopOthers() throws Exception {
-    TurnQueue queue = new TurnQueue(1, TimeUnit.MILLISECONDS.toNanos(10));
-    queue.begin("blocked");
-    FutureTask<String> other = turn(queue, "other");
-    new Thread(other).start();
-    assertEquals("other", other.get(30, TimeUnit.SECONDS));
-  }
-
-  private static FutureTask<String> turn(TurnQueue queue, String loop) {
-    return new FutureTask<>(
-        () -> {
-          queue.begin(loop);
-          return loop;
-        });
   }
 }
