@@ -54,6 +54,7 @@ public final class SwarmBuilder {
   private @Nullable String formerCookie;
   private SwarmSettings.@Nullable Tls tls;
   private boolean hidden;
+  private boolean busyPolling;
   private Mesh mesh = Mesh.AUTO;
   private @Nullable String listen;
   private int distPort;
@@ -193,6 +194,16 @@ public final class SwarmBuilder {
    */
   public SwarmBuilder hidden(boolean hidden) {
     this.hidden = hidden;
+    return this;
+  }
+
+  /**
+   * Whether the node polls its sockets for up to 200 µs before it sleeps. This shortens round trips
+   * on one host or a fast network, and keeps a core busy while messages follow each other closely.
+   * Has no effect on one processor. Default: false.
+   */
+  public SwarmBuilder busyPolling(boolean busyPolling) {
+    this.busyPolling = busyPolling;
     return this;
   }
 
@@ -501,6 +512,7 @@ public final class SwarmBuilder {
             formerCookie,
             tls,
             hidden,
+            busyPolling,
             mesh,
             listen,
             distPort,

@@ -26,8 +26,16 @@ final class MessageOptions {
               + " from another node may take at most a twelfth of it (default: half of the heap).")
   private @Nullable Long bufferMemory;
 
+  @Option(
+      names = "--busy-polling",
+      fallbackValue = "true",
+      description =
+          "Poll the sockets for up to 0.2 ms before sleeping: shorter round trips for more"
+              + " processor time.")
+  private boolean busyPolling;
+
   void applyTo(SwarmBuilder builder) {
-    builder.criticalDeadline(criticalDeadline);
+    builder.criticalDeadline(criticalDeadline).busyPolling(busyPolling);
     if (bufferMemory != null) {
       builder.bufferMemory(bufferMemory);
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeEventLoop extends SingleThreadIoEventLoop {
   private static final long MIN_TURN_NANOS = 2_000_000;
 
-  private final BusyPoll polling;
+  private final @Nullable BusyPoll polling;
 
   /** Duration of the last I/O phase; 0 if no task was waiting when it began. */
   private long socketNanos;
@@ -27,9 +27,16 @@ final class NodeEventLoop extends SingleThreadIoEventLoop {
   private long deadlineNanos;
 
   NodeEventLoop(
-      IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers, BusyPoll polling) {
+      IoEventLoopGroup group,
+      Executor executor,
+      IoHandlerFactory handlers,
+      @Nullable BusyPoll polling) {
     super(group, executor, handlers);
     this.polling = polling;
+  }
+
+  boolean polls() {
+    return polling != null;
   }
 
   @Override
@@ -49,7 +56,7 @@ final class NodeEventLoop extends SingleThreadIoEventLoop {
     deadlineNanos = System.nanoTime() + Math.max(MIN_TURN_NANOS, socketNanos);
     try {
       boolean ran = super.runAllTasks(timeoutNanos);
-      if (ran && !hadSocketEvents) {
+      if (polling != null && ran && !hadSocketEvents) {
         polling.ranOtherTask();
       }
       return ran;

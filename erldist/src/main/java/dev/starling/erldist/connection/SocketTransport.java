@@ -9,7 +9,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SelectStrategy;
 import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
@@ -100,28 +99,29 @@ public enum SocketTransport {
     return loop instanceof IoEventLoop io && io.isIoType(EpollIoHandler.class) ? EPOLL : NIO;
   }
 
-  /**
-   * Uses busy polling only with several processors. On a single one, the polling thread would keep
-   * other threads from producing the events it waits for.
-   */
-  private static SelectStrategy selectStrategy(BusyPoll polling) {
-    return Runtime.getRuntime().availableProcessors() > 1
-        ? polling
-        : DefaultSelectStrategyFactory.INSTANCE.newSelectStrategy();
-  }
-
   /** Returns the factory for event loops of this transport. */
   public IoHandlerFactory handlerFactory() {
-    return handlerFactory(() -> selectStrategy(new BusyPoll()));
+    return handlerFactory(DefaultSelectStrategyFactory.INSTANCE);
   }
 
   abstract IoHandlerFactory handlerFactory(SelectStrategyFactory strategy);
 
   /** Returns a group with the one event loop of a node. The caller has to shut it down. */
   public MultiThreadIoEventLoopGroup newNodeLoop() {
-    BusyPoll polling = new BusyPoll();
-    return new MultiThreadIoEventLoopGroup(
-        1, new DefaultThreadFactory("erl-node"), handlerFactory(() -> selectStrategy(polling))) {
+    return newNodeLoop(false);
+  }
+
+  /**
+   * Same as {@link #newNodeLoop()}, with a loop that may poll before it sleeps.
+   *
+   * @param busyPolling ignored on a single processor, where the polling thread would keep other
+   *     threads from producing the events it waits for
+   */
+  public MultiThreadIoEventLoopGroup newNodeLoop(boolean busyPolling) {
+    BusyPoll polling =
+        busyPolling && Runtime.getRuntime().availableProcessors() > 1 ? new BusyPoll() : null;
+    IoHandlerFactory factory = polling == null ? handlerFactory() : handlerFactory(() -> polling);
+    return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("erl-node"), factory) {
       @Override
       protected IoEventLoop newChild(
           Executor executor, IoHandlerFactory handlers, Object... arguments) {

@@ -47,7 +47,7 @@ public final class ErlNode implements AutoCloseable {
 
   ErlNode(ErlNodeBuilder options) {
     System.Logger logger = BackgroundLogger.of(ErlNode.class.getName());
-    NodeLoop loop = NodeLoop.of(options.eventLoop);
+    NodeLoop loop = NodeLoop.of(options.eventLoop, options.busyPolling);
     Atom name = Atom.of(options.name.toString());
     this.creation = options.creation;
     this.cookies = options.cookies;

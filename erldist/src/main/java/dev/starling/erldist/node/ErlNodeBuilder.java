@@ -49,6 +49,7 @@ public final class ErlNodeBuilder {
   @Nullable FixedPorts fixedPorts;
   NodeLimits limits = NodeLimits.DEFAULTS;
   @Nullable EventLoop eventLoop;
+  boolean busyPolling;
   Executor callbackExecutor = CALLBACKS;
   Consumer<DistEndpointBuilder> connections = endpoint -> {};
 
@@ -137,6 +138,16 @@ public final class ErlNodeBuilder {
    */
   public ErlNodeBuilder eventLoop(EventLoop value) {
     eventLoop = value;
+    return this;
+  }
+
+  /**
+   * Whether the event loop polls its sockets for up to 200 µs before it sleeps. This shortens round
+   * trips on one host or a fast network, and keeps a core busy while messages follow each other
+   * closely. Has no effect on a given {@link #eventLoop}, or on one processor. Default: false.
+   */
+  public ErlNodeBuilder busyPolling(boolean value) {
+    busyPolling = value;
     return this;
   }
 

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 record NodeLoop(EventLoop eventLoop, @Nullable MultiThreadIoEventLoopGroup own) {
   private static final long MAX_SHUTDOWN_MILLIS = 1_000;
 
-  static NodeLoop of(@Nullable EventLoop shared) {
+  static NodeLoop of(@Nullable EventLoop shared, boolean busyPolling) {
     if (shared != null) {
       return new NodeLoop(shared, null);
     }
-    MultiThreadIoEventLoopGroup group = SocketTransport.best().newNodeLoop();
+    MultiThreadIoEventLoopGroup group = SocketTransport.best().newNodeLoop(busyPolling);
     return new NodeLoop(group.next(), group);
   }
 

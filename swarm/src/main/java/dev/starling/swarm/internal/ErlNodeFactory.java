@@ -40,6 +40,7 @@ final class ErlNodeFactory {
         ErlNode.builder(name, cookies.get().get(0))
             .cookies(cookies)
             .hidden(settings.hidden())
+            .busyPolling(settings.busyPolling())
             .distPort(settings.distPort())
             .epmd(epmdMode(settings));
     if (settings.listen() != null) {

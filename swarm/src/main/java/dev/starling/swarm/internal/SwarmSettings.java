@@ -26,6 +26,7 @@ public record SwarmSettings(
     @Nullable String formerCookie,
     @Nullable Tls tls,
     boolean hidden,
+    boolean busyPolling,
     Mesh mesh,
     @Nullable String listen,
     int distPort,
