@@ -456,7 +456,9 @@ public final class SwarmBuilder {
 
   /**
    * Runs listeners, message handlers, exposed functions, and functions that depend on completion
-   * stages. Default: daemon threads of the swarm, as many as are busy.
+   * stages. Default: daemon threads of the swarm, as many as are busy: at most 64 for listeners and
+   * handlers, 64 for exposed functions, and 64 for stages. Further tasks wait, so provide an
+   * executor if more tasks of one kind can block at the same time.
    */
   public SwarmBuilder listenerExecutor(Executor executor) {
     this.listenerExecutor = Objects.requireNonNull(executor);

@@ -1,6 +1,5 @@
 package dev.starling.erldist.connection;
 
-import dev.starling.erldist.internal.PollingPause;
 import io.netty.channel.SelectStrategy;
 import io.netty.util.IntSupplier;
 import java.util.function.LongSupplier;

@@ -169,7 +169,7 @@ final class BeamView implements Beam {
 
   /** Passes messages to the handler in order, through a bounded queue. */
   private ProcessHandler receiver(String name, Consumer<? super Value> handler) {
-    EventHub queue = new EventHub(executor, maxWaitingBytes);
+    EventHub queue = new EventHub(executor.listeners(), maxWaitingBytes);
     queue.subscribe(
         event -> {
           if (event instanceof MessageReceived message) {

@@ -4,30 +4,22 @@ import dev.starling.erldist.callback.BackgroundLogger;
 import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs user code: listeners, message handlers, exposed functions, and functions that depend on
  * completion stages.
  *
- * <p>Uses as many daemon threads as there are busy tasks, so that a slow task does not delay
- * others. If the user provides an executor, these threads submit the tasks to it. The event loop
- * never does, because {@link Executor#execute} may block, run the task itself, or reject it.
- *
- * <p>Waking a thread takes longer than most tasks. So a thread runs many tasks in a row, and while
- * tasks wait, only one further thread is woken at a time. A thread that has just been given a
- * message also takes over the short tasks that follow it, such as the reaction to an
- * acknowledgement in the same packet. They wait for about a millisecond at most.
+ * <p>Each kind of task has a {@link TaskPool} of its own. So exposed functions that block all their
+ * threads delay neither listeners, nor the stages for which these functions wait. If the user
+ * provides an executor, the threads submit the tasks to it. The event loop never does, because
+ * {@link Executor#execute} may block, run the task itself, or reject it.
  *
  * <p>Every task runs: a listener whose task is lost would never be called again. One spare thread
  * runs the tasks while the operating system or a container allows no further threads.
@@ -35,24 +27,19 @@ import org.jspecify.annotations.Nullable;
 final class ListenerExecutor implements Executor, AutoCloseable {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
-  /** A thread takes over the tasks that arrive within this time after its own one. */
-  static final long TAKEOVER_NANOS = 100_000;
+  /** For each kind of task. */
+  static final int MAX_THREADS = 64;
 
-  /** Another thread runs these tasks if they still wait after this time. */
-  static final long MAX_DELAY_NANOS = 1_000_000;
+  /** Each of the 1,000 subscribers that BEAM nodes may have can block a thread. */
+  private static final int MAX_BEAM_THREADS = 1_000 + MAX_THREADS;
 
   private final @Nullable Executor userExecutor;
-  private final LongSupplier nanoClock;
-  private final ThreadPoolExecutor own;
   private final ThreadPoolExecutor spare;
-  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-  private final Executor threads = PollingExecutor.on(this::start);
-
-  /** Whether a thread was woken that has not looked for tasks yet. */
-  private final AtomicBoolean woken = new AtomicBoolean();
-
-  /** Until this time, a task of {@link #withOwnThread} is running and takes over other tasks. */
-  private volatile long takeoverEndNanos;
+  private final TaskPool stages;
+  private final TaskPool listeners;
+  private final TaskPool functions;
+  private final TaskPool internal;
+  private final TaskPool beam;
 
   private volatile boolean refused;
 
@@ -63,52 +50,45 @@ final class ListenerExecutor implements Executor, AutoCloseable {
           Thread thread = new Thread(task, "starling-listener-" + node);
           thread.setDaemon(true);
           return thread;
-        },
-        System::nanoTime);
+        });
   }
 
-  ListenerExecutor(@Nullable Executor userExecutor, ThreadFactory factory, LongSupplier nanoClock) {
+  ListenerExecutor(@Nullable Executor userExecutor, ThreadFactory factory) {
     this.userExecutor = userExecutor;
-    this.nanoClock = nanoClock;
-    this.takeoverEndNanos = nanoClock.getAsLong();
-    this.own =
-        new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 60, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     this.spare =
         new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     spare.prestartAllCoreThreads();
+    this.stages = new TaskPool(MAX_THREADS, factory, spare);
+    this.listeners = new TaskPool(MAX_THREADS, factory, spare);
+    this.functions = new TaskPool(MAX_THREADS, factory, spare);
+    this.internal = new TaskPool(MAX_THREADS, factory, spare);
+    this.beam = new TaskPool(MAX_BEAM_THREADS, factory, spare);
   }
 
+  /** Runs a function that depends on a completion stage. */
   @Override
   public void execute(Runnable task) {
-    executeInternal(forUser(task));
+    stages.execute(forUser(task));
   }
 
-  /**
-   * Returns an executor that gives each task a thread of its own, so that it starts sooner. For
-   * tasks that do much work at once, such as handling all messages that wait.
-   */
-  Executor withOwnThread() {
-    return task -> {
-      long startNanos = nanoClock.getAsLong();
-      takeoverEndNanos = startNanos + TAKEOVER_NANOS;
-      threads.execute(() -> runAndTakeOver(forUser(task), startNanos));
-    };
+  /** Same as {@link #execute}, for many tasks of an event loop: see {@link TaskPool#batchedOn}. */
+  Executor batchedOn(EventExecutor loop) {
+    return forUser(stages.batchedOn(loop));
   }
 
-  private void runAndTakeOver(Runnable task, long startNanos) {
-    task.run();
-    takeoverEndNanos = startNanos;
-    if (claimWaiting()) {
-      // The next task must not see an interrupt of this one.
-      var unused = Thread.interrupted();
-      runWaiting();
-    }
+  /** Returns the executor for listeners and message handlers. */
+  Executor listeners() {
+    return forUser(listeners);
   }
 
-  private Runnable forUser(Runnable task) {
-    Executor executor = userExecutor;
-    return executor == null ? task : () -> submit(executor, task);
+  /** Returns the executor for exposed functions. */
+  Executor functions() {
+    return forUser(functions);
+  }
+
+  /** Returns the executor for requests and subscribers of BEAM nodes, which run no user code. */
+  Executor beam() {
+    return beam;
   }
 
   /**
@@ -116,90 +96,16 @@ final class ListenerExecutor implements Executor, AutoCloseable {
    * waiting for this task.
    */
   void executeInternal(Runnable task) {
-    waiting.add(task);
-    wakeIfNeeded();
+    internal.execute(task);
   }
 
-  /**
-   * Returns an executor for many short tasks that an event loop submits in a row. It wakes a thread
-   * once, after the work that waits on the loop. Otherwise that thread would run after each task,
-   * and take the processor from the loop.
-   */
-  Executor batchedOn(EventExecutor loop) {
-    return new Batched(loop);
+  private Executor forUser(Executor pool) {
+    return task -> pool.execute(forUser(task));
   }
 
-  private final class Batched implements Executor {
-    private final EventExecutor loop;
-
-    // Only the event loop uses these fields.
-    private boolean wakeScheduled;
-    private boolean checkScheduled;
-
-    Batched(EventExecutor loop) {
-      this.loop = loop;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      waiting.add(forUser(task));
-      if (!loop.inEventLoop() || loop.isShuttingDown()) {
-        wakeIfNeeded();
-      } else if (!wakeScheduled) {
-        wakeScheduled = true;
-        loop.execute(
-            () -> {
-              wakeScheduled = false;
-              wakeUnlessTakenOver();
-            });
-      }
-    }
-
-    private void wakeUnlessTakenOver() {
-      if (nanoClock.getAsLong() - takeoverEndNanos >= 0 || loop.isShuttingDown()) {
-        wakeIfNeeded();
-      } else if (!checkScheduled) {
-        checkScheduled = true;
-        var unused = loop.schedule(this::check, MAX_DELAY_NANOS, TimeUnit.NANOSECONDS);
-      }
-    }
-
-    /** The thread that should take over may be blocked, or may even wait for one of the tasks. */
-    private void check() {
-      checkScheduled = false;
-      wakeUnlessTakenOver();
-    }
-  }
-
-  private void wakeIfNeeded() {
-    if (claimWaiting()) {
-      threads.execute(this::runWaiting);
-    }
-  }
-
-  /** Returns true if tasks wait, and the caller must start {@link #runWaiting}. */
-  private boolean claimWaiting() {
-    return !waiting.isEmpty() && woken.compareAndSet(false, true);
-  }
-
-  private void start(Runnable task) {
-    try {
-      own.execute(task);
-    } catch (OutOfMemoryError e) {
-      woken.set(false);
-      spare.execute(task);
-    }
-  }
-
-  private void runWaiting() {
-    woken.set(false);
-    for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
-      // This task may block, or throw.
-      wakeIfNeeded();
-      task.run();
-      // The next task must not see an interrupt of this one.
-      var unused = Thread.interrupted();
-    }
+  private Runnable forUser(Runnable task) {
+    Executor executor = userExecutor;
+    return executor == null ? task : () -> submit(executor, task);
   }
 
   /** Runs rejected tasks itself. */
@@ -224,8 +130,7 @@ final class ListenerExecutor implements Executor, AutoCloseable {
    */
   @Override
   public void close() {
-    wakeIfNeeded(); // An event loop that has ended no longer checks for waiting tasks.
-    own.setKeepAliveTime(0, TimeUnit.SECONDS);
+    List.of(stages, listeners, functions, internal, beam).forEach(TaskPool::endIdleThreads);
     spare.shutdown();
   }
 }

@@ -88,7 +88,7 @@ final class NodeParts {
     this.reports = new DiscoveryReports(node, loop);
     this.inbox =
         new MessageInbox(
-            executor.withOwnThread(),
+            executor.listeners(),
             memory.share(),
             new MessageOutcomes(),
             settings.comms().criticalDeadline(),
@@ -96,8 +96,8 @@ final class NodeParts {
     this.commanderWatch =
         new CommanderWatch(
             node.name(), loop::topology, System::nanoTime, executor::executeInternal);
-    this.views = views(executor, executor.batchedOn(node.eventLoop()));
-    this.beamViews = views(executor::executeInternal, Runnable::run);
+    this.views = views(executor.listeners(), executor.batchedOn(node.eventLoop()));
+    this.beamViews = views(executor.beam(), Runnable::run);
     this.permissions =
         new Permissions(
             settings.rights(),
@@ -165,9 +165,7 @@ final class NodeParts {
   private NodeCounters startServers() {
     Requests requests =
         BeamServers.start(
-            node,
-            this::self,
-            beamViews.toLocalSwarm(node.name(), permissions, executor::executeInternal));
+            node, this::self, beamViews.toLocalSwarm(node.name(), permissions, executor.beam()));
     StarlingServer server =
         new StarlingServer(this::received, this::refused, requests, System::nanoTime);
     node.spawn(MessageCodec.NAME, server).permanent();

@@ -92,7 +92,8 @@ public final class SwarmNode implements Swarm {
     this.loop = parts.loop;
     this.views = parts.views;
     this.beam = parts.beam();
-    this.functions = new ExposedFunctions(parts.node, parts.permissions, parts.executor);
+    this.functions =
+        new ExposedFunctions(parts.node, parts.permissions, parts.executor.functions());
     this.departure =
         new Departure(loop, parts.commanderWatch, settings.deployment().leaveTimeout());
     // It does not close the node, since other hooks of the program may still use it.

@@ -1,23 +1,21 @@
 package dev.starling.swarm.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ListenerExecutorTest {
@@ -36,8 +34,7 @@ class ListenerExecutorTest {
                     }
                     super.start();
                   }
-                },
-            System::nanoTime);
+                });
     CountDownLatch ran = new CountDownLatch(2);
 
     executor.execute(ran::countDown);
@@ -72,75 +69,30 @@ class ListenerExecutorTest {
   }
 
   @Test
-  void aThreadThatWasJustGivenAMessageTakesOverTheNextTask() throws Exception {
-    try (HandlerAndCallback run = new HandlerAndCallback(0)) {
-      run.handlerMayReturn.complete(null);
+  void blockedFunctionsUseALimitedNumberOfThreadsAndDelayNoOtherTasks() throws Exception {
+    ListenerExecutor executor = new ListenerExecutor(null, "a@127.0.0.1");
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    CountDownLatch blocked = new CountDownLatch(ListenerExecutor.MAX_THREADS);
+    CountDownLatch ended = new CountDownLatch(1_000);
+    CompletableFuture<Void> release = new CompletableFuture<>();
 
-      assertSame(run.handler.get(10, TimeUnit.SECONDS), run.callback.get(10, TimeUnit.SECONDS));
-    }
-  }
-
-  @Test
-  void aTaskWaitsOnlyBrieflyForAHandlerThatBlocks() throws Exception {
-    try (HandlerAndCallback run = new HandlerAndCallback(0)) {
-      run.advance(ListenerExecutor.MAX_DELAY_NANOS);
-
-      assertNotSame(run.handler.get(10, TimeUnit.SECONDS), run.callback.get(10, TimeUnit.SECONDS));
-    }
-  }
-
-  @Test
-  void aTaskDoesNotWaitForAHandlerThatBeganEarlier() throws Exception {
-    try (HandlerAndCallback run = new HandlerAndCallback(ListenerExecutor.TAKEOVER_NANOS)) {
-      assertNotSame(run.handler.get(10, TimeUnit.SECONDS), run.callback.get(10, TimeUnit.SECONDS));
-    }
-  }
-
-  @Test
-  void closingStartsATaskThatWaitsForAHandler() throws Exception {
-    try (HandlerAndCallback run = new HandlerAndCallback(0)) {
-      run.executor.close();
-
-      assertNotSame(run.handler.get(10, TimeUnit.SECONDS), run.callback.get(10, TimeUnit.SECONDS));
-    }
-  }
-
-  /** An event loop in virtual time that has submitted a blocking handler, and then a callback. */
-  private static final class HandlerAndCallback implements AutoCloseable {
-    final CompletableFuture<Thread> handler = new CompletableFuture<>();
-    final CompletableFuture<Thread> callback = new CompletableFuture<>();
-    final CompletableFuture<Void> handlerMayReturn = new CompletableFuture<>();
-    final AtomicLong nanos = new AtomicLong();
-    final ListenerExecutor executor = new ListenerExecutor(null, Thread::new, nanos::get);
-    final EmbeddedChannel channel = new EmbeddedChannel();
-
-    HandlerAndCallback(long nanosBetween) {
-      channel.freezeTime();
+    for (int i = 0; i < 1_000; i++) {
       executor
-          .withOwnThread()
+          .functions()
           .execute(
               () -> {
-                handler.complete(Thread.currentThread());
-                handlerMayReturn.join();
+                threads.add(Thread.currentThread());
+                blocked.countDown();
+                release.join();
+                ended.countDown();
               });
-      advance(nanosBetween);
-      executor
-          .batchedOn(channel.eventLoop())
-          .execute(() -> callback.complete(Thread.currentThread()));
-      advance(0);
     }
+    assertTrue(blocked.await(30, TimeUnit.SECONDS));
+    executor.listeners().execute(() -> executor.execute(() -> release.complete(null)));
 
-    void advance(long byNanos) {
-      nanos.addAndGet(byNanos);
-      channel.advanceTimeBy(byNanos, TimeUnit.NANOSECONDS);
-      channel.runPendingTasks();
-    }
-
-    @Override
-    public void close() {
-      handlerMayReturn.complete(null);
-      executor.close();
-    }
+    assertTrue(ended.await(30, TimeUnit.SECONDS));
+    assertEquals(ListenerExecutor.MAX_THREADS, threads.size());
+    executor.close();
   }
 
   @Test

@@ -1,4 +1,4 @@
-package dev.starling.erldist.internal;
+package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

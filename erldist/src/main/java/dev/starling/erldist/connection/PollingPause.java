@@ -1,4 +1,4 @@
-package dev.starling.erldist.internal;
+package dev.starling.erldist.connection;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Thread-safe. All times are nanoseconds of a monotonic clock.
  */
-public final class PollingPause {
+final class PollingPause {
   /** A yield that takes this long has given a time slice to another thread. */
   private static final long SLOW_YIELD_NANOS = 1_000_000;
 
@@ -28,17 +28,17 @@ public final class PollingPause {
   private volatile long endNanos;
 
   /** Starts without a pause. */
-  public PollingPause(long nowNanos) {
+  PollingPause(long nowNanos) {
     this.endNanos = nowNanos;
   }
 
   /** Returns whether threads may poll. */
-  public boolean isOver(long nowNanos) {
+  boolean isOver(long nowNanos) {
     return nowNanos - endNanos >= 0;
   }
 
   /** Records a yield between two polls. Starts a pause if slow yields are frequent. */
-  public void yielded(long fromNanos, long untilNanos) {
+  void yielded(long fromNanos, long untilNanos) {
     long tookNanos = untilNanos - fromNanos;
     if (tookNanos < SLOW_YIELD_NANOS) {
       if (fastYields.get() < ENOUGH_FAST_YIELDS) {
