@@ -6,6 +6,8 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * Signals of other threads wait here behind the messages before them. A signal that the event loop
  * sends is queued here, too, if an earlier one of its sender still waits.
  *
- * <p>At most two batches of {@link #BATCH_SIZE} messages are queued here: one that the event loop
- * sends, and one that other threads fill meanwhile. No message is passed on while the connection is
- * above its high-water mark. Large messages are encoded by the sending thread. Their total size,
- * here and in the connection, is limited separately; a single message may exceed that limit. This
- * limit does not block threads that send small messages.
+ * <p>At most twice {@link #BATCH_SIZE} messages are queued here, so other threads can add one batch
+ * while the event loop sends another. No message is passed on while the connection is above its
+ * high-water mark. Large messages are encoded by the sending thread. Their total size, here and in
+ * the connection, is limited separately; a single message may exceed that limit. This limit does
+ * not block threads that send small messages.
  *
  * <p>The event loop is woken only once for all messages that are queued before it runs.
  */
@@ -40,7 +42,12 @@ final class SendGate {
 
   private final int maxLargeBytes;
 
-  private final BatchQueue<Entry> waiting = new BatchQueue<>(BATCH_SIZE);
+  private final Queue<Entry> waiting = new ConcurrentLinkedQueue<>();
+
+  /** One permit for each further message that may wait. Signals need none. */
+  private final Semaphore space = new Semaphore(2 * BATCH_SIZE);
+
+  private final AtomicBoolean closed = new AtomicBoolean();
   private final AtomicBoolean wakeUpScheduled = new AtomicBoolean();
   private final Runnable forward = this::forward;
 
@@ -49,6 +56,12 @@ final class SendGate {
 
   /** Number of waiting signals that the event loop has queued. Event loop only. */
   private int ofEventLoop;
+
+  /**
+   * Permits of sent messages, which are returned together to wake senders less often. Event loop
+   * only.
+   */
+  private int freed;
 
   private volatile boolean congested;
 
@@ -107,7 +120,7 @@ final class SendGate {
    */
   boolean queue(Pid sender, Runnable send) {
     waiting.add(new Signal(sender, send, false));
-    if (waiting.isClosed()) {
+    if (closed.get()) {
       return execute(this::runSignals);
     }
     return wake();
@@ -132,7 +145,12 @@ final class SendGate {
 
   /** Returns whether a signal of a process waits here. Thread-safe. */
   boolean holds(Pid sender) {
-    return waiting.anyMatch(entry -> entry.sender() == null || sender.equals(entry.sender()));
+    for (Entry entry : waiting) {
+      if (entry.sender() == null || sender.equals(entry.sender())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether nothing waits here. Thread-safe. */
@@ -149,6 +167,7 @@ final class SendGate {
    * Queues a message when there is space. Returns false if the thread is interrupted or the
    * connection is closed.
    */
+  @SuppressWarnings("ReferenceEquality") // Another thread may have queued an equal message.
   private boolean put(Message message) {
     int bytes = largeBytes(message);
     int acquired = 0;
@@ -157,9 +176,15 @@ final class SendGate {
         largeBytes.acquire(bytes);
         acquired = bytes;
       }
-      if (waiting.put(message)) {
-        return true;
+      space.acquire();
+      if (!closed.get()) {
+        waiting.add(message);
+        // If the connection has closed meanwhile, nobody else would remove the message.
+        if (!closed.get() || !waiting.removeIf(entry -> entry == message)) {
+          return true;
+        }
       }
+      space.release();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -180,7 +205,7 @@ final class SendGate {
       return true;
     } catch (RejectedExecutionException e) {
       release();
-      waiting.discardNextBatch();
+      waiting.clear();
       return false;
     }
   }
@@ -201,7 +226,8 @@ final class SendGate {
   }
 
   private void release() {
-    if (waiting.close()) {
+    if (closed.compareAndSet(false, true)) {
+      space.release(Integer.MAX_VALUE / 2);
       largeBytes.release(Integer.MAX_VALUE / 2);
     }
   }
@@ -227,6 +253,8 @@ final class SendGate {
       sendNext();
       forwarded++;
     }
+    space.release(freed);
+    freed = 0;
     congested = forwarded < BATCH_SIZE && !waiting.isEmpty();
     if (forwarded == BATCH_SIZE) {
       wake();
@@ -243,6 +271,7 @@ final class SendGate {
     if (next instanceof Signal signal) {
       run(signal);
     } else if (next instanceof Message message) {
+      freed++;
       send(message);
     }
     return next != null;

@@ -3,7 +3,10 @@ package dev.starling.swarm.internal;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.SwarmException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -17,11 +20,8 @@ public final class PendingCalls {
   private final Supplier<SwarmException> why;
   private final Executor callbacks;
 
-  /**
-   * The head of a circular list of the pending calls, and the lock for its links. Calls are their
-   * own nodes, so tracking one allocates nothing.
-   */
-  private final Call<?> head = new Call<>(Runnable::run);
+  private final Set<CompletableFuture<?>> calls =
+      Collections.synchronizedSet(new LinkedHashSet<>());
 
   private volatile boolean ended;
 
@@ -44,7 +44,7 @@ public final class PendingCalls {
   /** Same as {@link #open()}, but runs functions that depend on the call on {@code attached}. */
   <T extends @Nullable Object> CompletableFuture<T> open(Executor attached) {
     Call<T> call = new Call<>(attached);
-    call.link();
+    calls.add(call);
     if (ended) {
       fail(call);
     }
@@ -69,62 +69,35 @@ public final class PendingCalls {
 
   /** Returns the calls that are not complete, oldest first. */
   List<CompletableFuture<?>> pending() {
-    List<CompletableFuture<?>> all = new ArrayList<>();
-    synchronized (head) {
-      for (Call<?> call = head.next; call != head; call = call.next) {
-        all.add(call);
-      }
-    }
-    return all;
+    return new ArrayList<>(calls);
   }
 
   void fail(CompletableFuture<?> call) {
     call.completeExceptionally(why.get());
   }
 
-  /** A future that leaves the list when it is completed. */
+  /** A future that leaves the set when it is completed. */
+  @SuppressWarnings("CollectionUndefinedEquality") // A call equals only itself.
   private final class Call<T extends @Nullable Object> extends OffloadedFuture<T> {
-    // Both refer to this call while it is not in the list.
-    private Call<?> previous = this;
-    private Call<?> next = this;
-
     Call(Executor attached) {
       super(attached);
     }
 
-    void link() {
-      synchronized (head) {
-        previous = head.previous;
-        next = head;
-        previous.next = this;
-        head.previous = this;
-      }
-    }
-
-    private void unlink() {
-      synchronized (head) {
-        previous.next = next;
-        next.previous = previous;
-        previous = this;
-        next = this;
-      }
-    }
-
     @Override
     public boolean complete(T value) {
-      unlink();
+      calls.remove(this);
       return super.complete(value);
     }
 
     @Override
     public boolean completeExceptionally(Throwable failure) {
-      unlink();
+      calls.remove(this);
       return super.completeExceptionally(failure);
     }
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-      unlink();
+      calls.remove(this);
       return super.cancel(mayInterruptIfRunning);
     }
   }
