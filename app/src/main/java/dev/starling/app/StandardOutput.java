@@ -7,22 +7,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.Charset;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The standard output of this process. The process ends when its output can no longer be written,
- * as other commands do: {@code starling events | head -1} ends after one line.
+ * as other commands do: {@code starling events | head -1} ends with the second event.
  */
 public final class StandardOutput extends OutputStream {
   /** Exit code that a shell reports for a process killed by SIGPIPE: 128 + 13. */
   private static final int SIGPIPE_EXIT_CODE = 141;
 
   private static final int FAILED = 1;
-  private static final Path STDOUT_LINK = Path.of("/proc/self/fd/1");
   private static final AtomicBoolean ENDS_PROCESS = new AtomicBoolean();
 
   /** Exit code of the process after its output failed; 0 if it has not failed. */
@@ -47,42 +43,6 @@ public final class StandardOutput extends OutputStream {
   /** Keeps the process running when its output cannot be written. For nodes. */
   public static void ignoreFailures() {
     ENDS_PROCESS.set(false);
-  }
-
-  /**
-   * Ends the process as soon as the reader of its output closes the pipe, even if nothing is
-   * written for hours. Java detects a closed pipe only when it writes, GNU {@code tail} detects it
-   * at once. Without {@code tail}, the next write ends the process.
-   */
-  public static void endWithReader() {
-    if (!ENDS_PROCESS.get()) {
-      return;
-    }
-    try {
-      if (Files.readSymbolicLink(STDOUT_LINK).toString().startsWith("pipe:")) {
-        String self = Long.toString(ProcessHandle.current().pid());
-        Process tail =
-            new ProcessBuilder("tail", "-f", "--pid=" + self, "/dev/null")
-                .redirectOutput(Redirect.INHERIT)
-                .redirectError(Redirect.DISCARD)
-                .start();
-        Thread watch = new Thread(() -> endWith(tail), "output-watch");
-        watch.setDaemon(true);
-        watch.start();
-      }
-    } catch (IOException | UnsupportedOperationException e) {
-      // Not Linux, or no tail: the next write detects a closed pipe.
-    }
-  }
-
-  private static void endWith(Process tail) {
-    try {
-      if (tail.waitFor() == SIGPIPE_EXIT_CODE) {
-        exit(SIGPIPE_EXIT_CODE);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.starling.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.testkit.support.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,14 +16,23 @@ import org.junit.jupiter.api.Test;
 
 /** Runs commands with piped output as separate processes. */
 class StandardOutputTest {
-  /** Shell script that runs its arguments with a closed output pipe, and prints the exit code. */
-  private static final String WITHOUT_READER = "{ \"$@\"; echo \"ended $?\" >&2; } | true";
-
   @Test
-  void streamingCommandsEndWithTheirReader() throws Exception {
+  void streamingCommandsEndAtTheFirstWriteAfterTheirReader() throws Exception {
     try (FakeNode api = FakeNode.started()) {
       for (String command : List.of("events", "top")) {
-        assertEquals("ended 141\n", shell(WITHOUT_READER, command, api.url().toString()), command);
+        Process process = start("exec \"$@\"", command, api.url().toString());
+        try {
+          process.getInputStream().close();
+          Await.until(
+              command + " ends",
+              () -> {
+                api.swarm.emit(new SwarmEvent.NodeUp(1, "b@h", PeerKind.BEAM));
+                return !process.isAlive();
+              });
+          assertEquals(141, process.exitValue(), command);
+        } finally {
+          process.destroyForcibly();
+        }
       }
     }
   }
@@ -40,6 +51,8 @@ class StandardOutputTest {
     try (FakeNode api = FakeNode.started()) {
       Process events = start("exec \"$@\"", "events", api.url().toString());
       Await.until("the command follows the events", () -> api.openStreams() == 1);
+      // A child process would keep the output open after the command has ended.
+      assertEquals(List.of(), events.children().toList());
       events.destroy();
       assertTrue(events.waitFor(30, TimeUnit.SECONDS));
       assertEquals(143, events.exitValue());

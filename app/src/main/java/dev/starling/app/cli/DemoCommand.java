@@ -1,6 +1,5 @@
 package dev.starling.app.cli;
 
-import dev.starling.app.StandardOutput;
 import dev.starling.app.demo.Demo;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,7 +59,6 @@ final class DemoCommand extends AppCommand {
     Demo demo =
         json ? Demo.asJson(out(), err(), length, killAfter) : Demo.asText(out(), length, killAfter);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted(demo), "interrupted"));
-    StandardOutput.endWithReader();
     int exitCode = ExitCode.FAILED;
     try {
       exitCode = demo.run() ? ExitCode.DONE : ExitCode.FAILED;

@@ -1,6 +1,5 @@
 package dev.starling.app.cli;
 
-import dev.starling.app.StandardOutput;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.EventStream;
@@ -37,7 +36,6 @@ final class EventsCommand extends AppCommand {
   public Integer call() throws NotReachableException, ApiException, InterruptedException {
     ApiClient api = client.client();
     EventStream stream = api.events(null);
-    StandardOutput.endWithReader();
     while (true) {
       try (EventStream open = stream) {
         for (JsonNode event = open.next(); event != null; event = open.next()) {

@@ -1,6 +1,5 @@
 package dev.starling.app.top;
 
-import dev.starling.app.StandardOutput;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
@@ -29,7 +28,6 @@ public final class Top {
     }
     try (Console console = Console.find()) {
       if (console == null) {
-        StandardOutput.endWithReader();
         new PlainTop(out).follow(api, url);
       } else {
         new Dashboard(console, colors).run(api, url);
