@@ -8,6 +8,7 @@ import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.erldist.bytes.BoundedMap;
+import dev.starling.erldist.internal.Throttle;
 import dev.starling.server.json.EventJson;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -30,14 +31,14 @@ final class SwarmLog implements Consumer<SwarmEvent> {
   static final Duration FAILURE_LINE_INTERVAL = Duration.ofSeconds(10);
   static final Duration EVENT_LINE_INTERVAL = Duration.ofSeconds(1);
 
-  private final LineBudget failures;
-  private final LineBudget others;
+  private final Throttle failures;
+  private final Throttle others;
 
   private final Map<String, String> lastFailures = new BoundedMap<>(MAX_REMEMBERED, false);
 
   SwarmLog(LongSupplier nanoClock) {
-    failures = new LineBudget(MAX_FAILURE_LINES, FAILURE_LINE_INTERVAL, nanoClock);
-    others = new LineBudget(MAX_EVENT_LINES, EVENT_LINE_INTERVAL, nanoClock);
+    failures = new Throttle(MAX_FAILURE_LINES, FAILURE_LINE_INTERVAL, nanoClock);
+    others = new Throttle(MAX_EVENT_LINES, EVENT_LINE_INTERVAL, nanoClock);
   }
 
   @Override
@@ -57,7 +58,7 @@ final class SwarmLog implements Consumer<SwarmEvent> {
     }
   }
 
-  private static void write(Level level, SwarmEvent event, LineBudget budget) {
+  private static void write(Level level, SwarmEvent event, Throttle budget) {
     if (level != Level.DEBUG && budget.take()) {
       long suppressed = budget.takeSuppressed();
       String text = EventText.of(EventJson.of(event));

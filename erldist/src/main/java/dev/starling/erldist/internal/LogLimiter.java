@@ -16,16 +16,7 @@ public final class LogLimiter {
 
   private final System.Logger logger;
   private final LongSupplier nanoTime;
-  private final Map<Enum<?>, Line> lines = new HashMap<>();
-
-  private static final class Line {
-    private final long writtenAtNanos;
-    private long suppressed;
-
-    Line(long writtenAtNanos) {
-      this.writtenAtNanos = writtenAtNanos;
-    }
-  }
+  private final Map<Enum<?>, Throttle> throttles = new HashMap<>();
 
   public LogLimiter(System.Logger logger, LongSupplier nanoTime) {
     this.logger = logger;
@@ -37,14 +28,12 @@ public final class LogLimiter {
     if (!logger.isLoggable(level)) {
       return;
     }
-    long now = nanoTime.getAsLong();
-    Line last = lines.get(kind);
-    if (last != null && now - last.writtenAtNanos < INTERVAL.toNanos()) {
-      last.suppressed++;
+    Throttle throttle =
+        throttles.computeIfAbsent(kind, first -> new Throttle(1, INTERVAL, nanoTime));
+    if (!throttle.take()) {
       return;
     }
-    lines.put(kind, new Line(now));
-    long suppressed = last == null ? 0 : last.suppressed;
+    long suppressed = throttle.takeSuppressed();
     logger.log(
         level, suppressed == 0 ? message : message + " (and " + suppressed + " like it before)");
   }

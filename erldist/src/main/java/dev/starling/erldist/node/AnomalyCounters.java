@@ -1,7 +1,9 @@
 package dev.starling.erldist.node;
 
+import dev.starling.erldist.internal.Throttle;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * fill the disk. Counting is thread-safe; logging must happen on the event loop.
  */
 final class AnomalyCounters {
-  static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
   private final Logger logger;
   private final LongSupplier nanoClock;
   private final Map<Anomaly, LongAdder> counts = new EnumMap<>(Anomaly.class);
-  private final Map<Anomaly, Long> loggedAtNanos = new EnumMap<>(Anomaly.class);
+  private final Map<Anomaly, Throttle> throttles = new EnumMap<>(Anomaly.class);
 
   AnomalyCounters(Logger logger, LongSupplier nanoClock) {
     this.logger = logger;
@@ -40,12 +42,11 @@ final class AnomalyCounters {
 
   void report(Anomaly kind, @Nullable Throwable cause, Supplier<String> message) {
     count(kind);
-    long now = nanoClock.getAsLong();
-    Long last = loggedAtNanos.get(kind);
-    if (last != null && now - last < LOG_INTERVAL_NANOS) {
+    if (!throttles
+        .computeIfAbsent(kind, first -> new Throttle(1, LOG_INTERVAL, nanoClock))
+        .take()) {
       return;
     }
-    loggedAtNanos.put(kind, now);
     String line = message.get() + " (" + kind + ", " + total(kind) + " so far)";
     if (cause == null) {
       logger.log(Level.WARNING, line);

@@ -1,9 +1,9 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.erldist.internal.Throttle;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
@@ -12,19 +12,17 @@ import java.util.function.LongSupplier;
  * seconds, since the same code may fail again and again. Thread-safe.
  */
 final class FailureLog {
-  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
   private final Logger logger;
   private final Level level;
-  private final LongSupplier nanoClock;
   private final LongAdder count = new LongAdder();
-  private final AtomicLong nextLogNanos;
+  private final Throttle throttle;
 
   FailureLog(Logger logger, Level level, LongSupplier nanoClock) {
     this.logger = logger;
     this.level = level;
-    this.nanoClock = nanoClock;
-    this.nextLogNanos = new AtomicLong(nanoClock.getAsLong());
+    this.throttle = new Throttle(1, LOG_INTERVAL, nanoClock);
   }
 
   long count() {
@@ -37,9 +35,7 @@ final class FailureLog {
    */
   void record(String message, Throwable thrown) {
     count.increment();
-    long nowNanos = nanoClock.getAsLong();
-    long next = nextLogNanos.get();
-    if (nowNanos - next < 0 || !nextLogNanos.compareAndSet(next, nowNanos + LOG_INTERVAL_NANOS)) {
+    if (!throttle.take()) {
       return;
     }
     try {

@@ -1,7 +1,9 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.message.Message;
+import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.internal.Throttle;
 import dev.starling.erldist.node.From;
 import dev.starling.erldist.node.GenServer;
 import dev.starling.erldist.node.LocalProcess;
@@ -10,7 +12,7 @@ import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.Requests;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -22,7 +24,7 @@ import java.util.function.LongSupplier;
  */
 final class StarlingServer implements GenServer {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.messages");
-  private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
   private static final int MAX_LOGGED_PEERS = 256;
 
   private final BiConsumer<String, Message> receiver;
@@ -33,8 +35,7 @@ final class StarlingServer implements GenServer {
   private final LongAdder malformed = new LongAdder();
   private final LongAdder refusedWrites = new LongAdder();
 
-  /** When a message about a peer was last logged, oldest first. */
-  private final Map<String, Long> loggedNanos = new LinkedHashMap<>();
+  private final Map<String, Throttle> throttles = new BoundedMap<>(MAX_LOGGED_PEERS, false);
 
   /** Takes note of what was refused. */
   interface Refused {
@@ -141,16 +142,8 @@ final class StarlingServer implements GenServer {
 
   /** Logs a message, but at most one per minute and peer, so that a peer cannot flood the log. */
   private void logRarely(String format, String what, String node) {
-    long nowNanos = nanoClock.getAsLong();
-    Long last = loggedNanos.get(node);
-    if (last != null && nowNanos - last < LOG_INTERVAL_NANOS) {
-      return;
+    if (throttles.computeIfAbsent(node, first -> new Throttle(1, LOG_INTERVAL, nanoClock)).take()) {
+      LOG.log(Level.WARNING, format, what, node);
     }
-    loggedNanos.remove(node);
-    if (loggedNanos.size() >= MAX_LOGGED_PEERS) {
-      loggedNanos.remove(loggedNanos.keySet().iterator().next());
-    }
-    loggedNanos.put(node, nowNanos);
-    LOG.log(Level.WARNING, format, what, node);
   }
 }
