@@ -32,7 +32,6 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-discovery</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

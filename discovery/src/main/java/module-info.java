@@ -13,6 +13,7 @@ module dev.starling.discovery {
   requires transitive dev.starling.swarm;
   requires dev.starling.erldist;
   requires io.netty.codec.dns;
+  requires io.netty.codec.http;
   requires io.netty.resolver.dns;
   requires java.net.http;
   requires static transitive org.jspecify;

@@ -1,9 +1,9 @@
 package dev.starling.app.client;
 
+import dev.starling.discovery.internal.HttpAnswer;
 import dev.starling.erldist.connection.Causes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,10 +18,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -38,15 +35,10 @@ final class HttpCall implements AutoCloseable {
   /** Longer than a node tries to connect to another one, which is 14 s. */
   static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(16);
 
-  private static final int MAX_LINE_BYTES = 1 << 16;
-  private static final int MAX_HEADERS = 200;
   private static final int PIECE_BYTES = 1 << 16;
-  private static final int NO_CONTENT = 204;
 
   private final Socket socket;
-  private final int status;
-  private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private final InputStream body;
+  private final HttpAnswer answer;
 
   /**
    * Sends a request and waits for the head of the response.
@@ -69,10 +61,7 @@ final class HttpCall implements AutoCloseable {
       head.append(method).append(' ').append(url.prefix()).append(path).append(" HTTP/1.1\r\n");
       head.append("Host: ").append(url.authority()).append("\r\nConnection: close\r\n");
       requestHeaders.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
-      InputStream in = new BufferedInputStream(socket.getInputStream());
-      IOException broken = send(head.toString(), body);
-      status = readHead(in, broken);
-      this.body = body(in);
+      answer = readHead(send(head.toString(), body));
     } catch (IOException | RuntimeException e) {
       socket.close();
       throw e;
@@ -201,24 +190,25 @@ final class HttpCall implements AutoCloseable {
     }
   }
 
-  private int readHead(InputStream in, @Nullable IOException broken) throws IOException {
-    int code = 100;
-    while (code / 100 == 1) {
-      String[] first = line(in, broken).split(" ", 3);
-      if (first.length < 2 || !first[0].startsWith("HTTP/1.") || !first[1].matches("\\d{3}")) {
-        throw new NotHttpException();
+  /**
+   * @param broken the failure of sending the request, which explains a failure of reading
+   */
+  private HttpAnswer readHead(@Nullable IOException broken) throws IOException {
+    try {
+      InputStream in = new BufferedInputStream(socket.getInputStream());
+      in.mark(1);
+      if (in.read() < 0) {
+        throw new NoAnswerException();
       }
-      code = Integer.parseInt(first[1]);
-      headers.clear();
-      for (String line = line(in, broken); !line.isEmpty(); line = line(in, broken)) {
-        int colon = line.indexOf(':');
-        if (colon < 1 || headers.size() == MAX_HEADERS) {
-          throw new NotHttpException();
-        }
-        headers.put(line.substring(0, colon).strip(), line.substring(colon + 1).strip());
-      }
+      in.reset();
+      return new HttpAnswer(in);
+    } catch (HttpAnswer.MalformedException | EOFException e) {
+      throw new NotHttpException();
+    } catch (NoAnswerException | SocketTimeoutException e) {
+      throw e;
+    } catch (IOException e) {
+      throw broken == null ? e : broken;
     }
-    return code;
   }
 
   /** The response is not HTTP. */
@@ -239,113 +229,21 @@ final class HttpCall implements AutoCloseable {
     }
   }
 
-  private static String line(InputStream in, @Nullable IOException broken) throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    int next;
-    try {
-      next = in.read();
-      while (next >= 0 && next != '\n') {
-        if (line.size() == MAX_LINE_BYTES) {
-          throw new NotHttpException();
-        }
-        line.write(next);
-        next = in.read();
-      }
-    } catch (NotHttpException | SocketTimeoutException e) {
-      throw e;
-    } catch (IOException e) {
-      throw broken == null ? e : broken;
-    }
-    if (next < 0) {
-      throw line.size() == 0 ? new NoAnswerException() : new NotHttpException();
-    }
-    String text = line.toString(StandardCharsets.ISO_8859_1);
-    return text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
-  }
-
-  private InputStream body(InputStream in) throws IOException {
-    if (status == NO_CONTENT) {
-      return InputStream.nullInputStream();
-    }
-    if (headers
-        .getOrDefault("Transfer-Encoding", "")
-        .toLowerCase(Locale.ROOT)
-        .contains("chunked")) {
-      return new Body(in, 0, true);
-    }
-    String length = headers.get("Content-Length");
-    try {
-      return length == null ? in : new Body(in, Long.parseLong(length), false);
-    } catch (NumberFormatException e) {
-      throw new NotHttpException();
-    }
-  }
-
-  /** A body with chunked encoding, or of known length. */
-  private static final class Body extends InputStream {
-    private final InputStream in;
-    private final boolean chunked;
-    private long left;
-    private boolean first = true;
-    private boolean ended;
-
-    Body(InputStream in, long length, boolean chunked) {
-      this.in = in;
-      this.left = length;
-      this.chunked = chunked;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-      if (left == 0 && !ended) {
-        left = chunked ? nextChunk() : 0;
-        ended = left == 0;
-      }
-      if (ended) {
-        return -1;
-      }
-      int read = in.read(into, offset, (int) Math.min(length, left));
-      if (read < 0) {
-        throw new EOFException("the response is incomplete");
-      }
-      left -= read;
-      return read;
-    }
-
-    private long nextChunk() throws IOException {
-      if (!first) {
-        line(in, null);
-      }
-      first = false;
-      String size = line(in, null).replaceFirst(";.*", "").strip();
-      if (!size.matches("[0-9a-fA-F]{1,15}")) {
-        throw new NotHttpException();
-      }
-      return Long.parseLong(size, 16);
-    }
-  }
-
   int status() {
-    return status;
+    return answer.status();
   }
 
   /** Returns a header of the response, or an empty string. */
   String header(String name) {
-    return headers.getOrDefault(name, "");
+    return answer.header(name);
   }
 
   Map<String, String> headers() {
-    return Collections.unmodifiableMap(headers);
+    return answer.headers();
   }
 
   InputStream body() {
-    return body;
+    return answer;
   }
 
   /** Sets the read timeout of the connection. */

@@ -60,10 +60,9 @@ class LocalApiTest {
         "'' | the answer is cut off",
         "SSH-2.0-Go^ | the answer is not HTTP",
         "HTTP/1.1 200 OK^Content-Length: 9^^{} | the answer is cut off",
-        "HTTP/1.1 200 OK^Content-Length: -1^^{} | the answer has a length of \"-1\"",
-        "HTTP/1.1 200 OK^Transfer-Encoding: chunked^^zz^{} | the answer has a length of \"zz\"",
-        "HTTP/1.1 200 OK^Transfer-Encoding: chunked^^1^{}}^ "
-            + "| a chunk of the answer is longer than it says",
+        "HTTP/1.1 200 OK^Content-Length: -1^^{} | the answer is not HTTP",
+        "HTTP/1.1 200 OK^Transfer-Encoding: chunked^^zz^{} | the answer is not HTTP",
+        "HTTP/1.1 200 OK^Transfer-Encoding: chunked^^1^{}}^ " + "| the answer is not HTTP",
         "HTTP/1.1 200 OK^Transfer-Encoding: chunked^^2^{ | the answer is cut off",
       })
   void reportsInvalidResponses(String answer, String message) {
@@ -73,10 +72,10 @@ class LocalApiTest {
 
   @Test
   void limitsTheHeaderFields() {
-    raw(OK + "X: " + "x".repeat(10_000));
-    assertFails("the answer has more than 8192 bytes", PLENTY);
-    raw(OK + "X: x\r\n".repeat(101) + "\r\n{}");
-    assertFails("the answer has more than 100 header fields", PLENTY);
+    raw(OK + "X: " + "x".repeat(70_000));
+    assertFails("the head of the answer has more than 65536 bytes", PLENTY);
+    raw(OK + "X: x\r\n".repeat(20_000) + "\r\n{}");
+    assertFails("the head of the answer has more than 65536 bytes", PLENTY);
   }
 
   @Test
