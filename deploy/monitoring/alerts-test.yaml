@@ -99,3 +99,44 @@ tests:
             exp_annotations:
               summary: Prometheus reads no metrics from any node of fleet.
               runbook: docs/alerts.md#starlingswarmmissing
+
+  - name: a voter restarts, then one is lost, then a second; one node is cut off all the time
+    interval: 1m
+    input_series:
+      - series: starling_voters{job="fleet", instance="a"}
+        values: 3x60
+      - series: starling_voters_wanted{job="fleet", instance="a"}
+        values: 3x60
+      - series: starling_voters_present{job="fleet", instance="a"}
+        values: 3x4 2x2 3x4 2x19 1x29
+      - series: starling_voters{job="fleet", instance="b"}
+        values: 3x32 stale
+      - series: starling_voters_wanted{job="fleet", instance="b"}
+        values: 3x32 stale
+      - series: starling_voters_present{job="fleet", instance="b"}
+        values: 1x32 stale
+      - series: starling_voters{job="plain", instance="p"}
+        values: 0x60
+      - series: starling_voters_wanted{job="plain", instance="p"}
+        values: 0x60
+      - series: starling_voters_present{job="plain", instance="p"}
+        values: 0x60
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: StarlingVotersMissing
+      - eval_time: 30m
+        alertname: StarlingVotersMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet}
+            exp_annotations:
+              summary: fleet lacks 1 of its voters; "starling voters" names them.
+              runbook: docs/alerts.md#starlingvotersmissing
+      - eval_time: 30m
+        alertname: StarlingMajorityLost
+      - eval_time: 40m
+        alertname: StarlingMajorityLost
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fleet}
+            exp_annotations:
+              summary: No node of fleet reaches a majority of the 3 voters. Start the missing ones, which "starling voters" names; if they are gone for good, run "starling voters reset".
+              runbook: docs/alerts.md#starlingmajoritylost

@@ -43,6 +43,29 @@ groups:
           summary: "{{ $labels.instance }} reaches too few voters."
           runbook: docs/alerts.md#starlingnoquorum
 
+      # A spare node takes a free seat much sooner than this.
+      - alert: StarlingVotersMissing
+        expr: |
+          max by (namespace, job) (starling_voters_wanted)
+            - max by (namespace, job) (starling_voters_present) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} lacks {{ $value }} of its voters; \"starling voters\" names them."
+          runbook: docs/alerts.md#starlingvotersmissing
+
+      - alert: StarlingMajorityLost
+        expr: |
+          max by (namespace, job) (starling_voters > 0)
+            unless on (namespace, job) (2 * starling_voters_present > starling_voters)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No node of {{ $labels.job }} reaches a majority of the {{ $value }} voters. Start the missing ones, which \"starling voters\" names; if they are gone for good, run \"starling voters reset\"."
+          runbook: docs/alerts.md#starlingmajoritylost
+
       # The left side is the number of Starling nodes that a node sees, itself included.
       - alert: StarlingNodesSeparated
         expr: |

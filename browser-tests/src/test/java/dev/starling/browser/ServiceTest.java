@@ -48,6 +48,14 @@ class ServiceTest {
         var box = page.locator(shown).boundingBox();
         assertEquals(true, box.x >= 0 && box.x + box.width <= 360, shown);
       }
+      assertThat(page.locator("#voters-advice")).isHidden();
+
+      stub.voters =
+          """
+          {"wanted":3,"advice":"<b>c@h</b> is missing","seats":[{"node":"a@h","state":"present"},
+           {"node":"b@h","state":"present"},{"node":"c@h","state":"missing"}]}""";
+      assertThat(page.locator("#voters-advice")).hasText("voters <b>c@h</b> is missing");
+      assertThat(page.locator("#quorum-detail")).hasText("2 of 3 voters present");
       assertEquals(360, page.evaluate("document.documentElement.scrollWidth"));
     }
   }

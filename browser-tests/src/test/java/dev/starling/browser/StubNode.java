@@ -34,6 +34,9 @@ final class StubNode implements AutoCloseable {
   private final AtomicLong lastId = new AtomicLong();
   private volatile boolean running = true;
 
+  /** The answer of {@code /voters}. */
+  volatile String voters = "{\"wanted\":0,\"seats\":[]}";
+
   StubNode(Scene scene) throws IOException {
     this.scene = scene;
     server =
@@ -58,6 +61,7 @@ final class StubNode implements AutoCloseable {
       case "/api/v1/nodes" -> json(exchange, scene.nodes());
       case "/api/v1/links" -> json(exchange, scene.links());
       case "/api/v1/topology" -> json(exchange, scene.topology());
+      case "/api/v1/voters" -> json(exchange, voters);
       case "/api/v1/entries" -> json(exchange, entries(exchange.getRequestURI().getQuery()));
       case "/metrics" -> send(exchange, "text/plain", scene.metrics());
       default -> file(exchange, path.substring(path.lastIndexOf('/') + 1));

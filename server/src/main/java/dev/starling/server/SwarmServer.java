@@ -3,6 +3,7 @@ package dev.starling.server;
 import dev.starling.server.http.ApiServer;
 import dev.starling.server.http.HttpSocket;
 import dev.starling.server.http.NodeHandle;
+import dev.starling.swarm.Handover;
 import dev.starling.swarm.Swarm;
 import java.net.URI;
 import java.util.concurrent.CompletableFuture;
@@ -109,10 +110,19 @@ public final class SwarmServer implements AutoCloseable {
    */
   @Override
   public void close() {
+    var unused = leave();
+  }
+
+  /**
+   * Same as {@link #close}, and returns what the node could not hand over. That is nothing if this
+   * server has not started the node, which then keeps running.
+   */
+  public Handover leave() {
     handle.leaving();
-    if (ownsNode) {
-      swarm.close();
+    try {
+      return ownsNode ? swarm.leave() : Handover.COMPLETE;
+    } finally {
+      http.close();
     }
-    http.close();
   }
 }

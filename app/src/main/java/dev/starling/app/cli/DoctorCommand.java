@@ -21,7 +21,7 @@ import picocli.CommandLine.TypeConversionException;
     description = {
       "Finds out why this machine and another node do not meet, and says what to change. Without"
           + " NODE, lists the nodes that discovery finds.",
-      "Checks the names, address, EPMD, port, cookie, TLS, discovery and clock. Give it the same"
+      "Checks the names, address, EPMD, port, cookie, TLS, discovery, clock and voters. Give it the same"
           + " options, @FILE or environment variables as the node on this machine, which may be"
           + " running, except with --epmd none. For up to 30 s, it joins the swarm as a hidden"
           + " observer named doctor-….",

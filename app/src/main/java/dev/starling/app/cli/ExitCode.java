@@ -6,6 +6,7 @@ final class ExitCode {
   static final int FAILED = 1;
   static final int USAGE = 2;
   static final int NOT_REACHABLE = 3;
+  static final int HANDOVER_INCOMPLETE = 4;
 
   private ExitCode() {}
 }

@@ -20,6 +20,14 @@ final class IdentityOptions {
   private @Nullable String name;
 
   @Option(
+      names = "--swarm",
+      paramLabel = "NAME",
+      description =
+          "Name of the swarm. Nodes with different names stay apart, even with the same cookie"
+              + " (default: the first name that this node meets).")
+  private @Nullable String swarmName;
+
+  @Option(
       names = "--cookie",
       paramLabel = "COOKIE",
       converter = Secret.class,
@@ -129,9 +137,16 @@ final class IdentityOptions {
     return epmd == EpmdMode.NONE;
   }
 
+  @Nullable String swarmName() {
+    return swarmName;
+  }
+
   void applyTo(SwarmBuilder builder) {
     if (name != null) {
       builder.name(name);
+    }
+    if (swarmName != null) {
+      builder.swarmName(swarmName);
     }
     if (cookie != null) {
       builder.cookie(cookie);

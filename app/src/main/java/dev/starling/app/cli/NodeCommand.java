@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
     name = "node",
     addMethodSubcommands = false,
     description =
-        "Runs a node until stopped. On SIGTERM and Ctrl-C the node leaves the swarm cleanly.",
+        "Runs a node until stopped. On SIGTERM and Ctrl-C the node hands over its command, vote and data, and exits with 4 if that is incomplete.",
     footer = {
       "",
       "Durations are written as 500ms, 5s, 1m or 1h. Each option can also be set by an environment"
@@ -62,18 +62,19 @@ final class NodeCommand extends AppCommand {
     } catch (IllegalArgumentException e) {
       throw usageError(e);
     }
+    process.leaveAtShutdown(topology.leaveTimeout());
     if (log.isJson()) {
       process.logStart();
     } else {
       process.describe(out());
     }
     ReadyNotice.send(System.getenv());
-    process.leaveAtShutdown();
     return process.awaitEnd() ? ExitCode.DONE : ExitCode.FAILED;
   }
 
   private NodeProcess start() {
-    SwarmBuilder node = swarm();
+    // The process has its own hook, which also sets the exit code.
+    SwarmBuilder node = swarm().handOverOnShutdown(false);
     SwarmServerBuilder server = http.server(node::start);
     if (server == null) {
       return new NodeProcess(node.start(), null);
@@ -102,7 +103,7 @@ final class NodeCommand extends AppCommand {
     tls.applyTo(builder);
     discovery.applyTo(builder);
     health.applyTo(builder);
-    topology.applyTo(builder);
+    topology.applyTo(builder, identity.swarmName());
     overlay.applyTo(builder);
     messages.applyTo(builder);
     return builder;

@@ -1,6 +1,7 @@
 package dev.starling.app.cli;
 
 import dev.starling.server.SwarmServer;
+import dev.starling.swarm.Handover;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.Swarm;
 import java.io.PrintWriter;
@@ -16,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 final class NodeProcess implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NodeProcess.class.getName());
 
-  /** Longer than a clean leave takes, shorter than the 10 s or more that service managers wait. */
-  private static final Duration MAX_LEAVE = Duration.ofSeconds(5);
+  /** Time for closing files and connections after the handover. */
+  private static final Duration CLOSING = Duration.ofSeconds(3);
 
   private static final int MAX_STALLED_SECONDS = 60;
 
   private final Swarm swarm;
   private final @Nullable SwarmServer http;
   private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile Handover handover = Handover.COMPLETE;
 
   /**
    * Takes ownership of a node.
@@ -62,30 +64,43 @@ final class NodeProcess implements AutoCloseable {
     return description;
   }
 
-  /** Adds a shutdown hook that leaves the swarm within {@link #MAX_LEAVE}. */
-  void leaveAtShutdown() {
+  /** Adds a shutdown hook that leaves the swarm, and ends the process even if that hangs. */
+  void leaveAtShutdown(Duration leaveTimeout) {
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
                 () -> {
-                  Thread leaving = new Thread(this::close, "leave");
-                  leaving.setDaemon(true);
-                  leaving.start();
-                  boolean left = awaitLeft();
-                  if (!left) {
-                    LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the node did not leave the swarm within " + MAX_LEAVE);
-                  }
+                  int exitCode = leave(leaveTimeout.plus(CLOSING));
                   Logging.flush();
-                  Runtime.getRuntime().halt(left ? ExitCode.DONE : ExitCode.FAILED);
+                  Runtime.getRuntime().halt(exitCode);
                 },
                 "shutdown"));
   }
 
-  private boolean awaitLeft() {
+  /** Leaves the swarm, and returns the exit code. */
+  int leave(Duration timeout) {
+    Thread leaving = new Thread(this::close, "leave");
+    leaving.setDaemon(true);
+    leaving.start();
+    if (!awaitLeft(timeout)) {
+      LOG.log(
+          System.Logger.Level.ERROR,
+          "the node did not leave the swarm within " + DurationText.format(timeout));
+      return ExitCode.FAILED;
+    }
+    if (handover.isComplete()) {
+      return ExitCode.DONE;
+    }
+    // The node has logged what it missed.
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "the handover is incomplete; the exit code is " + ExitCode.HANDOVER_INCOMPLETE);
+    return ExitCode.HANDOVER_INCOMPLETE;
+  }
+
+  private boolean awaitLeft(Duration timeout) {
     try {
-      return ended.await(MAX_LEAVE.toMillis(), TimeUnit.MILLISECONDS);
+      return ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -116,11 +131,7 @@ final class NodeProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    if (http == null) {
-      swarm.close();
-    } else {
-      http.close();
-    }
+    handover = http == null ? swarm.leave() : http.leave();
     ended.countDown();
   }
 }

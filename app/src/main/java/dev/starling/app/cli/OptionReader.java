@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.logging.Level;
 import java.util.stream.Stream;
@@ -63,6 +64,7 @@ final class OptionReader {
         others.addAll(Arrays.asList(arguments).subList(i, arguments.length));
         break;
       } else if (next != null) {
+        moveTo(next);
         command = next;
         path.add(argument);
       } else if (isFile(command, argument)) {
@@ -90,6 +92,15 @@ final class OptionReader {
     path.addAll(tokens(command, given));
     path.addAll(others);
     return path.toArray(String[]::new);
+  }
+
+  /** Passes options that precede a subcommand on to it, as in {@code voters --url URL reset}. */
+  private void moveTo(CommandLine subcommand) {
+    given.replaceAll(
+        setting -> {
+          OptionSpec option = find(subcommand, setting.option().longestName());
+          return option == null ? setting : new Setting(option, setting.value(), setting.origin());
+        });
   }
 
   private void warn(CommandLine command, String warning) {
@@ -174,9 +185,25 @@ final class OptionReader {
     List<Setting> settings = new ArrayList<>();
     for (String file : files) {
       try {
-        settings.addAll(OptionFile.read(file, command));
+        settings.addAll(fromFile(command, file));
       } catch (IOException | IllegalArgumentException e) {
         throw new ParameterException(command, String.valueOf(e.getMessage()), e);
+      }
+    }
+    return settings;
+  }
+
+  /** The doctor reads the file of a node, and skips the options that do not concern it. */
+  private static List<Setting> fromFile(CommandLine command, String file) throws IOException {
+    if (!(command.getCommand() instanceof DoctorCommand)) {
+      return OptionFile.read(file, command);
+    }
+    List<Setting> settings = new ArrayList<>();
+    CommandLine node = Cli.commandLine(Map.of(), "node").getSubcommands().get("node");
+    for (Setting setting : OptionFile.read(file, Objects.requireNonNull(node))) {
+      OptionSpec option = find(command, setting.option().longestName());
+      if (option != null) {
+        settings.add(new Setting(option, setting.value(), setting.origin()));
       }
     }
     return settings;

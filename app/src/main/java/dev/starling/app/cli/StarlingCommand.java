@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
       "1:refused or failed",
       "2:usage",
       "3:node not reachable",
+      "4:a node has stopped without handing everything over",
     })
 final class StarlingCommand extends CommandGroup {
   private static final List<Class<?>> COMMANDS =
@@ -26,6 +27,7 @@ final class StarlingCommand extends CommandGroup {
           ConnectCommand.class,
           DoctorCommand.class,
           TopologyCommand.class,
+          VotersCommand.class,
           PromoteCommand.class,
           OverlayCommand.class,
           EntityCommand.class,

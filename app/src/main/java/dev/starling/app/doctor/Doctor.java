@@ -4,9 +4,12 @@ import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueException;
+import dev.starling.core.api.Voters;
 import dev.starling.crdt.HybridClock;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.server.json.VotersAdvice;
 import dev.starling.swarm.Swarm;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -60,6 +63,11 @@ public final class Doctor {
           "found",
           node.node() + (node.connected() ? "" : ", which is not connected"));
     }
+    for (NodeHealth node : found) {
+      if (node.connected() && checkVoters(node.node())) {
+        break;
+      }
+    }
     if (found.isEmpty()) {
       report(false, "found", "no other node; name one to find out why: starling doctor APP@HOST");
     }
@@ -85,6 +93,7 @@ public final class Doctor {
                 .formatted(node, SEARCH.toSeconds(), node));
       }
       checkClock(node);
+      checkVoters(node.toString());
     }
   }
 
@@ -173,6 +182,51 @@ public final class Doctor {
             ? "differs by less than a minute"
             : "the clock of %s is %d s %s this one; run NTP on both hosts"
                 .formatted(node, Math.abs(seconds), order));
+  }
+
+  /**
+   * Asks a node for its voters, since the doctor itself is not connected to all of them.
+   *
+   * @return false if the node cannot tell
+   */
+  private boolean checkVoters(String node) throws InterruptedException {
+    if (swarm.monitor().health(node).filter(it -> it.kind() == PeerKind.STARLING).isEmpty()) {
+      return false;
+    }
+    Voters voters;
+    try {
+      voters = toVoters(call(NodeName.parse(node), "starling", "voters", List.of()));
+    } catch (ExecutionException | TimeoutException | ValueException e) {
+      return false; // An earlier release.
+    }
+    if (voters.wanted() > 0) {
+      String advice = VotersAdvice.of(voters);
+      report(
+          advice.isEmpty(),
+          "voters",
+          advice.isEmpty()
+              ? "%s reaches all %d".formatted(node, voters.seats().size())
+              : "as %s sees it, %s".formatted(node, advice));
+    }
+    return true;
+  }
+
+  private static Voters toVoters(Value answer) {
+    List<Voters.Voter> seats =
+        answer.get("seats").asList(Value.class).stream()
+            .map(
+                seat ->
+                    new Voters.Voter(
+                        seat.text("node"),
+                        seat.text("state").equals("present")
+                            ? Voters.Voter.State.PRESENT
+                            : Voters.Voter.State.MISSING))
+            .toList();
+    return new Voters(
+        answer.get("wanted").as(Integer.class),
+        seats,
+        answer.integer("version"),
+        answer.text("why_no_commander"));
   }
 
   private long beamClock(NodeName node)

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Polls a node each second, and follows its events. Polls immediately after an event that changes
@@ -75,7 +76,19 @@ final class Feed implements AutoCloseable {
   private static NodeStatusReport fetchReport(ApiClient api, JsonNode node)
       throws NotReachableException, ApiException {
     return ModelReader.report(
-        node, api.get("/api/v1/nodes"), api.get("/api/v1/topology"), api.get("/api/v1/links"));
+        node,
+        api.get("/api/v1/nodes"),
+        api.get("/api/v1/topology"),
+        api.get("/api/v1/links"),
+        voters(api));
+  }
+
+  private static JsonNode voters(ApiClient api) throws NotReachableException {
+    try {
+      return api.get("/api/v1/voters");
+    } catch (ApiException e) {
+      return MissingNode.getInstance(); // An earlier release.
+    }
   }
 
   static List<Place> places(ApiClient api) throws NotReachableException, ApiException {

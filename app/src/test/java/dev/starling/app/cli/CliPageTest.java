@@ -50,6 +50,7 @@ class CliPageTest {
             "connect",
             "doctor",
             "topology",
+            "voters",
             "promote",
             "overlay",
             "entity",

@@ -3,9 +3,12 @@ package dev.starling.app.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +113,26 @@ class NodeOptionsTest {
             "poll-interval=2s")) {
       assertTrue(strategies.contains(option), option + " in " + strategies);
     }
+  }
+
+  @Test
+  void passesTheOptionsOfADeployment() {
+    SwarmBuilder expected =
+        Swarm.builder()
+            .swarmName("shop")
+            .quorum(Quorum.majorityOf(5))
+            .lease(Duration.ofSeconds(1))
+            .leaveTimeout(Duration.ofSeconds(9))
+            .joinOnly(true);
+
+    assertEquals(
+        BuilderView.settings(expected),
+        parse(
+            Map.of("STARLING_SWARM", "shop", "STARLING_JOIN_ONLY", "true"),
+            "--voters=5",
+            "--lease=1s",
+            "--leave-timeout=9s",
+            "--strategy=none"));
   }
 
   @Test

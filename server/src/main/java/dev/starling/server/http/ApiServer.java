@@ -4,6 +4,7 @@ import io.netty.channel.ChannelFuture;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.exc.JacksonIOException;
 
@@ -49,6 +50,7 @@ public final class ApiServer implements AutoCloseable {
   private final HttpListener listener;
   private final String url;
   private final int port;
+  private final AtomicBoolean closed = new AtomicBoolean();
 
   private ApiServer(HttpSocket socket, Settings settings, NodeHandle node) {
     LimitCounters limits = new LimitCounters();
@@ -148,6 +150,9 @@ public final class ApiServer implements AutoCloseable {
 
   @Override
   public void close() {
+    if (closed.getAndSet(true)) {
+      return;
+    }
     listener.stopAccepting();
     workers.close();
     listener.close();

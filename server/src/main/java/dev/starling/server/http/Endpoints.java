@@ -22,6 +22,7 @@ final class Endpoints {
     endpoints.add(
         new JsonEndpoint(PREFIX + "/topology", () -> TopologyJson.of(node.swarm().topology())));
     endpoints.add(new PromoteEndpoint(PREFIX + "/topology/promote", node));
+    endpoints.addAll(VotersEndpoint.all(node));
     endpoints.add(new OverlayEndpoint(node));
     endpoints.addAll(OverlayWriteEndpoint.all(node));
     endpoints.addAll(SharedEndpoint.all(node));

@@ -9,9 +9,7 @@ record HealthEndpoint(String path, String status, Runnable check) implements End
     return new HealthEndpoint("/health/live", "live", node::requireLive);
   }
 
-  /**
-   * Readiness: succeeds if the node is live, has started, is not leaving, and its quorum is met.
-   */
+  /** Readiness: succeeds if an orchestrator may stop another instance. */
   static HealthEndpoint ready(NodeHandle node) {
     return new HealthEndpoint("/health/ready", "ready", node::requireReady);
   }

@@ -28,6 +28,7 @@ enum HttpStatus {
   INTERNAL_SERVER_ERROR(500, "Internal Server Error"),
   BAD_GATEWAY(502, "Bad Gateway"),
   SERVICE_UNAVAILABLE(503, "Service Unavailable"),
+  GATEWAY_TIMEOUT(504, "Gateway Timeout"),
   INSUFFICIENT_STORAGE(507, "Insufficient Storage");
 
   private final int code;

@@ -1,6 +1,6 @@
 package dev.starling.server.http;
 
-import dev.starling.core.api.QuorumState;
+import dev.starling.core.api.Readiness;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
@@ -114,18 +114,18 @@ public final class NodeHandle {
   }
 
   /**
-   * Checks that the node has started, is not leaving, and its quorum is met. Does not block.
+   * Checks that the node has started, is not leaving, and {@linkplain Swarm#readiness is ready}.
+   * Does not block.
    *
    * @throws ApiError if the node is not ready
    */
   void requireReady() {
     requireLive();
-    QuorumState quorum = running(Duration.ZERO).swarm().topology().quorum();
-    if (!quorum.isMet()) {
+    Readiness readiness = running(Duration.ZERO).swarm().readiness();
+    if (!readiness.isReady()) {
       throw new ApiError(
           HttpStatus.SERVICE_UNAVAILABLE,
-          "This node sees %d of the %d voters that a commander needs."
-              .formatted(quorum.have(), quorum.size()));
+          "This node is not ready: " + String.join("; ", readiness.waitingFor()) + ".");
     }
   }
 

@@ -2,8 +2,7 @@ package dev.starling.server.http;
 
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Value;
-import dev.starling.swarm.SwarmException;
-import java.util.concurrent.ExecutionException;
+import dev.starling.swarm.Topology;
 
 /** Assigns a role: {@code POST /topology/promote}. */
 record PromoteEndpoint(String path, NodeHandle node) implements Endpoint {
@@ -13,7 +12,7 @@ record PromoteEndpoint(String path, NodeHandle node) implements Endpoint {
   }
 
   @Override
-  public void handle(Exchange exchange) throws InterruptedException, ExecutionException {
+  public void handle(Exchange exchange) {
     Value.Dictionary body = WriteRequests.body(exchange);
     String name = WriteRequests.text(body, "node");
     Role role;
@@ -22,19 +21,19 @@ record PromoteEndpoint(String path, NodeHandle node) implements Endpoint {
     } catch (IllegalArgumentException e) {
       throw new ApiError(HttpStatus.UNPROCESSABLE_CONTENT, e.getMessage() + ".");
     }
+    Topology topology = node.swarm().topology();
     try {
-      node.swarm().topology().promote(name, role).toCompletableFuture().get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IllegalArgumentException) {
-        throw new ApiError(
-            HttpStatus.NOT_FOUND,
-            "There is no Starling node \"%s\"; GET /api/v1/topology lists all Starling nodes."
-                .formatted(name));
+      TopologyChange.await(topology.promote(name, role), HttpStatus.FORBIDDEN);
+    } catch (ApiError e) {
+      if (e.status() != HttpStatus.FORBIDDEN
+          || topology.nodes().stream()
+              .anyMatch(it -> it.node().equals(name) && it.birth().isPresent())) {
+        throw e;
       }
-      if (e.getCause() instanceof SwarmException) {
-        throw new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is ending.");
-      }
-      throw e;
+      throw new ApiError(
+          HttpStatus.NOT_FOUND,
+          "There is no Starling node \"%s\"; GET /api/v1/topology lists all Starling nodes."
+              .formatted(name));
     }
     exchange.status(HttpStatus.NO_CONTENT);
   }

@@ -35,6 +35,17 @@ import java.util.stream.Collectors;
 final class SwarmMeters {
   private static final double NANOS_PER_SECOND = 1e9;
 
+  private static final Map<String, String> GAUGE_HELP =
+      Map.of(
+          "voters", "Number of voters, present or missing; 0 without a set of voters",
+          "voters_present", "Number of voters that this node reaches, itself included",
+          "voters_wanted", "Number of voters that the swarm tries to keep",
+          "ready", "1 if this node is ready, so that another one may be stopped, otherwise 0",
+          "candidates", "Number of nodes that are connected, being dialed, or known to discovery",
+          "overlay_unsettled_members", "Number of members with which changes are being exchanged",
+          "store_bytes", "Estimated memory of all shared data",
+          "store_limit_bytes", "Memory above which this node refuses writes that need more");
+
   private final Swarm swarm;
   private final MeterRegistry registry;
   private final Tags tags;
@@ -238,6 +249,10 @@ final class SwarmMeters {
   }
 
   private void addGauge(String name) {
-    gauge("starling." + name, "", Tags.empty(), () -> swarm.gauges().getOrDefault(name, 0L));
+    gauge(
+        "starling." + name,
+        GAUGE_HELP.getOrDefault(name, ""),
+        Tags.empty(),
+        () -> swarm.gauges().getOrDefault(name, 0L));
   }
 }

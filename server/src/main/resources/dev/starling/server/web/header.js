@@ -48,6 +48,7 @@ function draw() {
   drawSince();
   drawProblems(self.problems ?? []);
   drawQuorum(topology?.quorum);
+  drawVoters(store.voters, self.problems ?? []);
   drawCounts();
   setAttribute(document.documentElement, "data-names", areReplicas() ? "hosts" : null);
 }
@@ -78,6 +79,20 @@ function drawQuorum(quorum) {
   setText(byId("quorum-detail"), `${quorum.have} reachable, ${quorum.size} needed`);
   setAttribute(box, "data-tone", quorum.met ? null : "bad");
   byId("unsafe").hidden = quorum.safe || quorum.size === 1;
+}
+
+/** Shows the voters in place of the quorum, and what to do unless a problem says it already. */
+function drawVoters(voters, problems) {
+  const seats = voters?.seats ?? [];
+  if (seats.length > 0) {
+    const present = seats.filter((seat) => seat.state === "present").length;
+    setText(byId("quorum-detail"), `${present} of ${seats.length} voters present`);
+  }
+  setAttribute(byId("quorum-detail"), "title", seats.map(({ node, state }) => `${node}: ${state}`).join("\n") || null);
+  const isKnown = problems.some(({ text }) => text === voters?.whyNoCommander);
+  const advice = voters?.wanted > 0 && !isKnown ? (voters.advice ?? "") : "";
+  byId("voters-advice").hidden = advice === "";
+  setText(byId("voters-advice-words"), advice);
 }
 
 function drawCounts() {

@@ -203,7 +203,8 @@ async function readNodes() {
 }
 
 async function readTopology() {
-  const [topology, node] = await Promise.all([getJson("/topology"), getJson("/node")]);
+  const [topology, voters, node] = await Promise.all([getJson("/topology"), getJson("/voters"), getJson("/node")]);
+  store.voters = voters;
   store.topology = topology;
   setSelf(node);
   store.touch("topology");

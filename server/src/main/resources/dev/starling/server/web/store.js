@@ -12,6 +12,7 @@ class Store {
   /** Elements of /nodes by name. Each has a field `link` with its element of /links, or null. */
   nodes = new Map();
   topology = null;
+  voters = null;
   overlay = new Overlay();
   log = new EventLog();
   connection = { state: "connecting", asOf: null, attempt: 0, retryAt: null, problem: null };

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
-import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.testkit.support.FakeSwarm;
 import java.net.http.HttpResponse;
@@ -111,15 +110,6 @@ class ApiTest {
     assertProblem(422, api.send("POST", path, "{\"node\":\"b@h\",\"role\":\"king\"}"));
     assertProblem(422, api.send("POST", path, "{\"node\":\"b@h\"}"));
     assertProblem(400, api.send("POST", path, "{"));
-  }
-
-  @Test
-  void isNotReadyWithoutTheQuorum() throws Exception {
-    api.swarm.topology().quorum = new QuorumState(3, 2, true);
-    HttpResponse<String> ready = api.get("/health/ready");
-    assertEquals(503, ready.statusCode());
-    assertTrue(ready.body().contains("2 of the 3 voters"), ready.body());
-    assertEquals(200, api.get("/health/live").statusCode());
   }
 
   @Test

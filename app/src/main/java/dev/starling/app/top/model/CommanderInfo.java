@@ -1,5 +1,6 @@
 package dev.starling.app.top.model;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param commander null if the queried node knows none
  * @param have number of reachable voters; a commander needs {@code size}
  * @param safe false if two partitions could each have a commander
+ * @param missing the voters that the queried node cannot reach
  */
 public record CommanderInfo(
     @Nullable String commander,
@@ -16,4 +18,17 @@ public record CommanderInfo(
     int size,
     int have,
     boolean met,
-    boolean safe) {}
+    boolean safe,
+    List<String> missing) {
+  /** Creates an instance without missing voters. */
+  public CommanderInfo(
+      @Nullable String commander,
+      @Nullable Long term,
+      @Nullable String token,
+      int size,
+      int have,
+      boolean met,
+      boolean safe) {
+    this(commander, term, token, size, have, met, safe, List.of());
+  }
+}

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Converts responses of a node to the model. Removes control characters from all text, and ignores
@@ -30,6 +31,12 @@ public final class ModelReader {
    */
   public static NodeStatusReport report(
       JsonNode node, JsonNode nodes, JsonNode topology, JsonNode links) {
+    return report(node, nodes, topology, links, MissingNode.getInstance());
+  }
+
+  /** Same as {@link #report(JsonNode, JsonNode, JsonNode, JsonNode)}, with {@code /voters}. */
+  public static NodeStatusReport report(
+      JsonNode node, JsonNode nodes, JsonNode topology, JsonNode links, JsonNode voters) {
     // Current time of the node's clock, which also produced the other timestamps.
     long now = node.path("startedAt").asLong(0) + node.path("uptimeMs").asLong(0);
     Map<String, String> roles = new HashMap<>();
@@ -45,7 +52,7 @@ public final class ModelReader {
     for (JsonNode link : links) {
       read.add(link(link));
     }
-    return new NodeStatusReport(members, command(topology), read);
+    return new NodeStatusReport(members, command(topology, voters), read);
   }
 
   private static MemberRow here(JsonNode node) {
@@ -108,7 +115,7 @@ public final class ModelReader {
         link.path("queued").asLong(0));
   }
 
-  private static CommanderInfo command(JsonNode topology) {
+  private static CommanderInfo command(JsonNode topology, JsonNode voters) {
     JsonNode quorum = topology.path("quorum");
     JsonNode term = topology.path("term");
     return new CommanderInfo(
@@ -118,7 +125,13 @@ public final class ModelReader {
         quorum.path("size").asInt(0),
         quorum.path("have").asInt(0),
         quorum.path("met").asBoolean(false),
-        quorum.path("safe").asBoolean(true));
+        quorum.path("safe").asBoolean(true),
+        voters
+            .path("seats")
+            .valueStream()
+            .filter(seat -> text(seat, "state").equals("missing"))
+            .map(seat -> text(seat, "node"))
+            .toList());
   }
 
   /** Converts the response of {@code /overlay}. */

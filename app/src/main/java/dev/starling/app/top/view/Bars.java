@@ -57,6 +57,11 @@ final class Bars {
                 command.size(),
                 command.met() ? "met" : "NOT MET",
                 Figures.count(command.have(), "voter", "voters")));
+    if (!command.missing().isEmpty()) {
+      String names = "missing " + String.join(", ", command.missing());
+      int room = canvas.width() - x - 2 * GAP.length() - Text.width(parts.get(0));
+      parts.add(Text.fit(names + "; see starling voters", Math.max(0, room)));
+    }
     if (!command.safe()) {
       parts.add("not safe against a split");
     }
@@ -64,7 +69,8 @@ final class Bars {
       parts.add("token " + command.token());
     }
     for (String part : parts) {
-      boolean bad = part.contains("NOT MET") || part.startsWith("not safe");
+      boolean bad =
+          part.contains("NOT MET") || part.startsWith("not safe") || part.startsWith("missing");
       if (x + GAP.length() + Text.width(part) <= canvas.width()) {
         x = canvas.put(x + GAP.length(), y, part, bad ? Style.of(Color.YELLOW) : Style.PLAIN);
       }

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.Voters;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.FloatTerm;
@@ -11,13 +12,17 @@ import dev.starling.erldist.term.Term;
 import dev.starling.swarm.Self;
 import java.util.function.Supplier;
 
-/** The requests {@code node} and {@code nodes}, which describe this node and the others. */
+/**
+ * The requests {@code node}, {@code nodes} and {@code voters}, which describe this node and the
+ * others.
+ */
 final class NodeRequests {
   private NodeRequests() {}
 
   static void addTo(Requests requests, Supplier<Self> self, LocalSwarm swarm) {
     requests
         .query("node", 0, args -> node(self.get()))
+        .query("voters", 0, args -> voters(swarm.topology().voters()))
         .query(
             "nodes",
             0,
@@ -40,6 +45,26 @@ final class NodeRequests {
         IntegerTerm.of(self.creation()),
         Atom.of("hidden"),
         Atom.of(self.hidden()));
+  }
+
+  private static Term voters(Voters voters) {
+    return MapTerm.of(
+        Atom.of("wanted"),
+        IntegerTerm.of(voters.wanted()),
+        Atom.of("version"),
+        IntegerTerm.of(voters.version()),
+        Atom.of("seats"),
+        new ListTerm(voters.seats().stream().map(NodeRequests::seat).toList()),
+        Atom.of("why_no_commander"),
+        BinaryTerm.utf8(voters.whyNoCommander()));
+  }
+
+  private static Term seat(Voters.Voter voter) {
+    return MapTerm.of(
+        Atom.of("node"),
+        BinaryTerm.utf8(voter.node()),
+        Atom.of("state"),
+        RequestArguments.lowerCase(voter.state()));
   }
 
   private static Term health(NodeHealth health) {

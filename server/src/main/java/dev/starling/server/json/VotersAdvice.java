@@ -1,0 +1,26 @@
+package dev.starling.server.json;
+
+import dev.starling.core.api.Voters;
+import java.util.List;
+
+/** Says what an operator should do about the voters, in the same words on every surface. */
+public final class VotersAdvice {
+  private VotersAdvice() {}
+
+  /** Returns one line; an empty one if there is a commander and all voters are present. */
+  public static String of(Voters voters) {
+    List<String> missing = voters.missing();
+    int spare = (voters.seats().size() - 1) / 2 - missing.size();
+    if (!voters.whyNoCommander().isEmpty()) {
+      return "no commander: " + voters.whyNoCommander();
+    } else if (missing.isEmpty()) {
+      return "";
+    }
+    return "%s %s missing%s; start %s again, or start another node, which takes the seat"
+        .formatted(
+            String.join(", ", missing),
+            missing.size() == 1 ? "is" : "are",
+            spare == 0 ? ", and without one more voter nobody can command" : "",
+            missing.size() == 1 ? "it" : "them");
+  }
+}
