@@ -105,7 +105,14 @@ class NodeCommandTest {
 
   private static Process start(String name, int epmdPort, int gossipPort) throws IOException {
     ProcessBuilder builder =
-        command(name, "--log-level=error", "--gossip-port=" + gossipPort)
+        // A peer whose hello takes longer than a ping interval is first reported as a BEAM node.
+        command(
+                name,
+                "--log-level=error",
+                "--gossip-port=" + gossipPort,
+                "--ping-interval=1m",
+                "--suspect-after=5m",
+                "--down-after=10m")
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     builder.environment().put("ERL_EPMD_PORT", Integer.toString(epmdPort));
     return builder.start();

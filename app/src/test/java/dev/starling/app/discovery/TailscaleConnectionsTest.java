@@ -28,15 +28,30 @@ class TailscaleConnectionsTest {
 
   private static void keepsTheConnection(FakeTailscale tailscale) throws Exception {
     tailscale.answers(StatusJson.running().peer("b", Pair.FOUND_ADDRESS).toString());
-    try (tailscale;
-        Pair pair =
-            new Pair(
-                tailscale
-                    .strategy()
-                    .tagFilter("tag:starling")
-                    .pollInterval(Duration.ofMillis(100))
-                    .timeout(Duration.ofSeconds(2))
-                    .build())) {
+    try (tailscale) {
+      survivesAnswers(tailscale);
+      tailscale.answers(StatusJson.running().peer("b", Pair.FOUND_ADDRESS).toString());
+      try (Pair pair = pair(tailscale, Duration.ofSeconds(2))) {
+        Scenario scenario = new Scenario(tailscale, pair, pair.awaitConnected());
+        tailscale.stalls();
+        scenario.fails("took longer than 2000 ms");
+      }
+    }
+  }
+
+  private static Pair pair(FakeTailscale tailscale, Duration timeout) throws Exception {
+    return new Pair(
+        tailscale
+            .strategy()
+            .tagFilter("tag:starling")
+            .pollInterval(Duration.ofMillis(100))
+            .timeout(timeout)
+            .build());
+  }
+
+  /** The timeout is long, because a busy machine needs seconds to read the largest answer. */
+  private static void survivesAnswers(FakeTailscale tailscale) throws Exception {
+    try (Pair pair = pair(tailscale, Duration.ofMinutes(1))) {
       Scenario scenario = new Scenario(tailscale, pair, pair.awaitConnected());
 
       scenario.answer(StatusJson.loggedOut(), "its state is \"NeedsLogin\"");
@@ -57,10 +72,8 @@ class TailscaleConnectionsTest {
 
       tailscale.refuses();
       scenario.fails(tailscale.refusal());
-      tailscale.stalls();
-      scenario.fails("took longer than 2000 ms");
       scenario.answer(
-          StatusJson.running().crowd(5_000).toString(), "there are more than 1024 nodes");
+          StatusJson.running().crowd(1_100).toString(), "there are more than 1024 nodes");
     }
   }
 

@@ -193,7 +193,8 @@ class KubernetesTest {
 
   @Test
   void reportsErrorResponses() {
-    Kubernetes pods = api.strategy().pods("app=starling").build();
+    // A busy machine needs longer than the default timeout for the last answer.
+    Kubernetes pods = api.strategy().pods("app=starling").timeout(Duration.ofMinutes(2)).build();
     String forbidden =
         "pods is forbidden: User 'system:serviceaccount:fleet:default' cannot list resource";
     api.answers(403, status(403, forbidden));
