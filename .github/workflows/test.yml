@@ -1,0 +1,34 @@
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        java: ["17", "25"]
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    container:
+      # ./test installs Debian's Erlang, Elixir and Chromium. The tests create network namespaces and mount small disks.
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - name: Install what a bare Debian lacks
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git iproute2 procps
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: ./test
+        env:
+          LANG: C.UTF-8
