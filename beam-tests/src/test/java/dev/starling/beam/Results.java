@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Prints the measurements of a run, and appends them to a file for {@code docs/results.md}. */
+/**
+ * Prints the measurements of a run, and appends them to a file that {@code ./test} shows at its
+ * end.
+ */
 public final class Results {
   private static final Path FILE = Path.of("target", "results.txt");
 

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
  * <p><b>Completion stages</b> run dependent functions on the same executor, or on the calling
  * thread if the stage is already complete. User code never runs on the event loop of the node, so
  * it may block. With the default executor, functions of different stages may run concurrently and
- * in any order. A slow message handler delays them by about a millisecond at most.
+ * in any order.
  *
  * <p><b>Calls</b> return at once. Only a thread that writes or sends faster than the node or its
  * disk can follow has to wait in the call.
