@@ -339,7 +339,8 @@ final class LeaseElection implements Election {
   @Override
   public long untilNextNanos(Now now) {
     long until =
-        Math.min(busy ? Long.MAX_VALUE : nextNanos - now.nanos(), vacancy.untilNextNanos(now));
+        Math.min(
+            busy ? electorate.renewNanos : nextNanos - now.nanos(), vacancy.untilNextNanos(now));
     if (held != null && confirmed) {
       until = Math.min(until, endNanos - now.nanos());
       return fromNanos - now.nanos() > 0 ? Math.min(until, fromNanos - now.nanos()) : until;

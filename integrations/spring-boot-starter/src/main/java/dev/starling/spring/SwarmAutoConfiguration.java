@@ -1,8 +1,12 @@
 package dev.starling.spring;
 
 import dev.starling.core.api.Quorum;
+import dev.starling.discovery.kubernetes.KubernetesLeases;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -47,10 +51,34 @@ public class SwarmAutoConfiguration {
       builder.dataDirectory(properties.dataDirectory());
     }
     builder.distPort(properties.distPort());
+    configureDeployment(builder, properties, environment);
     SwarmProperties.Discovery discovery = properties.discovery();
     discovery.strategies().forEach(each -> builder.discovery(each, discovery.options()));
     customizers.orderedStream().forEach(each -> each.customize(builder));
     return builder.start();
+  }
+
+  private static void configureDeployment(
+      SwarmBuilder builder, SwarmProperties properties, Environment environment) {
+    Optional.ofNullable(properties.swarm()).ifPresent(builder::swarmName);
+    Optional.ofNullable(properties.lease()).ifPresent(builder::lease);
+    Optional.ofNullable(properties.leaveTimeout()).ifPresent(builder::leaveTimeout);
+    builder.joinOnly(properties.joinOnly());
+    // Spring's own hook closes the node, after running scheduled methods have finished.
+    builder.handOverOnShutdown(
+        !environment.getProperty("spring.main.register-shutdown-hook", Boolean.class, true));
+    if (properties.leases() != null) {
+      String name =
+          Stream.of(
+                  properties.leaseName(),
+                  properties.swarm(),
+                  environment.getProperty("spring.application.name"))
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElseThrow(
+                  () -> new IllegalArgumentException("starling.leases: set starling.lease-name"));
+      builder.leases(KubernetesLeases.inCluster(name));
+    }
   }
 
   @Bean

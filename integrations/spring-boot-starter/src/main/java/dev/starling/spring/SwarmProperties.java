@@ -1,10 +1,12 @@
 package dev.starling.spring;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -16,13 +18,20 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     of spring.application.name.
  * @param cookie Secret that all nodes of the swarm share.
  * @param cookieFile File with the cookie. Default: ~/.erlang.cookie.
- * @param voters Number of instances that elect the commander; a majority of them must agree. Must
- *     be the same on all instances. Without it, each side of a network partition has a commander.
+ * @param voters Number of instances that elect the commander; a majority of them must agree.
+ *     Without it or leases, each side of a network partition has a commander.
  * @param listen IP address or host name to listen on. Default: chosen by the node name.
  * @param distPort TCP port for connections of other nodes; 0 for any free port.
  * @param dataDirectory Directory that keeps the shared data across restarts. Default: memory only.
  * @param discovery How nodes find each other.
  * @param http The dashboard and HTTP API of the node.
+ * @param swarm Name of the swarm. Nodes with different names stay apart. Default: none.
+ * @param lease How long a commander counts on a vote or a stored lease. Default: 5s.
+ * @param leases Where the commander's lease is kept instead of electing by vote. Default: nowhere.
+ * @param leaseName Name of that lease. Default: the name of the swarm, or else the value of
+ *     spring.application.name.
+ * @param joinOnly Whether the node only joins a swarm that exists, and never helps to found one.
+ * @param leaveTimeout How long the node may take to hand over when it stops. Default: 25s.
  */
 @ConfigurationProperties("starling")
 public record SwarmProperties(
@@ -35,7 +44,53 @@ public record SwarmProperties(
     @DefaultValue("0") int distPort,
     @Nullable Path dataDirectory,
     @DefaultValue Discovery discovery,
-    @DefaultValue Http http) {
+    @DefaultValue Http http,
+    @Nullable String swarm,
+    @Nullable Duration lease,
+    @Nullable Leases leases,
+    @Nullable String leaseName,
+    @DefaultValue("false") boolean joinOnly,
+    @Nullable Duration leaveTimeout) {
+
+  @ConstructorBinding
+  public SwarmProperties {}
+
+  /** Creates properties in which those after {@code http} have their defaults. */
+  public SwarmProperties(
+      boolean enabled,
+      @Nullable String name,
+      @Nullable String cookie,
+      @Nullable Path cookieFile,
+      @Nullable Integer voters,
+      @Nullable String listen,
+      int distPort,
+      @Nullable Path dataDirectory,
+      Discovery discovery,
+      Http http) {
+    this(
+        enabled,
+        name,
+        cookie,
+        cookieFile,
+        voters,
+        listen,
+        distPort,
+        dataDirectory,
+        discovery,
+        http,
+        null,
+        null,
+        null,
+        null,
+        false,
+        null);
+  }
+
+  /** A store for the commander's lease. */
+  public enum Leases {
+    /** A Lease in the Kubernetes API of the cluster in which the application runs. */
+    KUBERNETES
+  }
 
   /**
    * How nodes find each other.

@@ -140,14 +140,17 @@ class TwoInstancesTest {
   void theJobRunsOnOneInstanceAndMovesWhenThatStops() throws Exception {
     ConfigurableApplicationContext a =
         start("a", "starling.voters=2", "starling.http.address=127.0.0.1:0");
-    assertEquals("OUT_OF_SERVICE", health(a, "readiness"), "one of two voters");
+    assertFalse(a.getBean(Swarm.class).topology().quorum().isMet(), "one of two voters");
     assertEquals("UP", health(a, "liveness"));
     assertTrue(a.getBean(Log.class).runs().isEmpty());
 
     ConfigurableApplicationContext b = start("b", "starling.voters=2");
     await(() -> health(a, "readiness").equals("UP") && health(b, "readiness").equals("UP"));
     assertEquals("b@127.0.0.1", take(a.getBean(Log.class).joined()).node());
-    await(() -> a.getBean(SwarmEndpoint.class).state().commander() != null);
+    await(
+        () ->
+            a.getBean(SwarmEndpoint.class).state().commander() != null
+                && b.getBean(Swarm.class).topology().voters().seats().size() == 2);
     SwarmEndpoint.State state = a.getBean(SwarmEndpoint.class).state();
     assertEquals("b@127.0.0.1", state.members().get(0).node());
     boolean isA = state.commander().equals("a@127.0.0.1");
@@ -161,10 +164,27 @@ class TwoInstancesTest {
     MeterRegistry meters = commander.getBean(MeterRegistry.class);
     assertEquals(1, meters.get("starling.commander.known").gauge().value());
 
-    other.close();
-    // One of two voters is no majority.
-    assertEquals("at the end of the term", take(commander.getBean(Log.class).interrupted()));
-    await(() -> health(commander, "readiness").equals("OUT_OF_SERVICE"));
+    Token last = Token.parse(state.token());
+    Log log = commander.getBean(Log.class);
+    commander.close();
+    assertEquals("at the end of the term", take(log.interrupted()));
+    assertTrue(take(other.getBean(Log.class).runs()).compareTo(last) > 0);
+    assertEquals("UP", health(other, "readiness"), "it has taken over both seats");
+  }
+
+  @Test
+  void aNodeThatMayNotFoundASwarmIsNotReady() {
+    ConfigurableApplicationContext context =
+        start(
+            "a",
+            "starling.voters=3",
+            "starling.join-only=true",
+            "starling.swarm=shop",
+            "starling.lease=1s",
+            "starling.leave-timeout=5s");
+    assertEquals("OUT_OF_SERVICE", health(context, "readiness"));
+    assertEquals("UP", health(context, "liveness"));
+    await(() -> context.getBean(Swarm.class).readiness().toString().contains("join-only"));
   }
 
   private static void assertLocksBelongTo(

@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Problem;
 import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.node.ErlNode;
@@ -130,7 +132,15 @@ final class UserConnector {
 
   void handleDisconnected(String other) {
     if (!isConnected(other)) {
-      joining.failed(other, "connect: " + other + " has closed the connection again");
+      loop.input((core, now) -> joining.failed(other, "connect: " + other + why(core, other)));
     }
+  }
+
+  private static String why(SwarmCore core, String other) {
+    return core.problems().all().stream()
+        .filter(problem -> problem.kind() == Problem.Kind.SWARM && problem.subject().equals(other))
+        .map(problem -> ": " + problem.text())
+        .findAny()
+        .orElse(" has closed the connection again");
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal;
 
 import static dev.starling.swarm.internal.MessageCodecTest.assertMalformed;
 import static dev.starling.swarm.internal.MessageCodecTest.envelope;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Role;
@@ -9,9 +10,12 @@ import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoteRule;
+import dev.starling.core.message.VoterSet;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
@@ -56,6 +60,8 @@ class TopologyCodecTest {
           new VoteMessage.Denied(TERM, 7, TERM + 1),
           "topology_release",
           new VoteMessage.TermReleased(TERM),
+          "topology_resize",
+          new VoteMessage.Resize(5),
           "topology_ask",
           new VoteMessage.HistoryRequest(3),
           "topology_told",
@@ -64,6 +70,36 @@ class TopologyCodecTest {
   @Test
   void examplesInTheDocumentationAreCorrect() throws Exception {
     MessageCodecTest.assertPageIsTrue("topology.md", MEANING);
+  }
+
+  @Test
+  void setsLeasesAndRulesSurviveTheWire() throws Exception {
+    VoterSet voters = new VoterSet(TERM, TERM + 1, 4, 3, 5, List.of(new VoterSet.Seat(A, 7)));
+    Profile profile =
+        new Profile(Profile.Mode.SEATS, 3, 7, 900, true, Profile.Stage.LEAVING, voters);
+    for (Message message :
+        List.of(
+            new TopologyMessage.State(
+                1,
+                BIRTH,
+                JoinState.JOINED,
+                0,
+                Role.AUTO,
+                BIRTH,
+                VoteMemory.KEPT,
+                null,
+                null,
+                List.of(),
+                profile),
+            new VoteMessage.Request(
+                TERM, 7, BIRTH, true, List.of(A), 1, 900, voters, VoteMessage.Verdict.COUNTED),
+            new VoteMessage.Granted(TERM, 7, List.of(A), 1, 900, 7),
+            new VoteMessage.Denied(TERM, 7, TERM, VoteRule.OLDER_VOTERS))) {
+      assertEquals(
+          new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));
+    }
+    assertChange(
+        "voters has an element that is no tuple of 6", "topology_claim", "voters", Atom.TRUE);
   }
 
   @Test

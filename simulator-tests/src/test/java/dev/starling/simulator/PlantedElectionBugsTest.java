@@ -1,0 +1,105 @@
+package dev.starling.simulator;
+
+import dev.starling.testkit.scenario.DeploymentScenario;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Shows that the orchestrator of the simulator finds an election from which a rule is missing. */
+class PlantedElectionBugsTest {
+  private static final int MAX_SEEDS = 1_000;
+
+  @TempDir Path directory;
+
+  /** As a function, each runs the scenario of a seed and returns the violation, or null. */
+  @SuppressWarnings("ImmutableEnumChecker") // Patch is a record of strings.
+  enum Bug implements LongFunction<@Nullable String> {
+    /** The voters never change. */
+    FIXED_VOTERS(
+        0,
+        new Patch(
+            "topology/SeatPlan", "List<Seat> seats = nextSeats();", "List<Seat> seats = null;")),
+
+    /** New nodes ignore the set that a member reports, and found their own. */
+    SECOND_FOUNDING(0, new Patch("topology/QuorumElection", "learn(now, peer.voters());", "")),
+
+    /** A new process under the name of the commander ends its lease. */
+    NAME_AS_IDENTITY(
+        0,
+        new Patch(
+            "topology/QuorumElection",
+            "learn(now, peer.voters());",
+            """
+            learn(now, peer.voters());
+            Vote last = voter.lastVote();
+            if (last.node().equals(peer.node) && last.incarnation() != peer.incarnation()) {
+              voter.handleReleased(last.node(), last.incarnation(), last.term());
+              state = new Searching();
+            }
+            """)),
+
+    /** A voter is bound for its own lease instead of the one in the request. */
+    OWN_LEASE(
+        0,
+        new Patch(
+            "topology/Electorate",
+            "long named = millis > 0 ? millis",
+            "long named = leaseNanos > 0 ? leaseNanos / 1_000_000 : millis > 0 ? millis")),
+
+    /** A leaving voter does not wait until its seat has been passed on. */
+    LEAVES_AT_ONCE(
+        0,
+        new Patch(
+            "topology/QuorumElection",
+            "if (voters == null || dismissed) {",
+            "if (voters == null || true) {")),
+
+    /** A deleted lease is taken for a released one. */
+    DELETED_IS_FREE(0, new Patch("topology/LeaseElection", "unproven = lease.term() <= 0;", ""));
+
+    /** The seed that found the bug last time. The search begins there, which only saves time. */
+    final int firstSeed;
+
+    final Patch patch;
+
+    Bug(int firstSeed, Patch patch) {
+      this.firstSeed = firstSeed;
+      this.patch = patch;
+    }
+
+    @Override
+    public @Nullable String apply(long seed) {
+      try {
+        new DeploymentScenario(seed, false).run();
+        return null;
+      } catch (AssertionError e) {
+        return String.valueOf(e.getMessage());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theOrchestratorFinds(Bug bug) throws Exception {
+    try (URLClassLoader patched = Patch.load(List.of(bug.patch), directory)) {
+      @SuppressWarnings("unchecked")
+      LongFunction<@Nullable String> copy =
+          (LongFunction<@Nullable String>)
+              patched.loadClass(Bug.class.getName())
+                  .getEnumConstants()[List.of(Bug.values()).indexOf(bug)];
+      for (int seed = bug.firstSeed; seed < MAX_SEEDS; seed++) {
+        String found = copy.apply(seed);
+        if (found != null) {
+          System.out.printf("planted bug %s: found by seed %d: %.160s%n", bug, seed, found);
+          return;
+        }
+      }
+      throw new AssertionError(bug + " was not found by " + MAX_SEEDS + " seeds");
+    }
+  }
+}

@@ -1,0 +1,261 @@
+package dev.starling.swarm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Role;
+import dev.starling.core.api.StoredLease;
+import dev.starling.core.api.Token;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Readiness and leaving on real nodes. The simulator tests the protocol behind them. */
+class HandoverTest {
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  private final List<Swarm> nodes = new ArrayList<>();
+  private int epmdPort;
+
+  @BeforeEach
+  void choosePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      epmdPort = socket.getLocalPort();
+    }
+  }
+
+  @AfterEach
+  void close() {
+    Collections.reverse(nodes);
+    nodes.forEach(Swarm::close);
+  }
+
+  private static SwarmBuilder node(String name, int epmdPort) {
+    return Swarm.builder().name(name + "@127.0.0.1").cookie("handover").epmdPort(epmdPort);
+  }
+
+  private Swarm start(String name, UnaryOperator<SwarmBuilder> settings) {
+    Swarm swarm = settings.apply(node(name, epmdPort)).start();
+    List<Swarm> earlier = List.copyOf(nodes);
+    nodes.add(swarm);
+    earlier.forEach(other -> swarm.connect(other.self().name()).toCompletableFuture().join());
+    return swarm;
+  }
+
+  private static BlockingQueue<Token> terms(Swarm swarm) {
+    BlockingQueue<Token> terms = new LinkedBlockingQueue<>();
+    swarm.topology().whileCommander(term -> terms.add(term.token()));
+    return terms;
+  }
+
+  private static Token next(BlockingQueue<Token> terms) throws InterruptedException {
+    return Objects.requireNonNull(terms.poll(SOON.toSeconds(), TimeUnit.SECONDS), "no term");
+  }
+
+  /** Never closes its node. Its own hook writes after the handover has had time to finish. */
+  static final class Forgetful {
+    private Forgetful() {}
+
+    public static void main(String[] args) throws InterruptedException {
+      Swarm swarm =
+          node("child", Integer.parseInt(args[0]))
+              .quorum(Quorum.majorityOf(2))
+              .lease(Duration.ofSeconds(2))
+              .start();
+      swarm.connect("parent@127.0.0.1").toCompletableFuture().join();
+      swarm.awaitReady(SOON);
+      swarm.topology().requestRole(Role.COMMANDER).toCompletableFuture().join();
+      CountDownLatch ended = new CountDownLatch(1);
+      swarm
+          .topology()
+          .whileCommander(
+              term -> {
+                term.closeAtEnd(
+                    () -> {
+                      if (!swarm.readiness().isReady()) {
+                        ended.countDown();
+                      }
+                    });
+                System.out.println(term.token());
+              });
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> sayGoodbye(swarm, ended)));
+    }
+
+    private static void sayGoodbye(Swarm swarm, CountDownLatch ended) {
+      try {
+        ended.await(10, TimeUnit.SECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      swarm.counter("goodbyes").withAck(Ack.ONE).add(1).toCompletableFuture().join();
+    }
+  }
+
+  @Test
+  void aProgramThatNeverClosesItsNodeHandsOverAfterSigterm() throws Exception {
+    Swarm parent =
+        start("parent", it -> it.quorum(Quorum.majorityOf(2)).lease(Duration.ofSeconds(2)));
+    BlockingQueue<Token> terms = terms(parent);
+    Process child =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Forgetful.class.getName(),
+                Integer.toString(epmdPort))
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try {
+      BufferedReader output = child.inputReader(StandardCharsets.UTF_8);
+      Token last = Token.parse(output.readLine());
+      child.toHandle().destroy();
+      assertTrue(child.waitFor(SOON.toSeconds(), TimeUnit.SECONDS));
+
+      // One of two voters could never win, had the child not handed over its seat.
+      Token own = next(terms);
+      while (own.compareTo(last) < 0) {
+        own = next(terms);
+      }
+      assertEquals(List.of(), parent.topology().voters().missing());
+      assertEquals(1, parent.topology().voters().seats().size());
+      assertEquals(1, parent.counter("goodbyes").value());
+    } finally {
+      child.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aReadyNodeHasTheDataAndALeavingOnePassesItOn() throws Exception {
+    Swarm first = start("first", it -> it);
+    SharedMap<Integer, String> map = first.map("m", Integer.class, String.class);
+    for (int i = 0; i < 500; i++) {
+      map.put(i, "x".repeat(10_000));
+    }
+    map.put(500, "last").toCompletableFuture().join();
+    Swarm second = start("second", it -> it);
+    second.awaitReady(SOON);
+    assertEquals(501, second.map("m", Integer.class, String.class).size());
+
+    Swarm third = start("third", it -> it);
+    CompletableFuture<Handover> other = CompletableFuture.supplyAsync(first::leave);
+    assertEquals(Handover.COMPLETE, second.leave());
+    assertEquals(Handover.COMPLETE, other.get());
+    assertFalse(first.readiness().isReady());
+    third.awaitReady(SOON);
+    assertEquals(501, third.map("m", Integer.class, String.class).size());
+  }
+
+  @Test
+  void aTaskThatDoesNotEndIsReportedAfterTheTimeout() throws Exception {
+    Swarm swarm =
+        start(
+            "stuck",
+            it -> it.discoveryGrace(Duration.ofMillis(1)).leaveTimeout(Duration.ofSeconds(1)));
+    Semaphore started = new Semaphore(0);
+    Semaphore mayEnd = new Semaphore(0);
+    swarm
+        .topology()
+        .whileCommander(
+            term -> {
+              started.release();
+              mayEnd.acquireUninterruptibly();
+            });
+    started.acquire();
+    Handover handover = swarm.leave();
+    mayEnd.release();
+    assertTrue(handover.missed().toString().contains("one still runs"), handover.toString());
+    assertEquals(handover, swarm.leave());
+  }
+
+  @Test
+  void awaitReadySaysWhatIsMissing() {
+    Swarm swarm = start("alone", it -> it.quorum(Quorum.majorityOf(3)).joinOnly(true));
+    SwarmException late =
+        assertThrows(SwarmException.class, () -> swarm.awaitReady(Duration.ofMillis(50)));
+    assertTrue(late.getMessage().contains("join-only"), late.getMessage());
+  }
+
+  /** A store in memory. */
+  private static final class Store implements LeaseStore {
+    private StoredLease lease = new StoredLease("0", "", 1, Duration.ZERO);
+
+    @Override
+    public String name() {
+      return "the test's lease";
+    }
+
+    @Override
+    public synchronized StoredLease read(Duration timeout) {
+      return lease;
+    }
+
+    @Override
+    public synchronized Optional<StoredLease> write(StoredLease next, Duration timeout) {
+      if (!next.version().equals(lease.version())) {
+        return Optional.empty();
+      }
+      String version = Long.toString(Long.parseLong(lease.version()) + 1);
+      lease = new StoredLease(version, next.holder(), next.term(), next.duration());
+      return Optional.of(lease);
+    }
+  }
+
+  @Test
+  void aStoredLeaseIsReleasedAtClose() throws Exception {
+    Store store = new Store();
+    Swarm first = start("first", it -> it.leases(store).lease(Duration.ofHours(1)));
+    Token before = next(terms(first));
+    BlockingQueue<Token> later = terms(start("second", it -> it.leases(store)));
+    assertEquals(Handover.COMPLETE, first.leave());
+    assertTrue(next(later).compareTo(before) > 0);
+  }
+
+  @Test
+  void settingsThatCannotWorkAreRefused() {
+    SwarmBuilder builder = node("wrong", epmdPort);
+    assertThrows(IllegalArgumentException.class, () -> builder.lease(Duration.ofMillis(99)));
+    assertThrows(IllegalArgumentException.class, () -> builder.leaveTimeout(Duration.ZERO));
+    for (String name : List.of("", " prod", "a\nb", "x".repeat(65))) {
+      assertThrows(IllegalArgumentException.class, () -> builder.swarmName(name));
+    }
+    builder.leases(new Store()).quorum(Quorum.majorityOf(3));
+    assertThrows(IllegalArgumentException.class, builder::start);
+  }
+
+  @Test
+  void connectingToAnotherSwarmFailsWithTheReason() {
+    start("prod", it -> it.swarmName("prod"));
+    CompletionException refused =
+        assertThrows(
+            CompletionException.class, () -> start("staging", it -> it.swarmName("staging")));
+    assertTrue(
+        refused.getMessage().contains("belongs to the swarm \"prod\""), refused.getMessage());
+    assertEquals(1, nodes.get(0).topology().nodeCount());
+  }
+}
