@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 module dev.starling.discovery {
   requires transitive dev.starling.swarm;
   requires dev.starling.erldist;
+  requires io.netty.codec;
   requires io.netty.codec.dns;
   requires io.netty.codec.http;
   requires io.netty.resolver.dns;

@@ -5,15 +5,21 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Records whether the discovery strategies work. */
 public final class DiscoveryStatus {
   private final Problems problems;
   private final EventSink events;
   private final Map<String, StrategyStatus> strategies = new LinkedHashMap<>();
+
+  /** The strategies whose first search has no result yet. */
+  private final Set<String> searching = new HashSet<>();
+
   private long failures;
 
   DiscoveryStatus(Problems problems, EventSink events) {
@@ -21,8 +27,18 @@ public final class DiscoveryStatus {
     this.events = events;
   }
 
+  /** A strategy has begun its first search. */
+  public void handleSearching(String strategy) {
+    searching.add(strategy);
+  }
+
+  boolean isSearching() {
+    return !searching.isEmpty();
+  }
+
   /** A strategy has started, or has looked for nodes without a failure. */
   public void handleSucceeded(Now now, String strategy) {
+    searching.remove(strategy);
     strategies.put(strategy, new StrategyStatus(strategy, now.epochMillis(), null));
     problems.solved(Problem.Kind.DISCOVERY, strategy);
   }
@@ -30,6 +46,7 @@ public final class DiscoveryStatus {
   /** A strategy failed. It counts as failing until it succeeds. */
   public void handleFailed(Now now, String strategy, String detail) {
     failures++;
+    searching.remove(strategy);
     StrategyStatus before = strategies.get(strategy);
     strategies.put(
         strategy,

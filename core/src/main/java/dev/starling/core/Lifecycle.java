@@ -5,6 +5,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Right;
 import dev.starling.core.message.Profile.Stage;
+import dev.starling.core.monitor.Connector;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.ElectionOptions;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Lifecycle {
   private final Sessions sessions;
   private final SessionManager manager;
+  private final Connector connector;
   private final TacticalOverlay overlay;
   private final TopologyManager topology;
   private final Problems problems;
@@ -45,6 +47,7 @@ public final class Lifecycle {
   private boolean joined;
 
   private boolean leaving;
+  private long votersVersion;
   private @Nullable String reportedProblem;
   private @Nullable String reportedDifference;
 
@@ -57,6 +60,7 @@ public final class Lifecycle {
       boolean durable) {
     this.sessions = sessions;
     this.manager = manager;
+    this.connector = protocols.connector();
     this.overlay = protocols.overlay();
     this.topology = protocols.topology();
     this.problems = problems;
@@ -68,6 +72,11 @@ public final class Lifecycle {
   void update(Now now) {
     if (!joined) {
       updateData(now);
+    }
+    if (topology.voters().version() != votersVersion) {
+      // New voters must reach each other, although the nodes that knew them all may be gone soon.
+      votersVersion = topology.voters().version();
+      topology.voters().missing().forEach(node -> connector.handleReachable(now, node));
     }
     String subject = options.leases() == null ? "majority" : "lease-store";
     reportedProblem = report(now, subject, reportedProblem, topology.problem());

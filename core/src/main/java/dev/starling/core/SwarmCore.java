@@ -178,7 +178,8 @@ public final class SwarmCore implements Timed {
             config, swarm, transport, peers, this.incarnation, links, problems, protocols, view);
     topology.restrictLeaders(node -> sessions.rights().allows(node, Right.LEAD));
     topology.searchWhile(
-        () -> connector.isContacting() || sessions.isJoining() || discovery.isFailing());
+        () -> discovery.isSearching() || connector.isContacting() || sessions.isJoining(),
+        () -> discovery.isFailing() || connector.isAnyoneSilent());
     this.lifecycle =
         new Lifecycle(peers, sessions, protocols, problems, config.election(), journal != null);
     this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);

@@ -36,7 +36,7 @@ final class Twins implements Timed {
   /** A refusal counts for longer than the longest pause between two dials. */
   private static final long REFUSED_NANOS = 360_000_000_000L;
 
-  private record Process(long startedMicros, boolean readsRefusals) {}
+  private record Known(long startedMicros, boolean readsRefusals) {}
 
   private final String self;
   private final Membership members;
@@ -45,7 +45,7 @@ final class Twins implements Timed {
   private final Problems problems;
 
   /** The latest processes of each member, by creation. */
-  private final Map<String, Map<Long, Process>> processes = new HashMap<>();
+  private final Map<String, Map<Long, Known>> processes = new HashMap<>();
 
   /** When to close the connections of refused processes, earliest first. */
   private final Map<String, Long> closeNanos = new LinkedHashMap<>();
@@ -71,11 +71,11 @@ final class Twins implements Timed {
     if (!session.member) {
       return;
     }
-    Map<Long, Process> known =
+    Map<Long, Known> known =
         processes.computeIfAbsent(session.node(), none -> new LinkedHashMap<>(2));
-    Process before = known.remove(session.peer.creation());
+    Known before = known.remove(session.peer.creation());
     long started = before == null ? incarnation : Math.min(before.startedMicros(), incarnation);
-    known.put(session.peer.creation(), new Process(started, session.supports(Feature.TWINS)));
+    known.put(session.peer.creation(), new Known(started, session.supports(Feature.TWINS)));
     if (known.size() > MAX_PROCESSES) {
       known.remove(known.keySet().iterator().next());
     }
@@ -92,10 +92,10 @@ final class Twins implements Timed {
   boolean refuse(Now now, ConnectedPeer peer) {
     String node = peer.node();
     closeNanos.remove(node);
-    Map<Long, Process> known = processes.getOrDefault(node, Map.of());
-    Process returning = known.get(peer.creation());
+    Map<Long, Known> known = processes.getOrDefault(node, Map.of());
+    Known returning = known.get(peer.creation());
     NodeHealth member = returning == null ? null : members.health(now, node);
-    Process holder =
+    Known holder =
         member == null || member.status() == NodeStatus.DOWN ? null : known.get(member.creation());
     if (returning == null
         || holder == null

@@ -126,6 +126,7 @@ public final class Poller implements DiscoveryStrategy.Running {
    * @param name the name of the strategy, which becomes part of the thread names
    */
   public static Poller start(String name, Timing timing, DiscoveryContext context, Source source) {
+    context.searching();
     Poller poller = new Poller(name, timing, context, source);
     poller.thread.start();
     return poller;

@@ -363,6 +363,12 @@ public final class Connector implements Timed {
     }
   }
 
+  /** Returns whether a dial has failed, and the node may run nevertheless. */
+  public boolean isAnyoneSilent() {
+    return candidates.unconnected().stream()
+        .anyMatch(each -> each.lastFailure != null && !each.lastFailure.confirmsDeath());
+  }
+
   /** Returns whether the first dial of a candidate is due or has no result yet. */
   public boolean isContacting() {
     return candidates.hasUntried(1);

@@ -194,7 +194,8 @@ final class Candidacy {
       return 0;
     }
     if (quorum() == 1) {
-      return electorate.leaseNanos;
+      // A single voter renews its own vote, so that a long pause ends its term like any other.
+      return sentNanos.getOrDefault(number, startNanos) + electorate.leaseNanos - now.nanos();
     }
     long[] untilEnds =
         Arrays.stream(voteEndsNanos()).map(end -> end - now.nanos()).sorted().toArray();

@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
  * no swarm exists.
  */
 final class Search {
-  /** How much longer than the grace it waits while discovery fails or a node has not answered. */
-  static final long PATIENCE_NANOS = 10_000_000_000L;
+  /** How much longer than the grace it waits for the result of a first attempt. */
+  private static final long PENDING_NANOS = 60_000_000_000L;
+
+  /** How much longer it waits while attempts fail, which they may also do for a new swarm. */
+  private static final long FAILING_NANOS = 10_000_000_000L;
 
   private final long graceNanos;
   private final boolean discovers;
@@ -35,11 +38,15 @@ final class Search {
   }
 
   /** Returns whether the search has ended with this call. */
-  boolean advance(Now now, BooleanSupplier isInconclusive) {
+  boolean advance(Now now, BooleanSupplier isPending, BooleanSupplier isFailing) {
     if (over || endNanos == null || now.nanos() - endNanos < 0) {
       return false;
     }
-    over = !discovers || now.nanos() - endNanos >= PATIENCE_NANOS || !isInconclusive.getAsBoolean();
+    long lateNanos = now.nanos() - endNanos;
+    boolean waits =
+        (lateNanos < PENDING_NANOS && isPending.getAsBoolean())
+            || (lateNanos < FAILING_NANOS && isFailing.getAsBoolean());
+    over = !discovers || !waits;
     return over;
   }
 
@@ -60,6 +67,6 @@ final class Search {
       return Long.MAX_VALUE;
     }
     long untilNanos = endNanos - now.nanos();
-    return untilNanos > 0 ? untilNanos : untilNanos + PATIENCE_NANOS;
+    return untilNanos > 0 ? untilNanos : 1_000_000_000L;
   }
 }

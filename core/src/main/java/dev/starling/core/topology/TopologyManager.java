@@ -61,7 +61,8 @@ public final class TopologyManager implements Timed {
   private long incarnation;
   private BooleanSupplier contacting = () -> false;
   private BooleanSupplier learning = () -> false;
-  private BooleanSupplier inconclusive = () -> false;
+  private BooleanSupplier searchPending = () -> false;
+  private BooleanSupplier searchFailing = () -> false;
   private Predicate<String> mayLead = node -> true;
   private @Nullable Running running;
 
@@ -159,9 +160,15 @@ public final class TopologyManager implements Timed {
     contacting = isContacting;
   }
 
-  /** Sets how to find out whether discovery fails, or has found nodes that have not answered. */
-  public void searchWhile(BooleanSupplier isInconclusive) {
-    inconclusive = isInconclusive;
+  /**
+   * Sets how to find out whether a swarm may exist that this node has not met yet.
+   *
+   * @param isPending whether a first lookup, dial or greeting has no result yet
+   * @param isFailing whether a lookup or a dial has failed without showing that nobody is there
+   */
+  public void searchWhile(BooleanSupplier isPending, BooleanSupplier isFailing) {
+    searchPending = isPending;
+    searchFailing = isFailing;
   }
 
   /** Sets which nodes may vote, command and assign roles. All others are observers. */
@@ -547,7 +554,7 @@ public final class TopologyManager implements Timed {
     if (run.joinOrder.mayHaveToWait(now)) {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
-    run.urgent |= run.electorate.search.advance(now, inconclusive);
+    run.urgent |= run.electorate.search.advance(now, searchPending, searchFailing);
     if (!paused && untilDueNanos(now, run) > 0) {
       return;
     }

@@ -65,4 +65,11 @@ public interface DiscoveryContext {
 
   /** Reports that a search succeeded, even if it found no node. Call this after every search. */
   default void succeeded() {}
+
+  /**
+   * Reports that the first search has begun. Until {@link #succeeded} or {@link #failed} is called,
+   * at most for a minute, the node does not conclude that no swarm exists. Call it within {@link
+   * DiscoveryStrategy#start}.
+   */
+  default void searching() {}
 }

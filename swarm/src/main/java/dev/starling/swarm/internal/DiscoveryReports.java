@@ -64,6 +64,11 @@ final class DiscoveryReports implements DiscoveryRunner.Reports {
   }
 
   @Override
+  public void searching(String strategy) {
+    loop.input((core, now) -> core.discovery().handleSearching(strategy));
+  }
+
+  @Override
   public void failed(String strategy, String detail) {
     loop.input((core, now) -> core.discovery().handleFailed(now, strategy, detail));
   }

@@ -43,6 +43,8 @@ final class DiscoveryRunner implements AutoCloseable {
     /** Also called when a strategy starts. */
     void succeeded(String strategy);
 
+    void searching(String strategy);
+
     void failed(String strategy, String detail);
   }
 
@@ -174,6 +176,11 @@ final class DiscoveryRunner implements AutoCloseable {
     @Override
     public void succeeded() {
       reports.succeeded(label);
+    }
+
+    @Override
+    public void searching() {
+      reports.searching(label);
     }
   }
 }

@@ -81,7 +81,9 @@ public final class Orchestrator {
     abandoned.forEach(far -> world.cut(far, host));
     instances.add(host);
     world.start(host);
-    lookUp(world.requireProcess(host));
+    SimulatedProcess process = world.requireProcess(host);
+    process.input(CoreInput.TIMER, (core, now) -> core.connector().completeMesh());
+    lookUp(process);
     return host;
   }
 
