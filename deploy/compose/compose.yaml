@@ -5,13 +5,15 @@ x-node: &node
     dockerfile: deploy/Dockerfile
   image: starling
   restart: unless-stopped
-  stop_grace_period: 30s
+  # Longer than the 25 s in which a node hands over.
+  stop_grace_period: 35s
 
 x-environment: &environment
   STARLING_COOKIE: ${STARLING_COOKIE:?the secret of the swarm}
   STARLING_STRATEGY: epmd
   STARLING_HOSTS: starling@node1,starling@node2,starling@node3
-  STARLING_QUORUM_SIZE: "2"
+  STARLING_SWARM: compose
+  STARLING_VOTERS: "3"
   STARLING_DATA_DIR: /var/lib/starling/data
   STARLING_HTTP: 0.0.0.0:4040
   STARLING_HTTP_TOKEN: ${STARLING_HTTP_TOKEN:?the secret of the HTTP API}

@@ -7,7 +7,7 @@ metadata:
     app: starling
 spec:
   clusterIP: None
-  # Nodes must find each other before they are ready, because readiness requires the quorum.
+  # Nodes must find each other before they are ready, because readiness requires the voters.
   publishNotReadyAddresses: true
   selector:
     app: starling
@@ -46,7 +46,7 @@ subjects:
   - kind: ServiceAccount
     name: starling
 ---
-# Maintenance of the cluster stops one node at a time, so that the others keep their quorum.
+# Maintenance of the cluster stops one node at a time, so that the others keep their majority.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -108,7 +108,8 @@ spec:
           labelSelector:
             matchLabels:
               app: starling
-      terminationGracePeriodSeconds: 30
+      # Longer than STARLING_LEAVE_TIMEOUT.
+      terminationGracePeriodSeconds: 35
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -141,8 +142,12 @@ spec:
               value: service:starling
             - name: STARLING_USE_DNS_NAMES
               value: "true"
-            - name: STARLING_QUORUM_SIZE
-              value: "2"
+            - name: STARLING_SWARM
+              value: starling.$(POD_NAMESPACE)
+            - name: STARLING_VOTERS
+              value: "3"
+            - name: STARLING_LEAVE_TIMEOUT
+              value: 25s
             - name: STARLING_DATA_DIR
               value: /var/lib/starling/data
             - name: STARLING_TLS_CERT

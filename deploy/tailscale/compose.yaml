@@ -38,6 +38,8 @@ services:
       STARLING_HTTP: 127.0.0.1:4040
     volumes:
       - tailscale-socket:/var/run/tailscale:ro
+    # Longer than the 25 s in which a node hands over.
+    stop_grace_period: 35s
     restart: unless-stopped
 
 volumes:

@@ -34,6 +34,7 @@ import picocli.CommandLine.Model.OptionSpec;
 class ManifestsTest {
   private static final Path DEPLOY = Path.of("..", "deploy");
   private static final Path KUBERNETES = DEPLOY.resolve("kubernetes/starling.yaml");
+  private static final Path DEPLOYMENT = DEPLOY.resolve("kubernetes/deployment.yaml");
   private static final Path COMPOSE = DEPLOY.resolve("compose/compose.yaml");
   private static final Path FLY = DEPLOY.resolve("fly/fly.toml");
   private static final Path SIDECAR = DEPLOY.resolve("tailscale/compose.yaml");
@@ -81,10 +82,52 @@ class ManifestsTest {
 
   @Test
   void nodeAcceptsTheKubernetesManifest() throws IOException {
+    Map<String, String> environment = environmentInPod(container());
+    assertTaken(environment);
+    assertEquals(
+        "starling@starling-0.starling.fleet.svc.cluster.local", environment.get("STARLING_NAME"));
+  }
+
+  @Test
+  void deploymentMayUseItsLeaseAndFindItsPods() throws IOException {
+    Map<?, ?> spec = map(object(DEPLOYMENT, "Deployment"), "spec");
+    Map<?, ?> pod = map(spec, "template", "spec");
+    Map<?, ?> container = (Map<?, ?>) list(pod, "containers").get(0);
+    Map<String, String> environment = environmentInPod(container);
+    assertTaken(environment);
+    assertEquals(
+        "pods:app=" + map(spec, "template", "metadata", "labels").get("app"),
+        environment.get("STARLING_QUERY"));
+    String rules = String.valueOf(object(DEPLOYMENT, "Role").get("rules"));
+    assertTrue(
+        rules.contains("resourceNames=[" + environment.get("STARLING_LEASE_NAME") + "]"), rules);
+    Map<?, ?> subject = (Map<?, ?>) list(object(DEPLOYMENT, "RoleBinding"), "subjects").get(0);
+    assertEquals(pod.get("serviceAccountName"), subject.get("name"));
+    assertEquals(
+        spec.get("selector"),
+        map(object(DEPLOYMENT, "PodDisruptionBudget"), "spec").get("selector"));
+    assertEquals(
+        spec.get("selector"), map(object(DEPLOYMENT, "NetworkPolicy"), "spec").get("podSelector"));
+    assertEquals(container().get("ports"), container.get("ports"));
+    assertEquals(container().get("readinessProbe"), container.get("readinessProbe"));
+  }
+
+  @Test
+  void podsHaveTimeToHandOver() throws IOException {
+    for (Map<?, ?> workload : List.of(object("StatefulSet"), object(DEPLOYMENT, "Deployment"))) {
+      Map<?, ?> pod = map(workload, "spec", "template", "spec");
+      Map<?, ?> container = (Map<?, ?>) list(pod, "containers").get(0);
+      String leaveTimeout = string(environmentOf(container), "STARLING_LEAVE_TIMEOUT");
+      int grace = (Integer) Objects.requireNonNull(pod.get("terminationGracePeriodSeconds"));
+      assertTrue(grace > Integer.parseInt(leaveTimeout.replaceFirst("s$", "")), leaveTimeout);
+    }
+  }
+
+  private static Map<String, String> environmentInPod(Map<?, ?> container) {
     Map<String, String> pod =
         Map.of("POD_NAME", "starling-0", "POD_NAMESPACE", "fleet", "POD_IP", "10.1.0.1");
     Map<String, String> environment = new LinkedHashMap<>();
-    for (Object each : list(container(), "env")) {
+    for (Object each : list(container, "env")) {
       Map<?, ?> variable = (Map<?, ?>) each;
       String name = string(variable, "name");
       String value = (String) variable.get("value");
@@ -95,9 +138,7 @@ class ManifestsTest {
               ? pod.getOrDefault(name, "secret")
               : filledIn(value, "\\$\\((\\w+)\\)", environment));
     }
-    assertTaken(environment);
-    assertEquals(
-        "starling@starling-0.starling.fleet.svc.cluster.local", environment.get("STARLING_NAME"));
+    return environment;
   }
 
   @Test
@@ -154,9 +195,9 @@ class ManifestsTest {
                     Map.of("path", path, "port", "http"),
                     map(container, probe).get("httpGet"),
                     probe));
-    int voters = Integer.parseInt(environmentOf(container).get("STARLING_QUORUM_SIZE"));
+    int voters = Integer.parseInt(environmentOf(container).get("STARLING_VOTERS"));
     int replicas = (Integer) Objects.requireNonNull(map(set, "spec").get("replicas"));
-    assertTrue(voters > replicas / 2 && voters <= replicas, voters + " of " + replicas);
+    assertTrue(voters >= 3 && voters <= replicas, voters + " of " + replicas);
   }
 
   @Test
@@ -202,7 +243,7 @@ class ManifestsTest {
       assertEquals(
           "starling@" + map(services, (String) service).get("hostname"),
           names.get(names.size() - 1));
-      assertEquals("2", environment.get("STARLING_QUORUM_SIZE"));
+      assertEquals("3", environment.get("STARLING_VOTERS"));
     }
     assertEquals(3, names.size());
     assertEquals(
@@ -244,7 +285,7 @@ class ManifestsTest {
     while (variable.find()) {
       environment.put(variable.group(1), variable.group(2));
     }
-    assertEquals(4, environment.size());
+    assertEquals(5, environment.size());
     environment.putAll(Map.of("STARLING_COOKIE", "secret", "STARLING_HTTP_TOKEN", "secret"));
     Matcher command = Pattern.compile("exec starling node (.*)'\"").matcher(toml);
     assertTrue(command.find());
@@ -307,7 +348,11 @@ class ManifestsTest {
   }
 
   private static Map<?, ?> object(String kind) throws IOException {
-    return documents(KUBERNETES).stream()
+    return object(KUBERNETES, kind);
+  }
+
+  private static Map<?, ?> object(Path file, String kind) throws IOException {
+    return documents(file).stream()
         .filter(each -> kind.equals(each.get("kind")))
         .findFirst()
         .orElseThrow();
