@@ -7,7 +7,7 @@ metadata:
     app: starling
 spec:
   clusterIP: None
-  # Nodes must find each other before they are ready, because readiness requires the voters.
+  # Nodes without a majority are not ready, and must still find each other.
   publishNotReadyAddresses: true
   selector:
     app: starling
@@ -88,7 +88,7 @@ metadata:
 spec:
   serviceName: starling
   replicas: 3
-  # Start all nodes at once, because none is ready before it has found the others.
+  # Start all nodes at once, because a voter that restarts is not ready without a majority.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
