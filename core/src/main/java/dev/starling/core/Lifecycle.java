@@ -9,6 +9,7 @@ import dev.starling.core.monitor.Connector;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.ElectionOptions;
+import dev.starling.core.topology.Participation;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.topology.Unfinished;
 import dev.starling.core.view.Protocols;
@@ -46,7 +47,9 @@ public final class Lifecycle {
   /** Whether nothing about the data can make this node unready any more. */
   private boolean joined;
 
-  private boolean leaving;
+  /** This node's part in the elections once it leaves; null before. */
+  private @Nullable Participation leaving;
+
   private long votersVersion;
   private @Nullable String reportedProblem;
   private @Nullable String reportedDifference;
@@ -78,9 +81,10 @@ public final class Lifecycle {
       votersVersion = topology.voters().version();
       topology.voters().missing().forEach(node -> connector.handleReachable(now, node));
     }
+    Participation own = topology.participation(now);
     String subject = options.leases() == null ? "majority" : "lease-store";
-    reportedProblem = report(now, subject, reportedProblem, topology.problem());
-    reportedDifference = report(now, "settings", reportedDifference, topology.difference());
+    reportedProblem = report(now, subject, reportedProblem, own.problem());
+    reportedDifference = report(now, "settings", reportedDifference, own.difference());
   }
 
   private @Nullable String report(
@@ -94,6 +98,7 @@ public final class Lifecycle {
   }
 
   private void updateData(Now now) {
+    Participation own = topology.participation(now);
     boolean anyMember = false;
     boolean hasAll = true;
     boolean hasSource = false;
@@ -101,21 +106,21 @@ public final class Lifecycle {
     for (Session session : sessions.all()) {
       if (passesDataOn(session)) {
         String node = session.node();
-        Stage stage = topology.stageOf(node);
+        Stage stage = own.stageOf(node);
         boolean has = overlay.hasDataOf(node);
         boolean source = has && stage != null && stage != Stage.JOINING;
         anyMember = true;
         hasAll &= has;
         hasSource |= source;
-        joined |= source && topology.isElder(node);
+        joined |= source && own.isElder(node);
         // Without discovery, the program has just connected to this member to get its data.
-        awaitsElder |= !has && (stage == null ? !options.discovers() : topology.isElder(node));
+        awaitsElder |= !has && (stage == null ? !options.discovers() : own.isElder(node));
       }
     }
-    boolean mayStartEmpty = !options.joinOnly() || topology.unready(now) == null;
-    if (!hasData && (hasSource || (hasAll && mayStartEmpty && topology.hasSearched()))) {
+    boolean mayStartEmpty = !options.joinOnly() || own.unready() == null;
+    if (!hasData && (hasSource || (hasAll && mayStartEmpty && own.hasSearched()))) {
       hasData = true;
-      topology.enter(now, Stage.SERVING);
+      own.enter(now, Stage.SERVING);
     }
     joined |= hasData && anyMember && hasAll;
   }
@@ -126,13 +131,13 @@ public final class Lifecycle {
 
   /** Returns whether an orchestrator may stop another node because this one runs. */
   public Readiness readiness(Now now) {
-    if (leaving) {
+    if (leaving != null) {
       return new Readiness(List.of("this node is leaving the swarm"));
     }
     if (manager.isRefusedTwin()) {
       return new Readiness(List.of(manager.twins().refusal()));
     }
-    String vote = topology.unready(now);
+    String vote = topology.participation(now).unready();
     boolean lacksData = !joined && (!hasData || awaitsElder);
     if (vote == null && !lacksData) {
       return Readiness.READY;
@@ -152,18 +157,18 @@ public final class Lifecycle {
 
   /** This node begins to leave. It is not ready any more, and others prepare to take over. */
   public void handleLeaving(Now now) {
-    leaving = true;
-    topology.enter(now, Stage.LEAVING);
+    leaving = topology.participation(now);
+    leaving.enter(now, Stage.LEAVING);
   }
 
   /** Returns whether another node could command at once, or none will. */
   public boolean mayEndTasks() {
-    return !topology.preparesSuccessor();
+    return leaving != null && !leaving.preparesSuccessor();
   }
 
   /** The tasks of the commander have ended, so another node may command. */
   public void handleTasksEnded(Now now) {
-    topology.resign(now);
+    topology.participation(now).resign(now);
   }
 
   /** The program has written for the last time. */
@@ -173,25 +178,26 @@ public final class Lifecycle {
 
   /** Returns whether everything is handed over that can be. */
   public boolean isHandoverOver() {
-    return unfinished().stream().noneMatch(Unfinished::worthWaiting);
+    return leaving != null && unfinished(leaving).stream().noneMatch(Unfinished::worthWaiting);
   }
 
   /** Ends the handover, and returns what it has missed, each in one line. */
   public List<String> finish(Now now) {
-    List<String> missed = unfinished().stream().map(Unfinished::text).toList();
-    topology.enter(now, Stage.GONE);
+    Participation own = topology.participation(now);
+    List<String> missed = unfinished(own).stream().map(Unfinished::text).toList();
+    own.enter(now, Stage.GONE);
     return missed;
   }
 
-  private List<Unfinished> unfinished() {
-    return Stream.of(unfinishedData(), topology.unfinished()).filter(Objects::nonNull).toList();
+  private List<Unfinished> unfinished(Participation own) {
+    return Stream.of(unfinishedData(own), own.unfinished()).filter(Objects::nonNull).toList();
   }
 
   /** One member that stays is enough, since the members exchange their data. */
-  private @Nullable Unfinished unfinishedData() {
-    boolean hasHeir = !durable && topology.isAnyoneAway();
+  private @Nullable Unfinished unfinishedData(Participation own) {
+    boolean hasHeir = !durable && own.isAnyoneAway();
     for (Session session : sessions.all()) {
-      Stage stage = topology.stageOf(session.node());
+      Stage stage = own.stageOf(session.node());
       if (passesDataOn(session) && stage != Stage.LEAVING && stage != Stage.GONE) {
         if (overlay.isDataHeldBy(session.node())) {
           return null;

@@ -123,7 +123,7 @@ public final class SessionManager implements Timed {
   /** A connection ended that this node did not close. */
   public void handleDisconnected(Now now, String node) {
     twins.handleDisconnected(node);
-    if (topology.stageOf(node) == Profile.Stage.GONE) {
+    if (topology.participation(now).stageOf(node) == Profile.Stage.GONE) {
       handleLeft(now, node);
     } else if (sessions.remove(node)) {
       disconnectProtocols(now, node);

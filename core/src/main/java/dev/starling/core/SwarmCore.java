@@ -216,7 +216,7 @@ public final class SwarmCore implements Timed {
         view.handleChanged(down.node());
       }
     }
-    topology.setRefused(now, sessions.isRefusedTwin());
+    topology.participation(now).setRefused(now, sessions.isRefusedTwin());
     topology.advance(now);
     lifecycle.update(now);
     overlay.settle(now);

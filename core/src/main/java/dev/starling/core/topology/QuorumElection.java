@@ -17,9 +17,6 @@ import dev.starling.core.topology.ElectionState.Leader;
 import dev.starling.core.topology.ElectionState.Searching;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +58,6 @@ final class QuorumElection implements Election {
   private final long candidacyNanos;
   private ElectionState state = new Searching();
   private @Nullable Deferred deferred;
-  private @Nullable Resizing resizing;
   private boolean couldWin;
 
   /** When this node started, or last commanded or followed a commander. */
@@ -182,9 +178,7 @@ final class QuorumElection implements Election {
 
     @Override
     public void handle(VoteMessage.Resize resize) {
-      if (state instanceof Leader leader) {
-        leader.command().resize(resize.wanted());
-      }
+      resize(resize.wanted());
     }
   }
 
@@ -262,7 +256,7 @@ final class QuorumElection implements Election {
               now.epochMillis(), electorate.self, commander.node, commander.node));
     }
     release(now);
-    voter.startOver(now, vote -> vote.with(vote.voter(), theirs));
+    voter.startOver(now, id -> theirs);
     return true;
   }
 
@@ -399,37 +393,15 @@ final class QuorumElection implements Election {
     }
     if (electorate.isCopyOf(peer)) {
       release(now);
-      voter.startOver(now, UnaryOperator.identity());
+      voter.startOver(now, id -> voter.lastVote().voters());
     }
   }
 
-  // Requests of operators.
-
-  /** Asks for another number of voters. {@code outcome} receives null, or why that failed. */
-  void resize(Now now, int wanted, Consumer<@Nullable String> outcome) {
-    if (resizing != null) {
-      resizing.fail("a later request has replaced this one");
+  /** An operator asks for another number of voters. Only a commander acts on it. */
+  void resize(int wanted) {
+    if (state instanceof Leader leader) {
+      leader.command().resize(wanted);
     }
-    long patienceNanos = Math.max(ABANDONED_LEASES * electorate.leaseNanos, 5_000_000_000L);
-    resizing = new Resizing(wanted, now.nanos() + patienceNanos, outcome);
-  }
-
-  /** Founds a set in which only this node has a seat. The others join it once this one commands. */
-  void reset(Now now) {
-    VoterSet known = voter.lastVote().voters();
-    int setting = electorate.config.quorum().seats();
-    int wanted = known == null ? setting : known.wanted();
-    long id =
-        electorate.nextTerm(now, Math.max(voter.highestTerm(), known == null ? 0 : known.id()));
-    release(now);
-    voter.raiseMinTerm(id);
-    voter.startOver(
-        now,
-        vote -> {
-          List<VoterSet.Seat> seats = List.of(new VoterSet.Seat(electorate.self, vote.voter()));
-          return vote.with(vote.voter(), new VoterSet(id, id, 1, wanted, setting, seats));
-        });
-    commandedNanos = now.nanos();
   }
 
   // What this node does by itself.
@@ -449,10 +421,8 @@ final class QuorumElection implements Election {
     if (state instanceof Candidate candidate) {
       advanceCandidacy(now, candidate.candidacy());
     }
-    advanceResizing(now);
     if (state instanceof Leader leader) {
       advanceCommand(now, leader.command());
-      advanceResizing(now);
     }
     if (state instanceof Leader || state instanceof Follower) {
       commandedNanos = now.nanos();
@@ -468,17 +438,6 @@ final class QuorumElection implements Election {
         && waiting.candidate().connected
         && waiting.candidate().releasedTerm < waiting.request().term()) {
       handleRequest(now, waiting.candidate(), waiting.request());
-    }
-  }
-
-  private void advanceResizing(Now now) {
-    Commander commander = view(now).commander();
-    BiConsumer<String, VoteMessage> send = effects::send;
-    if (state instanceof Leader leader) {
-      send = (self, resize) -> leader.command().resize(((VoteMessage.Resize) resize).wanted());
-    }
-    if (resizing != null && resizing.advance(now, electorate.voters(), commander, send)) {
-      resizing = null;
     }
   }
 

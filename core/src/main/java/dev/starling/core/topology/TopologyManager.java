@@ -76,11 +76,9 @@ public final class TopologyManager implements Timed {
     final Election election;
     final ShownTopology shown;
     final TopologySnapshots snapshots;
+    final Participation participation;
+    final VoterAdmin admin;
     LeaderView view = LeaderView.NOBODY;
-    ElectionStatus status;
-
-    /** How the settings of members differ from this node's; null if they do not. */
-    @Nullable String difference;
 
     /** Whether there was an input since the last decision. */
     boolean dirty = true;
@@ -107,9 +105,18 @@ public final class TopologyManager implements Timed {
       } else {
         election = new QuorumElection(now, electorate, random, effects);
       }
-      status = election.status(now, false);
       shown = new ShownTopology(electorate, effects);
       snapshots = new TopologySnapshots(electorate, election, members, health);
+      participation = new Participation(now, electorate, election, this::changed);
+      admin = new VoterAdmin(electorate, election, participation, shown, effects);
+    }
+
+    private void changed(Now now) {
+      urgent = true;
+      if (electorate.isLeaving()) {
+        // Before the release of the term, so that the others do not wait for this node to win.
+        sender.update(now, state(now, this));
+      }
     }
   }
 
@@ -308,7 +315,7 @@ public final class TopologyManager implements Timed {
   public VoterAdmin voterAdmin(Now now) {
     Running run = running(now);
     run.urgent = true;
-    return new VoterAdmin(run.electorate, run.election, run.status, commander());
+    return run.admin;
   }
 
   /**
@@ -458,92 +465,21 @@ public final class TopologyManager implements Timed {
 
   /** Returns the voters after the last decision. */
   public Voters voters() {
-    return running == null ? Voters.NONE : running.status.voters();
+    return running == null ? Voters.NONE : running.participation.status().voters();
   }
 
-  /** Returns why nobody commands, once that lasts; otherwise null. */
-  public @Nullable String problem() {
-    return running == null ? null : running.status.problem();
-  }
-
-  /** Returns how the settings of members differ from those of this node; null if they do not. */
-  public @Nullable String difference() {
-    return running == null ? null : running.difference;
-  }
-
-  /** Returns why this node cannot vote or take over a vote; null if it can. */
-  public @Nullable String unready(Now now) {
-    return running(now).status.unready();
-  }
-
-  /** Returns whether this node has looked for others for long enough to find any that exist. */
-  public boolean hasSearched() {
-    return running != null && running.electorate.search.isOver();
-  }
-
-  /** Returns the stage of a connected member; null if it has not sent its state. */
-  public Profile.@Nullable Stage stageOf(String node) {
-    PeerState peer = peers.get(node);
-    return peer == null || !peer.connected ? null : peer.stage();
-  }
-
-  /** Returns whether a member has been running for longer than this node. */
-  public boolean isElder(String node) {
-    PeerState peer = peers.get(node);
-    return peer != null && peer.elder;
-  }
-
-  /** Returns whether a member has lost its connection, and is neither down nor leaving. */
-  public boolean isAnyoneAway() {
-    return peers.all().stream()
-        .anyMatch(
-            p -> !p.connected && p.state.profile() != null && peers.isLive(p) && !p.isLeaving());
-  }
-
-  /** Sets whether the members refuse this process. It is an observer meanwhile. */
-  public void setRefused(Now now, boolean refused) {
-    Running run = running(now);
-    run.urgent |= run.electorate.refused != refused;
-    run.electorate.refused = refused;
-  }
-
-  /** This process enters a stage, and announces it at once. A stage never falls. */
-  public void enter(Now now, Profile.Stage stage) {
-    Running run = running(now);
-    run.electorate.enter(stage);
-    if (stage == Profile.Stage.GONE) {
-      run.electorate.resign();
-      run.election.release(now);
-    }
-    if (run.electorate.isLeaving()) {
-      sender.update(now, state(now, run));
-    }
-    run.urgent = true;
+  /** Returns this node's part in the elections. */
+  public Participation participation(Now now) {
+    return running(now).participation;
   }
 
   /** This node ends, with or without a handover. It releases its term. */
   public void handleLeave(Now now) {
-    enter(now, Profile.Stage.GONE);
     Running run = running(now);
+    run.participation.enter(now, Profile.Stage.GONE);
     if (run.electorate.mode != Profile.Mode.SENIORITY) {
       run.shown.update(now, null);
     }
-  }
-
-  /** Returns whether this node leaves, and should command until its successor has a seat. */
-  public boolean preparesSuccessor() {
-    return running != null && running.election.preparesSuccessor();
-  }
-
-  /** This node leaves, and its tasks have ended. It passes on the command as soon as it can. */
-  public void resign(Now now) {
-    running(now).electorate.resign();
-    enter(now, Profile.Stage.LEAVING);
-  }
-
-  /** Returns what this node has resigned and could not hand over yet; null if there is nothing. */
-  public @Nullable Unfinished unfinished() {
-    return running == null ? null : running.election.unfinished();
   }
 
   /** Processes the inputs since the last call, and performs what is due. */
@@ -566,8 +502,8 @@ public final class TopologyManager implements Timed {
     stepAside(now, run);
     run.view = run.election.advance(now);
     run.shown.update(now, run.view.commanding());
-    run.status = run.election.status(now, run.shown.commander() != null);
-    run.difference = difference(run);
+    run.participation.update(now, run.shown.commander() != null);
+    run.urgent |= run.admin.advance(now);
     long untilNanos = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));
     untilNanos = Math.min(untilNanos, run.electorate.search.untilNextNanos(now));
     run.dueNanos = now.nanos() + Math.min(untilNanos, sender.update(now, state(now, run)));
@@ -583,21 +519,6 @@ public final class TopologyManager implements Timed {
         && peers.live().stream().anyMatch(p -> electorate.isEligible(p) && !p.isLeaving())) {
       spread(roles.assign(now, self, incarnation, Role.OBSERVER), "");
     }
-  }
-
-  private @Nullable String difference(Running run) {
-    Profile own = run.electorate.profile();
-    for (PeerState peer : peers.all()) {
-      Profile theirs = peer.state.profile();
-      if (peer.connected
-          && theirs != null
-          && (theirs.mode() != own.mode() || theirs.number() != own.number())) {
-        return ("%s is configured with %s, this node with %s; unless a deployment is changing"
-                + " that setting, give all nodes the same")
-            .formatted(peer.node, theirs.setting(), own.setting());
-      }
-    }
-    return null;
   }
 
   private TopologyMessage.State state(Now now, Running run) {
@@ -655,6 +576,6 @@ public final class TopologyManager implements Timed {
   /** An immutable view for other threads. */
   public TopologySnapshot snapshot(Now now) {
     Running run = running(now);
-    return run.snapshots.build(now, run.shown.commander(), run.status);
+    return run.snapshots.build(now, run.shown.commander(), run.participation.status());
   }
 }

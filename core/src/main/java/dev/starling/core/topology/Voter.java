@@ -5,7 +5,7 @@ import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.VoteStore;
-import java.util.function.UnaryOperator;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -82,10 +82,15 @@ final class Voter {
     store(now);
   }
 
-  /** Gives up any seat for good, by taking another identity. */
-  void startOver(Now now, UnaryOperator<Vote> change) {
+  /**
+   * Gives up any seat for good, by taking another identity.
+   *
+   * @param voters returns the set that the voter with that identity knows
+   */
+  void startOver(Now now, LongFunction<@Nullable VoterSet> voters) {
+    long id = newId();
     pending = null;
-    current = change.apply(current.with(newId(), current.voters()));
+    current = current.with(id, voters.apply(id));
     store(now);
   }
 

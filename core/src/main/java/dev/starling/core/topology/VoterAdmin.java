@@ -4,26 +4,42 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.message.Profile;
+import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks and performs the requests of an operator, against the state of the last decision. */
+/** Checks and performs the requests of an operator, as of the last decision. */
 public final class VoterAdmin {
+  private static final long MIN_PATIENCE_NANOS = 5_000_000_000L;
+
+  /** A request for another number of voters whose effect this node has not seen yet. */
+  private record Resizing(int wanted, long endNanos, Consumer<@Nullable String> outcome) {}
+
   private final Electorate electorate;
   private final Election election;
-  private final ElectionStatus status;
-  private final @Nullable Commander commander;
+  private final Participation participation;
+  private final ShownTopology shown;
+  private final ProtocolEffects effects;
+  private @Nullable Resizing resizing;
+
+  /** The commander that has received that request. */
+  private @Nullable Commander asked;
 
   VoterAdmin(
       Electorate electorate,
       Election election,
-      ElectionStatus status,
-      @Nullable Commander commander) {
+      Participation participation,
+      ShownTopology shown,
+      ProtocolEffects effects) {
     this.electorate = electorate;
     this.election = election;
-    this.status = status;
-    this.commander = commander;
+    this.participation = participation;
+    this.shown = shown;
+    this.effects = effects;
   }
 
   /**
@@ -38,25 +54,58 @@ public final class VoterAdmin {
       throw new IllegalArgumentException(
           "voters: " + wanted + " is not usable; accepted: 1 to " + Quorum.MAX_SEATS);
     }
-    QuorumElection seated = seated();
-    if (electorate.voters() == null || (commander == null && status.lacksMajority())) {
+    requireSeats();
+    if (electorate.voters() == null || isStuck()) {
       throw new IllegalStateException("only a commander changes the voters: " + why());
     }
-    seated.resize(now, wanted, outcome);
+    finishResizing("a later request has replaced this one");
+    long patienceNanos = Math.max(3 * electorate.leaseNanos, MIN_PATIENCE_NANOS);
+    resizing = new Resizing(wanted, now.nanos() + patienceNanos, outcome);
+  }
+
+  /** Asks each commander once for the number. Returns whether this node has to decide on it. */
+  boolean advance(Now now) {
+    Resizing request = resizing;
+    if (request == null) {
+      return false;
+    }
+    Commander commander = shown.commander();
+    if (participation.status().voters().wanted() == request.wanted()) {
+      finishResizing(null);
+    } else if (now.nanos() - request.endNanos() >= 0) {
+      finishResizing("no commander has confirmed the number in time; it may still take effect");
+    } else if (commander != null && !commander.equals(asked)) {
+      asked = commander;
+      if (commander.node().equals(electorate.self)) {
+        ((QuorumElection) election).resize(request.wanted());
+        return true;
+      }
+      effects.send(commander.node(), new VoteMessage.Resize(request.wanted()));
+    }
+    return false;
+  }
+
+  private void finishResizing(@Nullable String failure) {
+    if (resizing != null) {
+      resizing.outcome().accept(failure);
+    }
+    resizing = null;
+    asked = null;
   }
 
   /**
-   * Makes this node the only voter of a new set.
+   * Founds a set in which only this node has a seat. The others join it once this one commands.
    *
    * @throws IllegalStateException if the swarm does not need that, or this node may not command
    */
   public void reset(Now now) {
-    QuorumElection seated = seated();
+    requireSeats();
+    Commander commander = shown.commander();
     if (commander != null) {
       throw new IllegalStateException(
           commander.node() + " commands, and replaces missing voters by itself; nothing was reset");
     }
-    if (electorate.voters() != null && !status.lacksMajority()) {
+    if (electorate.voters() != null && !isStuck()) {
       throw new IllegalStateException(
           "a majority of the voters can be reached, and elects by itself; nothing was reset");
     }
@@ -64,17 +113,31 @@ public final class VoterAdmin {
       throw new IllegalStateException(
           "this node is an observer or is leaving; reset the voters on another one");
     }
-    seated.reset(now);
+    Voter voter = electorate.voter;
+    VoterSet known = voter.lastVote().voters();
+    int setting = electorate.config.quorum().seats();
+    int wanted = known == null ? setting : known.wanted();
+    long id =
+        electorate.nextTerm(now, Math.max(voter.highestTerm(), known == null ? 0 : known.id()));
+    election.release(now);
+    voter.startOver(
+        now,
+        own ->
+            new VoterSet(
+                id, id, 1, wanted, setting, List.of(new VoterSet.Seat(electorate.self, own))));
   }
 
-  private QuorumElection seated() {
+  private boolean isStuck() {
+    return shown.commander() == null && participation.status().lacksMajority();
+  }
+
+  private void requireSeats() {
     if (electorate.mode != Profile.Mode.SEATS) {
       throw new IllegalStateException(
           "this node has no voters, since it is configured with "
               + electorate.profile().setting()
               + "; start all nodes with --voters, or Quorum.majorityOf, of 2 or more");
     }
-    return (QuorumElection) election;
   }
 
   /**
@@ -83,8 +146,9 @@ public final class VoterAdmin {
    * @param peer the state of that node; null for this node itself
    */
   void checkPromotion(String node, @Nullable PeerState peer, Role role) {
+    Commander commander = shown.commander();
     if (role == Role.COMMANDER) {
-      if (commander == null && status.lacksMajority()) {
+      if (isStuck()) {
         throw new IllegalStateException(node + " cannot be elected: " + why());
       }
       if (peer == null
@@ -108,7 +172,7 @@ public final class VoterAdmin {
   }
 
   private String why() {
-    String why = status.voters().whyNoCommander();
+    String why = participation.status().voters().whyNoCommander();
     return why.isEmpty() ? "the commander is a node without voters" : why;
   }
 }

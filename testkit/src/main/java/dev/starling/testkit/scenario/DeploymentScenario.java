@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -305,6 +304,8 @@ public final class DeploymentScenario {
     if (leases != null) {
       leases.setLostAnswers(0);
     }
+    // Stalls and calls that time out must not reach into a step without faults.
+    world.advance(Duration.ofSeconds(7));
   }
 
   private void resizeOrDisturbStore(String host) {
@@ -328,18 +329,16 @@ public final class DeploymentScenario {
   // What an operator does and sees.
 
   private void resetIfNeeded() {
-    BooleanSupplier reported =
-        () ->
-            orchestrator.instances().stream()
-                .map(host -> world.requireProcess(host).core())
-                .allMatch(
-                    core ->
-                        core.topology().problem() != null
-                            && !core.topology().voters().missing().isEmpty());
-    if (!world.advanceUntil(this::isSettled, Duration.ofSeconds(80)) && reported.getAsBoolean()) {
+    if (!world.advanceUntil(this::isSettled, Duration.ofSeconds(80))
+        && orchestrator.instances().stream().allMatch(this::reportsLostMajority)) {
       resets++;
       admin(shuffled().get(0), VoterAdmin::reset);
     }
+  }
+
+  private boolean reportsLostMajority(String host) {
+    return world.requireProcess(host).core().problems().all().stream()
+        .anyMatch(problem -> problem.text().contains("voters reset"));
   }
 
   private void admin(String host, BiConsumer<VoterAdmin, Now> request) {

@@ -1,0 +1,126 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.message.Profile;
+import dev.starling.core.message.Profile.Stage;
+import dev.starling.core.port.Now;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's part in the elections from its start to its end: what it and the swarm wait for, and
+ * the steps by which it leaves. Questions are answered as of the last decision.
+ */
+public final class Participation {
+  private final Electorate electorate;
+  private final Election election;
+  private final Consumer<Now> changed;
+  private ElectionStatus status;
+  private @Nullable String difference;
+
+  /**
+   * Describes a node that starts.
+   *
+   * @param changed is called when a decision is due at once
+   */
+  Participation(Now now, Electorate electorate, Election election, Consumer<Now> changed) {
+    this.electorate = electorate;
+    this.election = election;
+    this.changed = changed;
+    this.status = election.status(now, false);
+  }
+
+  /** The election has decided. */
+  void update(Now now, boolean commanded) {
+    status = election.status(now, commanded);
+    Profile own = electorate.profile();
+    difference = null;
+    for (PeerState peer : electorate.peers.all()) {
+      Profile theirs = peer.state.profile();
+      if (peer.connected
+          && theirs != null
+          && (theirs.mode() != own.mode() || theirs.number() != own.number())) {
+        difference =
+            ("%s is configured with %s, this node with %s; unless a deployment is changing that"
+                    + " setting, give all nodes the same")
+                .formatted(peer.node, theirs.setting(), own.setting());
+        return;
+      }
+    }
+  }
+
+  ElectionStatus status() {
+    return status;
+  }
+
+  /** Returns why nobody commands, once that lasts; otherwise null. */
+  public @Nullable String problem() {
+    return status.problem();
+  }
+
+  /** Returns how the settings of a member differ from those of this node; null if none do. */
+  public @Nullable String difference() {
+    return difference;
+  }
+
+  /** Returns why this node cannot vote or take over a vote; null if it can. */
+  public @Nullable String unready() {
+    return status.unready();
+  }
+
+  /** Returns whether this node has looked for others for long enough to find any that exist. */
+  public boolean hasSearched() {
+    return electorate.search.isOver();
+  }
+
+  /** Returns the stage of a connected member; null if it has not sent its state. */
+  public @Nullable Stage stageOf(String node) {
+    PeerState peer = electorate.peers.get(node);
+    return peer == null || !peer.connected ? null : peer.stage();
+  }
+
+  /** Returns whether a member has been running for longer than this node. */
+  public boolean isElder(String node) {
+    PeerState peer = electorate.peers.get(node);
+    return peer != null && peer.elder;
+  }
+
+  /** Returns whether a member has lost its connection, and is neither down nor leaving. */
+  public boolean isAnyoneAway() {
+    return electorate.peers.live().stream()
+        .anyMatch(peer -> !peer.connected && peer.state.profile() != null && !peer.isLeaving());
+  }
+
+  /** Sets whether the members refuse this process. It is an observer meanwhile. */
+  public void setRefused(Now now, boolean refused) {
+    if (electorate.refused != refused) {
+      electorate.refused = refused;
+      changed.accept(now);
+    }
+  }
+
+  /** This process enters a stage. A stage never falls. The last one releases its term. */
+  public void enter(Now now, Stage stage) {
+    electorate.enter(stage);
+    if (stage == Stage.GONE) {
+      electorate.resign();
+      election.release(now);
+    }
+    changed.accept(now);
+  }
+
+  /** Returns whether this node leaves, and should command until its successor has a seat. */
+  public boolean preparesSuccessor() {
+    return election.preparesSuccessor();
+  }
+
+  /** This node leaves, and its tasks have ended. It passes on the command as soon as it can. */
+  public void resign(Now now) {
+    electorate.resign();
+    changed.accept(now);
+  }
+
+  /** Returns what this node has resigned and could not hand over yet; null if there is nothing. */
+  public @Nullable Unfinished unfinished() {
+    return election.unfinished();
+  }
+}
