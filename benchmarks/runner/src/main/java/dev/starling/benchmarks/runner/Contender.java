@@ -6,13 +6,11 @@ import java.util.Locale;
 /** The libraries to compare, in the order of the table's columns. */
 enum Contender {
   STARLING("Starling", "Starling"),
-  /**
-   * Without the optimizing compiler, as our guide suggests for two cores. No goal applies to it.
-   */
+  /** Without the optimizing compiler, as our guide suggests for two cores. */
   STARLING_C1("Starling, first compiler only", "Starling"),
   /**
    * With default options, after ten minutes of updates. Shows the speed of a node that has been
-   * running for a while. No goal applies to it.
+   * running for a while.
    */
   STARLING_WARM("Starling, after 10 minutes", "Starling"),
   BEAM("Erlang", ""),

@@ -82,7 +82,7 @@ final class History {
     for (Metric metric : Metric.values()) {
       Map<Contender, Double> medians = now.medians(metric);
       Double ours = medians.get(Contender.STARLING);
-      Optional<Contender> best = Goal.bestPeer(metric, medians);
+      Optional<Contender> best = metric.bestPeer(medians);
       if (ours != null && best.isPresent()) {
         Contender peer = best.get();
         double factor = metric.timesBetter(ours, medians.getOrDefault(peer, Double.NaN));

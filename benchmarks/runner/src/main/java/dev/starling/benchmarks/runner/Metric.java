@@ -1,13 +1,11 @@
 package dev.starling.benchmarks.runner;
 
-import static dev.starling.benchmarks.runner.Contender.BARE;
-import static dev.starling.benchmarks.runner.Contender.BEAM;
-import static dev.starling.benchmarks.runner.Contender.JINTERFACE;
-import static dev.starling.benchmarks.runner.Contender.PEKKO;
 
-import java.util.List;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
 
-/** A line of the table, with its unit and its goals. */
+/** A line of the table, with its unit. */
 enum Metric {
   TUPLE_ENCODE("small tuple, encode", "ns", "ns_per_op", 1, false),
   TUPLE_DECODE("small tuple, decode", "ns", "ns_per_op", 1, false),
@@ -133,62 +131,13 @@ enum Metric {
     return moreIsBetter;
   }
 
-  List<Goal> goals() {
-    return switch (this) {
-      case TUPLE_ENCODE, TUPLE_DECODE ->
-          List.of(Goal.against(JINTERFACE, 3), Goal.against(BEAM, 1));
-      case LIST_ENCODE, LIST_DECODE -> List.of(Goal.againstBest(1));
-      case ONE_WAY -> List.of(Goal.against(BARE, 0.8), Goal.againstBest(2.5));
-      case ONE_WAY_TLS, PING_PONG_TLS_P50, PING_PONG_TLS_P99 -> List.of(Goal.against(BEAM, 1));
-      case PING_PONG_P50 -> List.of(Goal.against(BARE, 0.77), Goal.figure(50));
-      case PING_PONG_P99 -> List.of(Goal.figure(300));
-      case ONE_WAY_CRITICAL -> List.of(Goal.figure(200));
-      case PING_PONG_CRITICAL -> List.of(Goal.figure(60));
-      case SET_MERGE_100K -> List.of(Goal.against(PEKKO, 20), Goal.figure(1_000));
-      case MAP_MERGE -> List.of(Goal.against(PEKKO, 20));
-      case SET_EQUAL -> List.of(Goal.figure(1));
-      case SET_DELTA_1K, SET_DELTA_10K, SET_DELTA_100K, MAP_DELTA -> List.of(Goal.figure(5));
-      case SET_ADD -> List.of(Goal.against(PEKKO, 1));
-      case HEAP_LOCAL, HEAP_TRANSFERRED -> List.of(Goal.figure(150));
-      case UPDATE_P50 -> List.of(Goal.figure(1));
-      case UPDATE_P99 -> List.of(Goal.figure(5));
-      case FILL -> List.of(Goal.figure(0.4));
-      case IDLE, IDLE_MANY -> List.of(Goal.figure(4));
-      case UPDATES_TRAFFIC -> List.of(Goal.figure(50));
-      case UPDATES_PROCESSOR -> List.of(Goal.figure(8));
-      case JOIN -> List.of(Goal.figure(0.6));
-      case MEMBER_MEMORY -> List.of(Goal.figure(60));
-      case FORMATION -> List.of(Goal.figure(1));
-      case FAILOVER -> List.of(Goal.figure(50));
-      case FAILOVER_OF_9 -> List.of(Goal.figure(100));
-      case NODE_START -> List.of(Goal.figure(0.5));
-      case NODE_MEMORY -> List.of(Goal.figure(90));
-      case NODE_FORMATION -> List.of(Goal.figure(1.5));
-      case FORMATION_OF_100 -> List.of(Goal.figure(5));
-      case FORMATION_OF_300 -> List.of(Goal.figure(30));
-      case SIMULATION -> List.of(Goal.figure(60));
-      case SET_MERGE_1K,
-          IDLE_AMONG_10,
-          IDLE_AMONG_100,
-          SIMULATION_BYTES,
-          LOAD_AMONG_100,
-          LOAD_AMONG_1000,
-          SET_MERGE_10K,
-          HEAP_BARE,
-          MAP_WRITES,
-          MAP_WRITE_P50,
-          MAP_READS,
-          WRITES_MEMORY,
-          WRITES_OS,
-          WRITES_ALWAYS,
-          WRITE_MEMORY_P50,
-          WRITE_OS_P50,
-          WRITE_ALWAYS_P50,
-          WRITE_MEMORY_P99,
-          WRITE_OS_P99,
-          WRITE_ALWAYS_P99 ->
-          List.of();
-    };
+  /** Returns the best other library; empty if none was measured. */
+  Optional<Contender> bestPeer(Map<Contender, Double> medians) {
+    Comparator<Contender> byFigure =
+        Comparator.comparing(contender -> medians.getOrDefault(contender, 0.0));
+    return medians.keySet().stream()
+        .filter(Contender::isPeer)
+        .max(moreIsBetter ? byFigure : byFigure.reversed());
   }
 
   /** Returns by which factor {@code ours} is better than {@code theirs}. */

@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PageTest {
   private static final String BEGIN = "<!-- written by benchmarks/run: begin -->";
@@ -26,10 +24,9 @@ class PageTest {
     assertThrows(IllegalArgumentException.class, () -> Page.replace(BEGIN, "new"));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/performance.md"})
-  void generatedPagesHaveMarkers(String name) throws IOException {
-    String page = Files.readString(Path.of("..", "..", name));
+  @Test
+  void theGeneratedPageHasMarkers() throws IOException {
+    String page = Files.readString(Path.of("..", "..", "docs", "performance.md"));
     assertEquals(page, Page.replace(Page.replace(page, "other\n"), between(page)));
   }
 

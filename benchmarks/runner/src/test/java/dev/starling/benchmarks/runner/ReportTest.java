@@ -31,8 +31,7 @@ class ReportTest {
     add(Metric.ONE_WAY, Contender.BARE, 1_000);
     assertEquals(
         "| messages of 100 B, one way, k/s | 900 (800–1,200) | 200 | 300 | 1,000 |"
-            + " 3 (JGroups) | 0.8 times as fast as bare sockets: reached;"
-            + " 2.5 times as fast as the best peer: reached |",
+            + " 3 (JGroups) |",
         line(new Report(measurements).full(), Metric.ONE_WAY));
   }
 
@@ -42,10 +41,8 @@ class ReportTest {
     add(Metric.TUPLE_ENCODE, Contender.JINTERFACE, 100);
     add(Metric.TUPLE_ENCODE, Contender.BEAM, 60);
     assertEquals(
-        "| small tuple, encode | 50 ns | Erlang 60 ns |"
-            + " 3 times as fast as jinterface: **missed**, 67 % of it;"
-            + " faster than Erlang: reached |",
-        line(new Report(measurements).compact(), Metric.TUPLE_ENCODE));
+        "| small tuple, encode, ns | 50 | 60 | 100 | 1.2 (Erlang) |",
+        line(new Report(measurements).full(), Metric.TUPLE_ENCODE));
   }
 
   @Test
@@ -53,8 +50,8 @@ class ReportTest {
     add(Metric.LIST_DECODE, Contender.STARLING, 1);
     add(Metric.PING_PONG_P50, Contender.BEAM, 1);
     String table = new Report(measurements).full();
-    assertTrue(line(table, Metric.LIST_DECODE).endsWith("the best peer: not measured |"), table);
-    assertTrue(line(table, Metric.PING_PONG_P50).endsWith("under 50 µs: not measured |"), table);
+    assertTrue(line(table, Metric.LIST_DECODE).endsWith("| 1 | – | – |"), table);
+    assertTrue(line(table, Metric.PING_PONG_P50).endsWith("| – | 1 | – |"), table);
     assertFalse(table.contains(Metric.TUPLE_DECODE.title()), table);
     assertFalse(table.contains("Pekko"), table);
   }

@@ -1,7 +1,6 @@
 package dev.starling.benchmarks.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -21,12 +20,11 @@ class RowTest {
   }
 
   @Test
-  void variantsOfStarlingNeitherReachAGoalNorCountAsPeers() {
+  void variantsOfStarlingDoNotCountAsPeers() {
     Map<Contender, Double> seconds =
         Map.of(Contender.STARLING, 1.0, Contender.STARLING_C1, 0.1, Contender.STARLING_WARM, 0.1);
 
-    assertFalse(Goal.figure(0.4).judge(Metric.FILL, seconds).orElseThrow().reached());
-    assertEquals(Optional.empty(), Goal.bestPeer(Metric.FILL, seconds));
+    assertEquals(Optional.empty(), Metric.FILL.bestPeer(seconds));
   }
 
   @Test
