@@ -59,6 +59,7 @@ public record Profile(
 
   void check(MessageCheck check) {
     check.range("number", number, 1, mode == Mode.OPEN ? Integer.MAX_VALUE : Quorum.MAX_SEATS);
+    check.range("voter", voter, mode == Mode.SEATS ? 1 : 0, Long.MAX_VALUE);
     check.lease(leaseMillis);
     if (voters != null) {
       voters.check(check);

@@ -7,6 +7,7 @@ import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +37,9 @@ final class Candidacy {
   /** The members that were asked, and have not denied for good. */
   final Set<String> asked = new TreeSet<>();
 
+  /** The members that have said since their last vote that they take no part. */
+  final Set<String> withdrawn = new HashSet<>();
+
   private final Electorate electorate;
   private final Map<Long, Long> sentNanos = new HashMap<>();
   private final Map<String, Grant> grants = new TreeMap<>();
@@ -60,7 +64,11 @@ final class Candidacy {
   void found(List<PeerState> others) {
     int wanted = electorate.config.quorum().seats();
     List<VoterSet.Seat> seats = new ArrayList<>(List.of(electorate.ownSeat()));
-    others.stream().limit(wanted - 1L).map(PeerState::seat).forEach(seats::add);
+    for (PeerState peer : others) {
+      if (seats.size() < wanted && seats.stream().noneMatch(seat -> seat.voter() == peer.voter())) {
+        seats.add(peer.seat());
+      }
+    }
     proposal = new VoterSet(term, term, 0, wanted, wanted, seats);
     founders = others.stream().map(peer -> peer.node).collect(Collectors.toUnmodifiableSet());
   }
@@ -93,6 +101,7 @@ final class Candidacy {
     sentNanos.put(++number, now.nanos());
     sentNanos.remove(number - MAX_REQUESTS);
     grants.values().removeIf(grant -> !counts(grant));
+    withdrawn.removeIf(node -> electorate.peers.get(node) == null);
     VoterSet voters = voters();
     List<String> names = voters == null ? List.of() : voters.names();
     return new VoteMessage.Request(
@@ -111,6 +120,7 @@ final class Candidacy {
   void granted(PeerState peer, VoteMessage.Granted granted) {
     Long sent = sentNanos.get(granted.number());
     Grant before = grants.get(peer.node);
+    withdrawn.remove(peer.node);
     if (sent != null && (before == null || before.number() <= granted.number())) {
       long leaseNanos =
           Math.min(electorate.leaseNanos, electorate.leaseNanos(granted.leaseMillis()));

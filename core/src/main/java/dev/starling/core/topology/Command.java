@@ -72,6 +72,7 @@ final class Command {
   /** A member has a new connection, and has missed what it was told. */
   void handleReconnected(String node) {
     told.remove(node);
+    own.withdrawn.remove(node);
   }
 
   /** Returns whether a majority has the present set, and no change is planned. */
@@ -156,7 +157,8 @@ final class Command {
     for (PeerState peer : reachable) {
       Profile profile = peer.state.profile();
       boolean supports = own.isSupportedBy(now, peer);
-      if (profile != null && electorate.electsAlike(peer) && (supports || isAwaited(now, peer))) {
+      boolean takesPart = !own.withdrawn.contains(peer.node) && (supports || isAwaited(now, peer));
+      if (profile != null && electorate.electsAlike(peer) && takesPart) {
         others.add(
             new SeatPlan.Member(
                 peer.seat(),

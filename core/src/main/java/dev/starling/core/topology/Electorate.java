@@ -40,6 +40,9 @@ final class Electorate {
   /** Whether the members refuse this process, because an older one has its name. */
   boolean refused;
 
+  /** Whether this node leaves, and a commander has said that its vote is not needed. */
+  boolean dismissed;
+
   private long incarnation;
   private @Nullable Token highest;
   private Profile.Stage stage = Profile.Stage.JOINING;

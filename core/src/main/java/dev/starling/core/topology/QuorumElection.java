@@ -63,9 +63,6 @@ final class QuorumElection implements Election {
   /** When this node started, or last commanded or followed a commander. */
   private long commandedNanos;
 
-  /** Whether this node leaves, and a commander has said that its vote is not needed. */
-  private boolean dismissed;
-
   QuorumElection(Now now, Electorate electorate, RandomGenerator random, ProtocolEffects effects) {
     this.electorate = electorate;
     this.peers = electorate.peers;
@@ -219,8 +216,9 @@ final class QuorumElection implements Election {
     vacancy.resetBackOff();
     vacancy.close();
 
+    electorate.dismissed |=
+        request.verdict() == VoteMessage.Verdict.DISMISSED && electorate.isLeaving();
     VoteRule rule = rules.ofCommander(peer, request);
-    dismissed |= request.verdict() == VoteMessage.Verdict.DISMISSED && electorate.isLeaving();
     report.handleCommander(
         !electorate.selfVotes()
             || request.verdict() == VoteMessage.Verdict.COUNTED
@@ -353,7 +351,9 @@ final class QuorumElection implements Election {
       return;
     }
     if (state instanceof Leader) {
-      if (rule == VoteRule.LATER_TERM) {
+      if (rule == VoteRule.OBSERVER) {
+        own.withdrawn.add(from);
+      } else if (rule == VoteRule.LATER_TERM) {
         // That member can never support this term. Win a higher one, which all can support.
         release(now);
       }
@@ -444,7 +444,8 @@ final class QuorumElection implements Election {
   /** Returns whether enough reachable members could vote for this node, and no elder is first. */
   private boolean isOwnTurn(Now now) {
     boolean before = couldWin;
-    couldWin = vacancy.isOpen() && !recovery.isRunning() && !dismissed && prospects.canWin();
+    couldWin =
+        vacancy.isOpen() && !recovery.isRunning() && !electorate.dismissed && prospects.canWin();
     if (before && !couldWin) {
       vacancy.restartWaitForElder();
     }
@@ -497,10 +498,13 @@ final class QuorumElection implements Election {
     command.advance(now);
     report.handleCommander(true);
     boolean resigned = electorate.hasResigned();
-    dismissed |= resigned && !command.doesAnyoneStay() && (command.isSettled() || !commands(now));
+    electorate.dismissed |=
+        resigned && !command.doesAnyoneStay() && (command.isSettled() || !commands(now));
     boolean yields =
         resigned
-            ? dismissed || electorate.voters() == null || order.hasSuccessor(command::isPrepared)
+            ? electorate.dismissed
+                || electorate.voters() == null
+                || order.hasSuccessor(command::isPrepared)
             : order.yieldsToPromoted(command::isPrepared);
     if (yields) {
       release(now);
@@ -519,7 +523,7 @@ final class QuorumElection implements Election {
   @Override
   public @Nullable Unfinished unfinished() {
     VoterSet voters = electorate.voters();
-    if (voters == null || dismissed) {
+    if (voters == null || electorate.dismissed) {
       return null;
     }
     // A commander may be about to give this node a seat.

@@ -390,7 +390,8 @@ public final class TopologyManager implements Timed {
 
           @Override
           public void handle(VoteMessage vote) {
-            run.urgent = true;
+            // A commander gets a renewed vote from each member, and need not decide after each.
+            run.urgent |= !(vote instanceof VoteMessage.Granted && commands());
             run.election.handleMessage(now, from, vote);
           }
         });

@@ -106,9 +106,12 @@ final class VoteRules {
     return own != null && (theirs == null || theirs.id() != own.id());
   }
 
-  /** A voter that is made an observer votes until it is replaced, or its seat would be lost. */
+  /**
+   * A voter that is made an observer votes until it is replaced, or its seat would be lost. One
+   * that is dismissed may end at any moment, so no change of the voters may rely on it.
+   */
   private boolean isObserver() {
-    return !electorate.selfVotes() && !electorate.hasSeat();
+    return electorate.dismissed || (!electorate.selfVotes() && !electorate.hasSeat());
   }
 
   private boolean knowsElder(Rank candidate) {

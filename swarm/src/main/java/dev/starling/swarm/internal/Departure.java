@@ -1,8 +1,6 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.swarm.Handover;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +16,6 @@ import java.util.concurrent.TimeoutException;
  * close}.
  */
 final class Departure {
-  private static final Logger LOG = System.getLogger("dev.starling.swarm");
-
   /** Time for the event loop to report the result, even after the deadline. */
   private static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -37,7 +33,7 @@ final class Departure {
   }
 
   /**
-   * Hands over within the timeout, and logs what was missed. The node keeps running.
+   * Hands over within the timeout. The node keeps running.
    *
    * @param endWrites runs once the tasks have ended, before the data is handed over
    */
@@ -62,10 +58,9 @@ final class Departure {
     loop.input((core, now) -> rest.complete(core.lifecycle().finish(now)));
     await(rest, Math.max(leftNanos(startNanos), LAST_STEP_NANOS));
     if (left.isDone()) {
-      return left.join();
+      return Handover.COMPLETE; // Another thread has closed the node, and reports the result.
     }
     missed.addAll(rest.getNow(List.of("its vote and data, because it was interrupted or stalled")));
-    missed.forEach(what -> LOG.log(Level.WARNING, "this node could not hand over " + what));
     return new Handover(missed);
   }
 

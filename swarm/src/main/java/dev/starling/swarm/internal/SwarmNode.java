@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Swarm}: runs the protocol core on an Erlang node, together with discovery. */
 public final class SwarmNode implements Swarm {
+  private static final System.Logger LOG = System.getLogger("dev.starling.swarm");
+  private static final String MISSED = "this node could not hand over ";
+
   private final SwarmSettings settings;
   private final NodeParts parts;
   private final CoreLoop loop;
@@ -96,9 +99,8 @@ public final class SwarmNode implements Swarm {
         new ExposedFunctions(parts.node, parts.permissions, parts.executor.functions());
     this.departure =
         new Departure(loop, parts.commanderWatch, settings.deployment().leaveTimeout());
-    // It does not close the node, since other hooks of the program may still use it.
     this.shutdownHook =
-        new Thread(() -> departure.handOver(() -> {}), "starling-shutdown-" + parts.node.name());
+        new Thread(this::handOverAtShutdown, "starling-shutdown-" + parts.node.name());
   }
 
   private void open(List<DiscoveryStrategy> strategies) {
@@ -130,6 +132,12 @@ public final class SwarmNode implements Swarm {
     if (settings.deployment().handOverOnShutdown()) {
       changeHook(Runtime.getRuntime()::addShutdownHook);
     }
+  }
+
+  /** Does not close the node, since other hooks of the program may still use it. */
+  private void handOverAtShutdown() {
+    // Logging has a hook of its own, which may have closed its handlers by now.
+    departure.handOver(() -> {}).missed().forEach(what -> System.err.println(MISSED + what));
   }
 
   private void changeHook(Consumer<Thread> change) {
@@ -297,6 +305,7 @@ public final class SwarmNode implements Swarm {
     Handover handover = new Handover(List.of("anything, because closing the node has failed"));
     try {
       handover = departure.handOver(this::refuseCalls);
+      handover.missed().forEach(what -> LOG.log(System.Logger.Level.WARNING, MISSED + what));
       stop();
     } finally {
       departure.handleLeft(handover);
