@@ -236,6 +236,10 @@
             <starling.long>${starling.long}</starling.long>
             <io.netty.jfr.enabled>false</io.netty.jfr.enabled>
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+            <!-- Tracks every buffer, but records a stack trace only where it is allocated, not at each access. -->
+            <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
+            <!-- The network of a test has no hardware address, of which Netty would warn. -->
+            <io.netty.machineId>02:00:00:00:00:01</io.netty.machineId>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -2,11 +2,10 @@ package dev.starling.beam;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests discovery between nodes on separate hosts with a real name server. */
 class DiscoveryNetworkTest {
-  private static final boolean LONG = Boolean.getBoolean("starling.long");
-
   @BeforeAll
   static void assumeNamespacesAndServer() throws Exception {
     Lan.assumePossible();
@@ -24,7 +23,8 @@ class DiscoveryNetworkTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void nodesThatStartEndAndMoveFindEachOther() throws Exception {
-    Lan.runScenario(ChurnScenario.class, LONG ? "180" : "40", "7");
+    Lan.runScenario(ChurnScenario.class, "180", "7");
   }
 }

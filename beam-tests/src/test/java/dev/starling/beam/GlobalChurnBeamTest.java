@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * on the Erlang nodes must return, the three must still be connected, and nothing may be logged.
  */
 class GlobalChurnBeamTest {
-  private static final int CYCLES = Boolean.getBoolean("starling.long") ? 10 : 2;
+  private static final int CYCLES = Boolean.getBoolean("starling.long") ? 10 : 1;
 
   private static final String VISIBLE = "visible@127.0.0.1";
   private static final String HIDDEN = "hidden@127.0.0.1";

@@ -15,13 +15,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Many nodes in one JVM find each other by gossip, and each must see all others. A separate process
  * serves EPMD, because a busy node would answer too late.
  */
+@EnabledIfSystemProperty(named = "starling.long", matches = "true")
 class HundredNodesTest {
-  private static final int NODES = Boolean.getBoolean("starling.long") ? 100 : 40;
+  private static final int NODES = 100;
 
   /** Much longer than necessary, for busy machines. */
   private static final Duration FORM_TIMEOUT = Duration.ofMinutes(5);

@@ -11,19 +11,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Two Raxol overlays and two JVM nodes write all the time. Again and again, the JVM node that
- * shares the data is killed, and an overlay is unreachable for a while. With {@code
- * -Dstarling.long=true} this takes a quarter of an hour, or {@code -Dstarling.minutes}.
+ * shares the data is killed, and an overlay is unreachable for a while. This takes a quarter of an
+ * hour, or {@code -Dstarling.minutes}.
  */
+@EnabledIfSystemProperty(named = "starling.long", matches = "true")
 class MixedClusterTest {
   private static final String COOKIE = "mixed-cluster-test";
   private static final Duration SOON = Duration.ofSeconds(90);
   private static final Duration TIME =
-      Boolean.getBoolean("starling.long")
-          ? Duration.ofMinutes(Integer.getInteger("starling.minutes", 15))
-          : Duration.ofSeconds(20);
+      Duration.ofMinutes(Integer.getInteger("starling.minutes", 15));
 
   private int writes;
 

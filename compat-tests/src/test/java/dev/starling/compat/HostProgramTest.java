@@ -12,8 +12,13 @@ class HostProgramTest {
     try (Nodes nodes = new Nodes()) {
       nodes.start("a", settings -> settings);
 
-      // The build sets these two for all tests.
-      List<String> given = List.of("io.netty.jfr.enabled", "io.netty.leakDetection.level");
+      // The build sets these for all tests.
+      List<String> given =
+          List.of(
+              "io.netty.jfr.enabled",
+              "io.netty.leakDetection.level",
+              "io.netty.leakDetection.targetRecords",
+              "io.netty.machineId");
       assertEquals(
           List.of(),
           System.getProperties().stringPropertyNames().stream()

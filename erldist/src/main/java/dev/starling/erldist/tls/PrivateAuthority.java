@@ -282,6 +282,12 @@ public final class PrivateAuthority {
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     // The second compiler would take two thirds of the processor time of such a short program.
     command.add("-J-XX:TieredStopAtLevel=1");
+    // The password protects nothing, so there is no need to make guessing it slow.
+    command.addAll(
+        List.of(
+            "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+            "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+            "-J-Dkeystore.pkcs12.macIterationCount=1"));
     command.addAll(options);
     command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
