@@ -67,6 +67,9 @@ final class JavaCommand {
   private static List<String> options() {
     List<String> options = new ArrayList<>();
     options.addAll(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    // Netty starts faster, and does not warn that the network of a test has no hardware address.
+    options.addAll(
+        List.of("-Dio.netty.jfr.enabled=false", "-Dio.netty.machineId=02:00:00:00:00:01"));
     JAR.flatMap(JavaCommand::archive)
         .ifPresent(
             archive -> {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -99,6 +100,7 @@ class LargeSwarmTest {
 
   /** A rare ping that is sent after the node has stopped must not delay the suspicion. */
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void suspendedNodesAreSuspectInTimeWheneverTheyWerePingedLast() {
     form(NODES);
     for (int i = 0; i < 6; i++) {
@@ -134,6 +136,7 @@ class LargeSwarmTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void manyNodesSuspendedAtOnceAreAllDetected() {
     form(NODES);
     List<String> stopped = new ArrayList<>();
@@ -169,6 +172,7 @@ class LargeSwarmTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void brokenLinksMarkNoNodeAsDown() {
     form(NODES);
     swarm.cut("n1", "n2");

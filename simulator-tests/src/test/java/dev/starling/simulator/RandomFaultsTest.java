@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class RandomFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 60);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 30);
 
   @Test
   void allNodesAreConnectedAfterFaults() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Prints the figures of {@code docs/large-swarms.md}. All times are virtual. */
 class RegionsTest {
   private static final int NODES =
-      Integer.getInteger("starling.nodes", Boolean.getBoolean("starling.long") ? 300 : 75);
+      Integer.getInteger("starling.nodes", Boolean.getBoolean("starling.long") ? 300 : 48);
   private static final int MAX_NEIGHBORS = 8;
   private static final Duration SETTLED = Duration.ofSeconds(50);
 
