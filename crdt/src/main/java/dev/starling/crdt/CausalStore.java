@@ -2,10 +2,9 @@ package dev.starling.crdt;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -399,13 +398,18 @@ public final class CausalStore<K, V> {
 
   /** Passes the newest write of each key to {@code action}, in no particular order. */
   public void forEach(Consumer<Write<K, V>> action) {
-    LeafIterator leaves = live.iterator(0);
-    while (leaves.hasNext()) {
-      Leaf leaf = leaves.next();
-      if (newest(live.leavesAt(leaf.hash), leaf.key) == leaf) {
-        action.accept(write(leaf));
-      }
-    }
+    live.forEachGroup(
+        group -> {
+          if (group instanceof Bucket bucket) {
+            for (Leaf leaf : bucket.leaves) {
+              if (newest(bucket.leaves, leaf.key) == leaf) {
+                action.accept(write(leaf));
+              }
+            }
+          } else {
+            action.accept(write((Leaf) group));
+          }
+        });
   }
 
   /**
@@ -423,9 +427,22 @@ public final class CausalStore<K, V> {
    */
   @SuppressWarnings("unchecked") // Both hold keys of this type only.
   public void forEachDifference(CausalStore<K, V> that, Consumer<K> action) {
-    Set<Object> keys = new LinkedHashSet<>();
-    live.differences(that.live, leaf -> keys.add(leaf.key));
-    keys.forEach(key -> action.accept((K) key));
+    // The leaves of one hash follow each other.
+    List<Leaf> sameHash = new ArrayList<>();
+    live.differences(
+        that.live,
+        leaf -> {
+          if (!sameHash.isEmpty() && sameHash.get(0).hash != leaf.hash) {
+            sameHash.clear();
+          }
+          for (Leaf earlier : sameHash) {
+            if (earlier.key.equals(leaf.key)) {
+              return;
+            }
+          }
+          sameHash.add(leaf);
+          action.accept((K) leaf.key);
+        });
   }
 
   @SuppressWarnings("unchecked") // Leaves are made of keys and values of these types only.
@@ -461,7 +478,14 @@ public final class CausalStore<K, V> {
    */
   public static final class SnapshotBuilder<K, V> {
     private final VersionVector seen;
-    private DotTrie live = DotTrie.EMPTY;
+
+    /** Writes with strictly ascending hashes, as ranges deliver nearly all of them. */
+    private final List<StampedLeaf> ascending = new ArrayList<>();
+
+    private long ascendingBytes;
+
+    /** All other writes. */
+    private DotTrie others = DotTrie.EMPTY;
 
     /**
      * @param seen the version vector of the snapshot
@@ -480,25 +504,38 @@ public final class CausalStore<K, V> {
       if (!seen.contains(write.dot())) {
         throw new IllegalArgumentException(write.dot() + " is not in the version vector " + seen);
       }
-      live =
-          live.plus(
-              new StampedLeaf(
-                  write.key(), hash(write.key()), write.dot(), write.stamp(), write.value()));
+      StampedLeaf leaf =
+          new StampedLeaf(
+              write.key(), hash(write.key()), write.dot(), write.stamp(), write.value());
+      if (ascending.isEmpty() || compareHashes(ascending.get(ascending.size() - 1), leaf) < 0) {
+        ascending.add(leaf);
+        ascendingBytes += leaf.bytes();
+        return;
+      }
+      int index = Collections.binarySearch(ascending, leaf, SnapshotBuilder::compareHashes);
+      if (index < 0 || !ascending.get(index).hasDot(leaf.replica, leaf.counter)) {
+        others = others.plus(leaf);
+      }
+    }
+
+    private static int compareHashes(Leaf one, Leaf other) {
+      return Integer.compareUnsigned(one.hash, other.hash);
     }
 
     /** Returns the number of writes added so far. */
     public int size() {
-      return live.dots();
+      return ascending.size() + others.dots();
     }
 
     /** Returns the same as {@link CausalStore#heapBytes} for the writes added so far. */
     public long heapBytes() {
-      return live.bytes();
+      return ascendingBytes + others.bytes();
     }
 
     /** Returns the store. Call this only after all live writes of the snapshot were added. */
     public CausalStore<K, V> toStore() {
-      return new CausalStore<>(live, seen);
+      DotTrie.Seen none = (replica, counter) -> false;
+      return new CausalStore<>(DotTrie.ofAscending(ascending).merge(others, none, none), seen);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.crdt;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,52 @@ final class DotTrie {
   /** The set of dots that a replica has seen, live or not. */
   interface Seen {
     boolean contains(Replica replica, long counter);
+  }
+
+  /**
+   * Builds a trie in linear time from leaves with distinct hashes that ascend as unsigned numbers.
+   */
+  static DotTrie ofAscending(List<? extends Leaf> leaves) {
+    return leaves.isEmpty() ? EMPTY : new DotTrie(build(leaves, 0, leaves.size(), 0));
+  }
+
+  private static TrieNode build(List<? extends Leaf> leaves, int from, int to, int shift) {
+    if (to - from == 1) {
+      return leaves.get(from);
+    }
+    TrieNode[] children = new TrieNode[Math.min(to - from, Integer.SIZE)];
+    int bitmap = 0;
+    int size = 0;
+    int start = from;
+    while (start < to) {
+      int bit = Branch.bit(leaves.get(start).hash, shift);
+      int end = start + 1;
+      while (end < to && Branch.bit(leaves.get(end).hash, shift) == bit) {
+        end++;
+      }
+      bitmap |= bit;
+      children[size++] = build(leaves, start, end, shift + Branch.BITS);
+      start = end;
+    }
+    return Branch.create(
+        bitmap, size == children.length ? children : Arrays.copyOf(children, size));
+  }
+
+  /** Passes each leaf that is alone with its hash, and each bucket, to {@code action}. */
+  void forEachGroup(Consumer<TrieNode> action) {
+    if (root != null) {
+      forEachGroup(root, action);
+    }
+  }
+
+  private static void forEachGroup(TrieNode node, Consumer<TrieNode> action) {
+    if (node instanceof Branch branch) {
+      for (TrieNode child : branch.children) {
+        forEachGroup(child, action);
+      }
+    } else {
+      action.accept(node);
+    }
   }
 
   /** Returns the number of distinct keys. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of one file.
  *
- * @param records all records before the first that cannot be read
+ * @param records the number of records before the first that cannot be read
  * @param end the offset after the last of them
  * @param closed whether an end mark follows them
  * @param size the size of the file, in bytes
@@ -14,12 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param repairs the records and headers that were read although one byte was wrong
  */
 record Contents(
-    List<byte[]> records,
-    long end,
-    boolean closed,
-    long size,
-    @Nullable Fault fault,
-    List<Repair> repairs) {
+    int records, long end, boolean closed, long size, @Nullable Fault fault, List<Repair> repairs) {
 
   /**
    * The reason why reading stopped.

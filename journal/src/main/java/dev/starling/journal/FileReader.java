@@ -20,12 +20,17 @@ final class FileReader {
 
   private final FileName name;
   private final FileWindow source;
-  private final List<byte[]> records = new ArrayList<>();
+  private final Records.@Nullable Sink sink;
+  private int records;
   private final List<Repair> repairs = new ArrayList<>();
   private long position;
   private boolean closed;
 
-  private FileReader(FileName name, FileWindow source) {
+  /**
+   * @param sink null if the records are only checked and counted
+   */
+  private FileReader(FileName name, FileWindow source, Records.@Nullable Sink sink) {
+    this.sink = sink;
     this.name = name;
     this.source = source;
   }
@@ -41,10 +46,26 @@ final class FileReader {
    */
   static Contents read(Storage storage, FileName file, FileName writtenAs) throws JournalException {
     try (StorageFile opened = storage.open(file.toString(), Storage.Mode.READ)) {
-      return new FileReader(writtenAs, new FileWindow(opened)).read();
+      return new FileReader(writtenAs, new FileWindow(opened), null).read();
     } catch (IOException e) {
       throw JournalException.of(storage, file.toString(), "cannot be read", e);
     }
+  }
+
+  /** Returns the first records of a file, which {@link #read} has found valid. */
+  static Records firstRecords(Storage storage, FileName file, FileName writtenAs, int count) {
+    return sink -> {
+      try (StorageFile opened = storage.open(file.toString(), Storage.Mode.READ)) {
+        FileReader reader = new FileReader(writtenAs, new FileWindow(opened), sink);
+        Fault fault = reader.readHeader();
+        while (fault == null && reader.records < count && !reader.closed) {
+          fault = reader.readRecord();
+        }
+        if (reader.records < count) {
+          throw new IOException(file + " has changed while it was read");
+        }
+      }
+    };
   }
 
   /**
@@ -54,9 +75,9 @@ final class FileReader {
    */
   static boolean readAllValidRecords(FileName name, StorageFile file, List<byte[]> records)
       throws IOException {
-    FileReader reader = new FileReader(name, new FileWindow(file));
+    FileReader reader = new FileReader(name, new FileWindow(file), records::add);
     boolean whole = reader.read().fault() == null;
-    records.addAll(reader.records);
+
     if (!whole) {
       reader.addRecordsBehindDamage(records);
     }
@@ -149,20 +170,18 @@ final class FileReader {
     if (left < 0) {
       return fault("a record of at least " + Format.RECORD_HEADER_BYTES + " bytes");
     }
-    int index = records.size();
+    int index = records;
     ByteBuffer header = source.at(position, Format.RECORD_HEADER_BYTES);
     int length = header.getInt(0);
     int bytes = Format.contentsBytes(length);
     if (bytes >= 0 && bytes <= left && header.getInt(4) == index && isValid(position)) {
-      byte[] contents = new byte[bytes];
-      source.at(position + Format.RECORD_HEADER_BYTES, bytes).get(contents);
-      take(length, contents);
+      take(length, source.at(position + Format.RECORD_HEADER_BYTES, bytes));
       return null;
     }
     OneByteRepair.Repaired repaired = new OneByteRepair(name, source, position, index).find();
     if (repaired != null) {
       repairs.add(new Repair(position, repaired.what));
-      take(repaired.length, repaired.contents);
+      take(repaired.length, ByteBuffer.wrap(repaired.contents));
       return null;
     }
     if (bytes < 0) {
@@ -174,13 +193,18 @@ final class FileReader {
             : "record " + index + " with a valid checksum");
   }
 
-  private void take(int length, byte[] contents) {
+  private void take(int length, ByteBuffer contents) throws IOException {
+    position += Format.RECORD_HEADER_BYTES + contents.remaining();
     if (length == Format.END_LENGTH) {
       closed = true;
-    } else {
-      records.add(contents);
+      return;
     }
-    position += Format.RECORD_HEADER_BYTES + contents.length;
+    records++;
+    if (sink != null) {
+      byte[] record = new byte[contents.remaining()];
+      contents.get(record);
+      sink.accept(record);
+    }
   }
 
   /**
@@ -211,7 +235,7 @@ final class FileReader {
     for (long offset = position + 1; offset <= last; offset++) {
       ByteBuffer header = source.at(offset, Format.RECORD_HEADER_BYTES);
       int contents = Format.contentsBytes(header.getInt(0));
-      long more = header.getInt(4) - (long) records.size();
+      long more = header.getInt(4) - (long) records;
       if (contents < 0
           || contents > last - offset
           || more < 0

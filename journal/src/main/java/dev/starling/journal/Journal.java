@@ -1,7 +1,10 @@
 package dev.starling.journal;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +68,20 @@ public final class Journal implements AutoCloseable {
    *     by a later release
    */
   public static OpenedJournal open(Storage storage, Options options) throws JournalException {
+    List<byte[]> records = new ArrayList<>();
+    OpenedJournal opened = open(storage, options, records::add);
+    return new OpenedJournal(opened.journal(), records, opened.report());
+  }
+
+  /**
+   * Same as {@link #open(Storage, Options)}, but passes the records to {@code reader} one at a
+   * time, so that a journal of any size can be opened. The list of records in the result is empty.
+   *
+   * <p>If {@code reader} throws, the journal is closed and keeps all its records. If this method
+   * throws, the records that were passed so far must be discarded.
+   */
+  public static OpenedJournal open(Storage storage, Options options, Consumer<byte[]> reader)
+      throws JournalException {
     Storage.Lock lock;
     try {
       lock = storage.lock();
@@ -78,21 +95,34 @@ public final class Journal implements AutoCloseable {
       journal.log = recovery.run();
       journal.snapshotBytes = recovery.snapshotBytes();
       journal.nextGeneration = recovery.nextGeneration();
+      try {
+        recovery.records().forEach(reader::accept);
+      } catch (IOException e) {
+        throw JournalException.of(storage, "", "cannot be read", e);
+      }
       if (journal.log == null) {
         journal.begin(recovery.records());
       }
       done = true;
-      return new OpenedJournal(journal, recovery.records(), recovery.report());
+      return new OpenedJournal(journal, List.of(), recovery.report());
     } finally {
       if (!done) {
-        RecordWriter.closeQuietly(lock);
+        journal.closeAfterFailure();
       }
     }
   }
 
-  private void begin(Iterable<byte[]> records) throws JournalException {
+  private void closeAfterFailure() {
     try {
-      checkpoint(records);
+      close();
+    } catch (JournalException e) {
+      // The caller reports the first failure. The next recovery finds a log without an end mark.
+    }
+  }
+
+  private void begin(Records records) throws JournalException {
+    try {
+      replaceBy(records);
     } catch (JournalException e) {
       if (e.reason() != JournalException.Reason.FULL) {
         throw e;
@@ -179,6 +209,10 @@ public final class Journal implements AutoCloseable {
    * @throws JournalException if the new generation cannot be written
    */
   public void checkpoint(Iterable<byte[]> records) throws JournalException {
+    replaceBy(Records.of(records));
+  }
+
+  private void replaceBy(Records records) throws JournalException {
     if (closed) {
       throw new IllegalStateException("the journal is closed");
     }

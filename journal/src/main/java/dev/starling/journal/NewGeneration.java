@@ -40,7 +40,7 @@ final class NewGeneration {
   }
 
   /** Writes both files, the snapshot under a temporary name. Deletes them if it fails. */
-  void prepare(Iterable<byte[]> records) throws JournalException {
+  void prepare(Records records) throws JournalException {
     FileName at = snapshot.temporary();
     boolean done = false;
     try {
@@ -61,11 +61,9 @@ final class NewGeneration {
     }
   }
 
-  private void writeSnapshot(Iterable<byte[]> records) throws IOException {
+  private void writeSnapshot(Records records) throws IOException {
     try (RecordWriter writer = RecordWriter.create(storage, snapshot, snapshot.temporary())) {
-      for (byte[] record : records) {
-        writer.add(record);
-      }
+      records.forEach(writer::add);
       writer.end();
       writer.force();
       snapshotBytes = writer.bytes();

@@ -6,7 +6,9 @@ import dev.starling.journal.Finding.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +39,14 @@ final class Recovery {
   private static final String DAMAGED = "damaged";
   static final String TORN = "torn";
 
+  private record Used(FileName writtenAs, int records) {}
+
   private final Storage storage;
   private final List<FileName> names = new ArrayList<>();
-  private final List<byte[]> records = new ArrayList<>();
+
+  /** The used files, by the name that they have now, in the order of their records. */
+  private final Map<FileName, Used> used = new LinkedHashMap<>();
+
   private final List<Finding> findings = new ArrayList<>();
   private long snapshotBytes;
   private boolean found;
@@ -91,8 +98,15 @@ final class Recovery {
     }
   }
 
-  List<byte[]> records() {
-    return records;
+  /** Returns the records that {@link #run} has found. They are read from the files again. */
+  Records records() {
+    return sink -> {
+      for (Map.Entry<FileName, Used> file : used.entrySet()) {
+        FileReader.firstRecords(
+                storage, file.getKey(), file.getValue().writtenAs(), file.getValue().records())
+            .forEach(sink);
+      }
+    };
   }
 
   long snapshotBytes() {
@@ -107,7 +121,10 @@ final class Recovery {
   RecoveryReport report() {
     List<String> setAside = select(FileName::isSetAside).stream().map(FileName::toString).toList();
     return new RecoveryReport(
-        !found && findings.isEmpty() && setAside.isEmpty(), records.size(), findings, setAside);
+        !found && findings.isEmpty() && setAside.isEmpty(),
+        used.values().stream().mapToLong(Used::records).sum(),
+        findings,
+        setAside);
   }
 
   /** Returns the names of all journal files, by generation, then by name. */
@@ -163,7 +180,7 @@ final class Recovery {
       Contents contents = FileReader.read(storage, name);
       if (contents.fault() == null) {
         noteRepairs(name, contents);
-        records.addAll(contents.records());
+        used.put(name, new Used(name, contents.records()));
         snapshotBytes = contents.size();
         return name;
       }
@@ -196,7 +213,7 @@ final class Recovery {
       return null;
     }
     Contents contents = FileReader.read(storage, file, log);
-    records.addAll(contents.records());
+    used.put(file, new Used(log, contents.records()));
     noteRepairs(file, contents);
     Fault fault = contents.fault();
     if (fault != null) {
@@ -209,10 +226,9 @@ final class Recovery {
       return null;
     }
     if (!contents.closed()) {
-      findings.add(
-          finding(Kind.NOT_CLOSED, file, contents.end(), contents.records().size(), 0, "", null));
+      findings.add(finding(Kind.NOT_CLOSED, file, contents.end(), contents.records(), 0, "", null));
     }
-    boolean certain = contents.closed() || contents.records().isEmpty();
+    boolean certain = contents.closed() || contents.records() == 0;
     return certain && noRepairs && contents.repairs().isEmpty() && file.isLive()
         ? continueLog(log, contents)
         : null;
@@ -234,7 +250,7 @@ final class Recovery {
         file.truncate(end);
         file.force();
       }
-      return new RecordWriter(file, log, end, contents.records().size());
+      return new RecordWriter(file, log, end, contents.records());
     } catch (IOException e) {
       RecordWriter.closeQuietly(file);
       JournalException failure =
@@ -246,7 +262,7 @@ final class Recovery {
       // A log that was set aside is never again taken for durable.
       FileName kept = setAside(log);
       String expected = "a writable log, but it " + failure.getMessage();
-      findings.add(finding(Kind.DAMAGED, log, end, contents.records().size(), 0, expected, kept));
+      findings.add(finding(Kind.DAMAGED, log, end, contents.records(), 0, expected, kept));
       return null;
     }
   }
@@ -287,6 +303,10 @@ final class Recovery {
     }
     names.remove(name);
     names.add(target);
+    Used renamed = used.remove(name);
+    if (renamed != null) {
+      used.put(target, renamed);
+    }
     return target;
   }
 
@@ -312,7 +332,7 @@ final class Recovery {
   }
 
   private void noteRepairs(FileName name, Contents contents) {
-    int records = contents.records().size();
+    int records = contents.records();
     for (Repair repair : contents.repairs()) {
       findings.add(finding(Kind.REPAIRED, name, repair.offset(), records, 0, repair.what(), null));
     }
@@ -324,7 +344,7 @@ final class Recovery {
             kind,
             log,
             fault.offset(),
-            contents.records().size(),
+            contents.records(),
             contents.size() - contents.end(),
             fault.expected(),
             kept));

@@ -51,9 +51,9 @@ final class VirtualJournal implements ProcessJournal {
    */
   static VirtualJournal open(World world, String node) throws JournalException {
     DataDirectory directory = world.disks().directory(node);
-    OpenedJournal opened = dev.starling.journal.Journal.open(directory.disk, Options.DEFAULT);
     JournalRecords.Replay sum = new JournalRecords().new Replay();
-    opened.records().forEach(sum::add);
+    OpenedJournal opened =
+        dev.starling.journal.Journal.open(directory.disk, Options.DEFAULT, sum::add);
     Image kept = sum.image();
     if (directory.isConsideredTooOld(world.clockOf(node).millis())
         && world.disks().isForgettingOld()) {

@@ -60,7 +60,10 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
   private final dev.starling.journal.Journal files;
   private final JournalRecords records = new JournalRecords();
   private final SetAsideNotice setAside;
-  private final Image recoveredState;
+
+  /** Dropped at the start: it would keep every value in memory that is replaced later. */
+  private Image recoveredState;
+
   private final long incarnation;
 
   /** Whether {@link #written} differs from the files because it was repaired. */
@@ -105,15 +108,27 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
    * @throws SwarmException if the directory cannot be used
    */
   public static DiskJournal open(Path directory, Fsync fsync, long proposed) {
+    JournalRecords.Replay sum = new JournalRecords().new Replay();
     OpenedJournal opened;
     try {
-      opened = dev.starling.journal.Journal.open(DirectoryStorage.at(directory), options(fsync));
+      opened =
+          dev.starling.journal.Journal.open(
+              DirectoryStorage.at(directory), options(fsync), sum::add);
+    } catch (IllegalArgumentException e) {
+      throw new SwarmException(
+          "cannot use the data directory: record "
+              + sum.records()
+              + " in "
+              + directory
+              + " has an unknown format: "
+              + e.getMessage(),
+          e);
     } catch (JournalException e) {
       throw new SwarmException("cannot use the data directory: " + e.getMessage(), e);
     }
     boolean done = false;
     try {
-      DiskJournal journal = recover(opened, directory, proposed);
+      DiskJournal journal = recover(opened, sum, directory, proposed);
       done = true;
       return journal;
     } finally {
@@ -130,24 +145,8 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
             : dev.starling.journal.SyncPolicy.ALWAYS);
   }
 
-  private static DiskJournal recover(OpenedJournal opened, Path directory, long proposed) {
-    JournalRecords.Replay sum = new JournalRecords().new Replay();
-    int place = 0;
-    for (byte[] record : opened.records()) {
-      try {
-        sum.add(record);
-      } catch (IllegalArgumentException e) {
-        throw new SwarmException(
-            "cannot use the data directory: record "
-                + place
-                + " in "
-                + directory
-                + " has an unknown format: "
-                + e.getMessage(),
-            e);
-      }
-      place++;
-    }
+  private static DiskJournal recover(
+      OpenedJournal opened, JournalRecords.Replay sum, Path directory, long proposed) {
     LOG.log(
         opened.report().isComplete() ? Level.INFO : Level.WARNING,
         "{0}: {1}",
@@ -181,7 +180,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     }
   }
 
-  /** Returns the state that earlier incarnations stored. */
+  /** Returns the state that earlier incarnations stored. Valid until {@link #start}. */
   public Image recoveredState() {
     return recoveredState;
   }
@@ -207,6 +206,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     } catch (JournalException e) {
       fail(describe(e));
     }
+    recoveredState = Image.EMPTY;
     thread.start();
   }
 

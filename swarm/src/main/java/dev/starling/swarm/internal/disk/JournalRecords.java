@@ -310,6 +310,7 @@ public final class JournalRecords {
     private CausalStore.@Nullable SnapshotBuilder<OverlayKey, Value.Dictionary> assembly;
     private VersionVector vector = VersionVector.EMPTY;
     private final List<Delta<OverlayKey, Value.Dictionary>> parts = new ArrayList<>();
+    private long records;
     private int refused;
     private @Nullable String refusal;
 
@@ -341,6 +342,7 @@ public final class JournalRecords {
       } else {
         throw new IllegalArgumentException("unknown kind of record: " + tuple.get(0));
       }
+      records++;
     }
 
     private void addParts(ListTerm envelopes) {
@@ -374,6 +376,11 @@ public final class JournalRecords {
 
     public StateJournal.Image image() {
       return image;
+    }
+
+    /** Returns the number of records that were added. */
+    long records() {
+      return records;
     }
 
     /** Returns the number of stored writes that are no longer valid. */
