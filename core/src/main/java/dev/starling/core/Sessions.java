@@ -65,6 +65,9 @@ final class Sessions {
 
     /** Returns the shortest form of a message that the peer can read. */
     Message shortened(Message message) {
+      if (message instanceof OverlayMessage.Range range && supports(Feature.PACKED_RANGES)) {
+        return range.toPacked();
+      }
       return message instanceof OverlayMessage.Changes changes && supports(Feature.PACKED)
           ? changes.toPacked()
           : message;

@@ -71,6 +71,7 @@ class SwarmCoreTest {
                     "summaries",
                     "wills",
                     "twins",
+                    "packed_ranges",
                     "comms",
                     "batches",
                     "topology"))),

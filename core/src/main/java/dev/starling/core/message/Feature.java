@@ -25,6 +25,9 @@ public enum Feature {
   /** Knows that the younger of two processes with one name is refused. */
   TWINS,
 
+  /** Reads {@linkplain OverlayMessage.Range#packed packed} ranges. */
+  PACKED_RANGES,
+
   /** Receives and relays messages of users. */
   COMMS,
   /** Reads several {@linkplain CommsMessage.Critical critical messages} in one. */

@@ -264,6 +264,8 @@ public sealed interface OverlayMessage extends Message {
    * @param next the first hash after the range; 0 if the range is the last one
    * @param known writes that the receiver has seen, without their values
    * @param writes all other writes
+   * @param packed whether the writes may be sent as one binary instead of terms; only for receivers
+   *     with {@link Feature#PACKED_RANGES}
    */
   record Range(
       long exchange,
@@ -271,11 +273,27 @@ public sealed interface OverlayMessage extends Message {
       int from,
       int next,
       List<KnownWrite> known,
-      List<Write<OverlayKey, Value.Dictionary>> writes)
+      List<Write<OverlayKey, Value.Dictionary>> writes,
+      boolean packed)
       implements OverlayMessage {
     public Range {
       known = List.copyOf(known);
       writes = List.copyOf(writes);
+    }
+
+    public Range(
+        long exchange,
+        VersionVector vector,
+        int from,
+        int next,
+        List<KnownWrite> known,
+        List<Write<OverlayKey, Value.Dictionary>> writes) {
+      this(exchange, vector, from, next, known, writes, false);
+    }
+
+    /** Returns the shortest form for a receiver with {@link Feature#PACKED_RANGES}. */
+    public Range toPacked() {
+      return new Range(exchange, vector, from, next, known, writes, true);
     }
 
     @Override

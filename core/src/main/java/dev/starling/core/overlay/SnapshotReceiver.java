@@ -59,9 +59,11 @@ final class SnapshotReceiver {
     }
     // All keys of one hash code are in the same range.
     HashRoom room = new HashRoom(CausalStore.empty());
+    boolean allFit =
+        HashRoom.surelyHas(range.writes().stream().map(Write::key).toList(), CausalStore.empty());
     long bytesBefore = target.heapBytes();
     for (Write<OverlayKey, Value.Dictionary> write : range.writes()) {
-      if (room.has(write.key())) {
+      if (allFit || room.has(write.key())) {
         target.add(write);
       }
     }

@@ -138,9 +138,9 @@ final class OverlayCodec {
                 out.put("from", Integer.toUnsignedLong(range.from()));
                 out.put("next", Integer.toUnsignedLong(range.next()));
                 putVector(out, range.vector());
-                new Writer(out).putRange(range);
+                putWrites(range, out);
               },
-              in -> new Reader(in).range()),
+              OverlayCodec::readRange),
           MessageType.of(
               OverlayMessage.RemainingLives.class,
               "overlay_lives",
@@ -167,6 +167,52 @@ final class OverlayCodec {
         in.bool("more"),
         packed == null ? new Reader(in).delta() : PackedReader.unpack(packed, in.refusals),
         packed != null);
+  }
+
+  /**
+   * A packed range has the form of a delta without spans, with the known writes as replaced ones.
+   */
+  private static void putWrites(OverlayMessage.Range range, FieldWriter out) {
+    Term packed = null;
+    if (range.packed()) {
+      List<Delta.Entry<OverlayKey, Value.Dictionary>> entries = new ArrayList<>();
+      range
+          .known()
+          .forEach(
+              known ->
+                  entries.add(new Delta.Entry<>(known.key(), List.of(known.dot()), List.of())));
+      range
+          .writes()
+          .forEach(write -> entries.add(new Delta.Entry<>(write.key(), List.of(), List.of(write))));
+      packed = PackedWriter.pack(new Delta<>(List.of(), entries));
+    }
+    if (packed == null) {
+      new Writer(out).putRange(range);
+    } else {
+      out.put("packed", packed);
+    }
+  }
+
+  private static OverlayMessage.Range readRange(FieldReader in) throws FieldException {
+    Term packed = in.get("packed");
+    if (packed == null) {
+      return new Reader(in).range();
+    }
+    List<KnownWrite> known = new ArrayList<>();
+    List<Write<OverlayKey, Value.Dictionary>> writes = new ArrayList<>();
+    for (Delta.Entry<OverlayKey, Value.Dictionary> entry :
+        PackedReader.unpack(packed, in.refusals).entries()) {
+      entry.replaced().forEach(dot -> known.add(new KnownWrite(entry.key(), dot)));
+      entry.writes().forEach(writes::add);
+    }
+    return new OverlayMessage.Range(
+        in.integer("exchange"),
+        readVector(in),
+        hash(in, "from"),
+        hash(in, "next"),
+        known,
+        writes,
+        true);
   }
 
   /** Writes the fields that differ between the receivers of one delta. */

@@ -89,7 +89,7 @@ public final class JournalRecords {
       int to = Math.min(from + MAX_CHANGES_PER_RECORD, deltas.size());
       List<Term> envelopes = new ArrayList<>(to - from);
       for (Delta<OverlayKey, Value.Dictionary> delta : deltas.subList(from, to)) {
-        envelopes.add(MessageCodec.encode(new OverlayMessage.Changes(0, false, delta)));
+        envelopes.add(MessageCodec.encode(new OverlayMessage.Changes(0, false, delta, true)));
       }
       all.add(bytes(TupleTerm.of(to < deltas.size() ? PART : CHANGES, new ListTerm(envelopes))));
     }
