@@ -93,6 +93,10 @@ public final class SessionManager implements Timed {
    */
   public void handleConnected(Now now, ConnectedPeer peer) {
     if (left) {
+      if (peer.takesFirstMessage()) {
+        // It may have lost its connection before this node left, and would list it as down.
+        transport.send(peer.node(), new SessionMessage.Leave());
+      }
       transport.disconnect(peer.node());
       return;
     }

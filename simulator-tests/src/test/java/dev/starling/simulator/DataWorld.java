@@ -86,7 +86,7 @@ final class DataWorld {
   void introduce(String node) {
     for (String other : running()) {
       if (!other.equals(node)) {
-        input(node, (core, now) -> core.connector().handleRequested(now, other));
+        input(node, (core, now) -> core.connector().handleRequested(now, world.nodeOn(other)));
       }
     }
   }
@@ -105,7 +105,9 @@ final class DataWorld {
         () ->
             running().stream()
                 .allMatch(
-                    a -> running().stream().allMatch(b -> a.equals(b) || overlay(a).hasDataOf(b))));
+                    a ->
+                        running().stream()
+                            .allMatch(b -> a.equals(b) || overlay(a).hasDataOf(world.nodeOn(b)))));
   }
 
   /** Hands the data over to any member, and leaves. */

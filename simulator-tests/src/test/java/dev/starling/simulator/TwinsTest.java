@@ -33,6 +33,12 @@ class TwinsTest {
     return accepted[0];
   }
 
+  private static SimulatedProcess cloneOfC(DataWorld swarm) {
+    swarm.world.startClone("clone", "c");
+    swarm.introduce("clone");
+    return swarm.world.requireProcess("clone");
+  }
+
   private static boolean isRefused(SimulatedProcess process) {
     return process.core().sessions().isRefusedTwin();
   }
@@ -45,7 +51,7 @@ class TwinsTest {
       swarm.count("c", "c", 100);
       swarm.world.advance(Duration.ofSeconds(3));
       SimulatedProcess original = swarm.world.requireProcess("c");
-      SimulatedProcess clone = swarm.world.startTwin("c");
+      SimulatedProcess clone = cloneOfC(swarm);
       long added = 100;
       for (int i = 0; i < 300; i++) {
         added += count(original) + count(clone);
@@ -58,7 +64,7 @@ class TwinsTest {
       assertEquals(NodeStatus.HEALTHY, swarm.world.health("a", "c").orElseThrow().status());
       assertEquals(original.creation(), swarm.world.health("a", "c").orElseThrow().creation());
 
-      swarm.awaitEqual();
+      swarm.await("the last additions", () -> swarm.store("a").equals(swarm.store("c")));
       swarm.world.kill("c");
       swarm.await("the admission of the clone", () -> !isRefused(clone));
       long total = added + count(clone);
@@ -77,7 +83,7 @@ class TwinsTest {
     swarm.count("c", "c", 1);
     swarm.world.advance(Duration.ofSeconds(3));
     SimulatedProcess original = swarm.world.requireProcess("c");
-    SimulatedProcess clone = swarm.world.startTwin("c");
+    SimulatedProcess clone = cloneOfC(swarm);
     swarm.await("the refusal", () -> isRefused(clone));
     assertTrue(original.core().incarnation() > clone.core().incarnation(), "it looks younger");
 

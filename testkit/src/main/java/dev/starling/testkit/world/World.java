@@ -363,33 +363,16 @@ public final class World {
   }
 
   /**
-   * Starts a second process under the name of a running one, from a copy of its state, as on a
-   * cloned machine. It has no disk, dials the other running nodes, and cannot be dialed.
+   * Starts a {@linkplain #addTwin twin} on a new host with a copy of the state of a running
+   * process, as on a cloned machine. Only for worlds without disks.
    */
-  public SimulatedProcess startTwin(String node) {
-    log("start", "a twin of " + node);
-    SwarmCore original = requireProcess(node).core;
-    StateJournal.Image copy =
-        new StateJournal.Image(
-            original.incarnation(), Vote.NONE, original.overlay().snapshot().store());
-    SimulatedProcess twin =
-        new SimulatedProcess(this, node, true, ++creations, copy, null, random.split());
-    alive.add(twin.creation);
-    processes.forEach(
-        (other, process) -> {
-          if (process != null) {
-            twin.discoverStatic(other);
-          }
-        });
-    return twin;
-  }
-
-  /** Kills a process that {@link #startTwin} has returned. */
-  public void killTwin(SimulatedProcess twin) {
-    log("kill", "a twin of " + twin.node);
-    alive.remove(twin.creation);
-    twin.die();
-    network.closeConnectionsOf(twin);
+  public void startClone(String host, String original) {
+    SwarmCore core = requireProcess(original).core;
+    addTwin(host, nodeOn(original));
+    log("start", host + " as a clone of " + original);
+    startProcess(
+        host,
+        new StateJournal.Image(core.incarnation(), Vote.NONE, core.overlay().snapshot().store()));
   }
 
   public void stop(String node) {

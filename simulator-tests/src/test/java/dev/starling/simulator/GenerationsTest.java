@@ -1,0 +1,231 @@
+package dev.starling.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
+import dev.starling.testkit.scenario.Orchestrator;
+import dev.starling.testkit.world.Shutdown;
+import dev.starling.testkit.world.SimulatedProcess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/**
+ * An orchestrator replaces the three instances of a service without disks again and again, while
+ * they write, count and let entries expire. Some crash, some are cloned, and now and then all are
+ * lost and a backup is restored. With {@code -Dstarling.long=true} there are 1,000 generations.
+ */
+class GenerationsTest {
+  private static final int GENERATIONS =
+      Integer.getInteger("starling.generations", Boolean.getBoolean("starling.long") ? 1_000 : 20);
+  private static final int COUNTERS = 4;
+  private static final int KEYS = 16;
+
+  private final long seed = Long.getLong("starling.seed", 1);
+  private final SplittableRandom random = new SplittableRandom(seed);
+  private final DataWorld swarm =
+      new DataWorld(seed, OverlayConfig.DEFAULT, Quorum.majorityOf(3), false);
+  private final Orchestrator orchestrator =
+      new Orchestrator(swarm.world, random.split(), false, process -> {});
+  private final long[] counts = new long[COUNTERS];
+  private final Set<String> present = new HashSet<>();
+  private final List<CausalStore<OverlayKey, Value.Dictionary>> backups = new ArrayList<>();
+
+  /** Processes that ended without a handover. Each leaves one share in each counter. */
+  private int crashed;
+
+  private long sessions;
+
+  @Test
+  void instancesThatLeaveCostNoMemory() {
+    run(false);
+    assertEquals(0, crashed);
+  }
+
+  @Test
+  void countsStayExactThroughCrashesClonesAndRestores() {
+    run(true);
+    assertTrue(crashed > 0);
+  }
+
+  private void run(boolean accidents) {
+    startThree();
+    for (int generation = 1; generation <= GENERATIONS; generation++) {
+      String fresh = orchestrator.start();
+      work();
+      orchestrator.awaitReady(List.of(fresh));
+      changeKeys(fresh);
+      if (accidents && generation % 5 == 0) {
+        accident(generation / 5 % 4);
+      }
+      if (generation % 7 == 0) {
+        restoreOldBackup();
+      }
+      stopEldest();
+      if (generation % 20 == 0) {
+        check(generation);
+      }
+    }
+  }
+
+  private void startThree() {
+    orchestrator.awaitReady(
+        List.of(orchestrator.start(), orchestrator.start(), orchestrator.start()));
+  }
+
+  private String any() {
+    return orchestrator.instances().get(random.nextInt(orchestrator.instances().size()));
+  }
+
+  /** Every instance counts and writes an entry that expires, whether it is ready or not. */
+  private void work() {
+    for (String host : orchestrator.instances()) {
+      count(host);
+      OverlayKey key = new SharedKey(SharedKind.MAP, "sessions", "s" + sessions++).toOverlayKey();
+      Value.Dictionary value = SharedEntry.expiring(Value.TRUE, Duration.ofSeconds(5)).toStored();
+      swarm.input(host, (core, now) -> core.overlay().put(now, key.kind(), key.id(), value));
+    }
+    swarm.world.advance(Duration.ofMillis(random.nextInt(20)));
+  }
+
+  private void count(String host) {
+    int counter = random.nextInt(COUNTERS);
+    long amount = random.nextInt(-3, 10);
+    swarm.count(host, "c" + counter, amount);
+    counts[counter] += amount;
+  }
+
+  /** Writes or removes a key, on a node that has seen all earlier changes of it. */
+  private void changeKeys(String host) {
+    String id = "k" + random.nextInt(KEYS);
+    assertEquals(present.contains(id), swarm.has(host, id), "a ready node has " + id);
+    if (present.remove(id)) {
+      swarm.input(host, (core, now) -> core.overlay().remove(now, OverlayKind.ENTITY, id));
+    } else {
+      swarm.put(host, id);
+      present.add(id);
+    }
+    awaitAck(host, Ack.ALL);
+  }
+
+  private void awaitAck(String host, Ack ack) {
+    DataWorld.Outcome outcome = new DataWorld.Outcome();
+    swarm.input(
+        host, (core, now) -> core.overlay().awaitAck(now, ack, DataWorld.PATIENCE, outcome));
+    swarm.await("an outcome", outcome::isDone);
+    assertTrue(outcome.acknowledged, () -> outcome.unknown + orchestrator.describe());
+  }
+
+  private void stopEldest() {
+    while (orchestrator.instances().size() > 3) {
+      work();
+      Shutdown shutdown = orchestrator.terminate(orchestrator.instances().get(0));
+      work();
+      assertEquals(List.of(), orchestrator.await(List.of(shutdown)));
+    }
+  }
+
+  private void accident(int kind) {
+    switch (kind) {
+      case 0 -> loseAllAndRestore();
+      case 1 -> cloneOne();
+      case 2 -> crashOne();
+      default -> cutOffAndTakeBack();
+    }
+  }
+
+  private void crashOne() {
+    String host = any();
+    count(host);
+    awaitAck(host, Ack.MAJORITY);
+    orchestrator.kill(host);
+    crashed++;
+  }
+
+  /** The clone counts before any member has met it, and is stopped once it is refused. */
+  private void cloneOne() {
+    String host = "clone" + sessions;
+    String original = any();
+    swarm.world.startClone(host, original);
+    count(host);
+    count(original);
+    swarm.introduce(host);
+    awaitAck(host, Ack.ONE);
+    SimulatedProcess clone = swarm.world.requireProcess(host);
+    swarm.await("the refusal of the clone", () -> clone.core().sessions().isRefusedTwin());
+    assertFalse(orchestrator.isReady(host));
+    swarm.world.kill(host);
+    crashed++;
+    swarm.awaitMesh();
+  }
+
+  /** An instance counts on behind a partition while the others consider it down. */
+  private void cutOffAndTakeBack() {
+    String host = any();
+    orchestrator.abandon(List.of(host), random.nextBoolean());
+    count(host);
+    swarm.world.advance(Duration.ofSeconds(35));
+    count(host);
+    work();
+    orchestrator.takeBack();
+    swarm.awaitMesh();
+  }
+
+  private void loseAllAndRestore() {
+    swarm.awaitEqual();
+    CausalStore<OverlayKey, Value.Dictionary> backup = swarm.store(any());
+    crashed += orchestrator.instances().size();
+    orchestrator.instances().forEach(orchestrator::kill);
+    startThree();
+    work();
+    swarm.restore(any(), backup);
+    swarm.restore(any(), backup);
+    swarm.awaitEqual();
+  }
+
+  /** An old backup of the same swarm changes nothing. */
+  private void restoreOldBackup() {
+    backups.add(swarm.store(any()));
+    swarm.restore(any(), backups.get(random.nextInt(backups.size())));
+  }
+
+  private void check(int generation) {
+    swarm.world.advance(Duration.ofSeconds(25));
+    swarm.awaitEqual();
+    String where = "seed " + seed + ", generation " + generation;
+    for (String host : orchestrator.instances()) {
+      for (int i = 0; i < COUNTERS; i++) {
+        assertEquals(counts[i], swarm.value(host, "c" + i), where);
+      }
+      assertEquals(present, swarm.overlay(host).snapshot().entities().keySet(), where);
+      int entries = swarm.store(host).size();
+      assertTrue(
+          entries <= present.size() + COUNTERS * (3 + crashed),
+          where + ": " + entries + " entries");
+      SimulatedProcess process = swarm.world.requireProcess(host);
+      int listed = process.core().monitor().members().snapshot(process.now()).size();
+      assertTrue(listed <= 2 + crashed, where + ": " + listed + " members");
+    }
+    if (generation % 200 == 0 || generation == GENERATIONS) {
+      var store = swarm.store(any());
+      System.out.printf(
+          "%s: %d crashed, %d entries, %,d bytes, %d entries in the vector%n",
+          where, crashed, store.size(), store.heapBytes(), store.vector().size());
+    }
+  }
+}
