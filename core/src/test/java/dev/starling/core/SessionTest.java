@@ -218,7 +218,7 @@ class SessionTest {
     assertEquals(List.of(), bench.dials);
     bench.connect(C, 1);
     assertEquals(List.of(C), bench.disconnects);
-    assertEquals(List.of(), bench.sent);
+    assertEquals(List.of(new SessionMessage.Leave()), bench.sentTo(C));
     assertEquals(Long.MAX_VALUE, bench.core.untilNextNanos(bench.now()));
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.SimulatedProcess;
@@ -99,6 +100,32 @@ class TwinsTest {
     swarm.world.advance(Duration.ofSeconds(30));
     assertEquals(original.creation(), swarm.world.health("late", "c").orElseThrow().creation());
     assertFalse(isRefused(original));
+  }
+
+  @Test
+  void whatIsRemovedWhileTheOriginalIsDisplacedStaysRemoved() {
+    DataWorld swarm = new DataWorld(1);
+    swarm.join("a", "c");
+    swarm.put("c", "x");
+    swarm.count("c", "c", 5);
+    swarm.awaitEqual();
+    swarm.world.stop("c");
+    SimulatedProcess clone = cloneOfC(swarm);
+    swarm.await(
+        "the clone",
+        () -> swarm.world.health("a", "c").orElseThrow().creation() == clone.creation());
+    swarm.input(
+        "a",
+        (core, now) -> {
+          core.overlay().remove(now, OverlayKind.ENTITY, "x");
+          core.overlay().removeCounter(now, "c", WriteCallback.IGNORED);
+        });
+    swarm.world.resume("c");
+    swarm.await("the refusal", () -> isRefused(clone));
+    swarm.world.kill("clone");
+    swarm.awaitEqual();
+    assertFalse(swarm.has("c", "x"));
+    assertEquals(0, swarm.value("a", "c"));
   }
 
   @Test

@@ -4,7 +4,6 @@ import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
-import dev.starling.crdt.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -30,23 +29,16 @@ final class AwaitedAcks {
     final long deadlineNanos;
     final AckCallback callback;
 
-    /** The last awaited change is that of this replica with this counter. */
-    Replica replica;
+    List<Dot> changes;
 
-    long counter;
-
-    Waiter(long number, Now now, Ack ack, Duration timeout, Dot next, AckCallback callback) {
+    Waiter(
+        long number, Now now, Ack ack, Duration timeout, List<Dot> changes, AckCallback callback) {
       this.number = number;
       this.ack = ack;
       this.timeout = timeout;
       this.deadlineNanos = now.nanos() + timeout.toNanos();
+      this.changes = changes;
       this.callback = callback;
-      awaitAllBefore(next);
-    }
-
-    void awaitAllBefore(Dot next) {
-      replica = next.replica();
-      counter = next.counter() - 1;
     }
   }
 
@@ -79,14 +71,14 @@ final class AwaitedAcks {
       callback.unknown(unknown(MAX_WAITING + " other writes already wait for acknowledgements"));
     } else {
       Duration bounded = timeout.compareTo(LONGEST) > 0 ? LONGEST : timeout;
-      Waiter waiter = new Waiter(calls++, now, ack, bounded, nextDot(), callback);
+      Waiter waiter = new Waiter(calls++, now, ack, bounded, replica.lastOwnChanges(), callback);
       byAck.computeIfAbsent(ack, none -> new LinkedHashSet<>()).add(waiter);
       byDeadline.add(waiter);
     }
   }
 
-  private Dot nextDot() {
-    return replica.staged().next(replica.self());
+  private boolean isStored(Waiter waiter) {
+    return Synchronizer.containsAll(replica.vector(), waiter.changes);
   }
 
   /** Returns whether a caller waits for more than one other node. */
@@ -120,10 +112,10 @@ final class AwaitedAcks {
   }
 
   private boolean isAcknowledged(Now now, Waiter waiter) {
-    if (replica.vector().get(waiter.replica) < waiter.counter) {
+    if (!isStored(waiter)) {
       return false;
     }
-    Predicate<String> has = node -> synchronizer.hasConfirmed(node, waiter.replica, waiter.counter);
+    Predicate<String> has = node -> synchronizer.hasConfirmed(node, waiter.changes);
     // Nobody would accept the write from a member without the right to write.
     Predicate<String> keeps = node -> has.test(node) && effects.mayWrite(node);
     return switch (waiter.ack) {
@@ -141,13 +133,13 @@ final class AwaitedAcks {
 
   /** The awaited writes were repeated under another incarnation, and count only as such. */
   void handleRepeated() {
-    byDeadline.forEach(waiter -> waiter.awaitAllBefore(nextDot()));
+    byDeadline.forEach(waiter -> waiter.changes = replica.lastOwnChanges());
   }
 
   /** Pending writes were refused. Later calls must not wait behind calls that cannot complete. */
   void handleUnstaged() {
     for (Waiter waiter : List.copyOf(byDeadline)) {
-      if (replica.vector().get(waiter.replica) < waiter.counter) {
+      if (!isStored(waiter)) {
         fail(waiter, "the disk of this node has failed");
       }
     }
@@ -171,12 +163,12 @@ final class AwaitedAcks {
 
   private String describe(Waiter late) {
     String time = " within " + late.timeout.toMillis() + " ms";
-    if (replica.vector().get(late.replica) < late.counter) {
+    if (!isStored(late)) {
       return "the disk of this node has not stored the write" + time;
     }
     long confirmed =
         synchronizer.members().stream()
-            .filter(node -> synchronizer.hasConfirmed(node, late.replica, late.counter))
+            .filter(node -> synchronizer.hasConfirmed(node, late.changes))
             .count();
     return confirmed
         + " of "

@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,7 @@ final class Counters {
   private final ShareIndex index;
   private final Durability durability;
   private final TacticalOverlay.Effects effects;
+  private final BooleanSupplier isInSync;
   private final Writer writer;
 
   /** The tallies of this process under earlier incarnations, until their shares are folded. */
@@ -82,7 +84,9 @@ final class Counters {
       OverlayReplica replica,
       Durability durability,
       TacticalOverlay.Effects effects,
+      BooleanSupplier isInSync,
       Writer writer) {
+    this.isInSync = isInSync;
     this.replica = replica;
     this.index = replica.shares;
     this.durability = durability;
@@ -266,7 +270,7 @@ final class Counters {
 
   private void plan() {
     index.setChanged(false);
-    index.holdersOf(replica.node()).forEach(this::planDeletions);
+    planDeletions(tally.toString());
     Set<String> holders = new TreeSet<>(index.testators());
     holders.addAll(index.holdersOf(replica.node()));
     // Ascending by incarnation, because a fold under the bare name stands for all lower ones.
@@ -342,7 +346,14 @@ final class Counters {
 
   /** Folds and deletes the next shares. */
   void advance(Now now) {
-    if (!isDue() || !mayWrite(now)) {
+    if (isDue()) {
+      foldNow(now);
+    }
+  }
+
+  /** Same as {@link #advance}, without waiting for the data of the members. */
+  void foldNow(Now now) {
+    if (!mayWrite(now)) {
       return;
     }
     if (tasks.isEmpty()) {
@@ -354,6 +365,10 @@ final class Counters {
   }
 
   private boolean isDue() {
+    // A removal of the counter that is on its way would not affect an amount that has moved.
+    if (!former.isEmpty() && !isInSync.getAsBoolean()) {
+      return false;
+    }
     return !tasks.isEmpty()
         || (index.isChanged() && !(index.holders().isEmpty() && index.testators().isEmpty()));
   }

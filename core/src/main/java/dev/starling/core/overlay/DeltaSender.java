@@ -6,6 +6,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -119,10 +120,10 @@ final class DeltaSender {
    * @param toAll whether members that usually receive them through others get them directly, too
    */
   void hurryOwnWrites(Now now, boolean toAll) {
-    long written = replica.vector().get(replica.self());
+    List<Dot> written = replica.lastOwnChanges();
     for (String node : toAll ? peers.keySet() : fanout.targets(replica.node())) {
       SyncPeer peer = peers.get(node);
-      if (peer != null && !peer.urgent && peer.expectedVector.get(replica.self()) < written) {
+      if (peer != null && !peer.urgent && !Synchronizer.containsAll(peer.expectedVector, written)) {
         peer.urgent = true;
         sendTo(now, peer);
       }

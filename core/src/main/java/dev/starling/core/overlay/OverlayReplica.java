@@ -12,6 +12,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
@@ -19,6 +20,7 @@ import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -34,6 +36,8 @@ final class OverlayReplica {
    */
   static final long MAX_RECORD_BYTES = 1 << 20;
 
+  private static final int MAX_FORMER = 1_024;
+
   final DeltaLog records;
   final WallClocks clocks = new WallClocks();
   final ShareIndex shares = new ShareIndex();
@@ -43,6 +47,11 @@ final class OverlayReplica {
   private final Durability durability;
   private Replica self;
   private OwnWrites past = new OwnWrites();
+
+  /** Earlier replicas of this process whose changes were not repeated, and when they ended. */
+  private final Map<Replica, Long> formerSinceNanos = new LinkedHashMap<>();
+
+  private long repetitions;
   private HybridClock clock;
   private long wallMillis;
   private boolean resumed;
@@ -119,13 +128,57 @@ final class OverlayReplica {
   }
 
   /**
-   * Switches to another replica of the same node, and writes all changes of the current one again
-   * under the new one. Other members may have retired the current one before it began, and would
-   * ignore its changes.
+   * Returns the earlier replicas of this process that may have to be repeated, and when they ended.
    */
-  void changeIncarnation(Now now, Replica replica) {
+  Map<Replica, Long> formerSinceNanos() {
+    return formerSinceNanos;
+  }
+
+  long repetitions() {
+    return repetitions;
+  }
+
+  /**
+   * Returns the latest change of each replica of this process that has one, staged ones included.
+   */
+  List<Dot> lastOwnChanges() {
+    List<Dot> last = new ArrayList<>(1);
+    formerSinceNanos.keySet().forEach(former -> addLastChange(former, last));
+    addLastChange(self, last);
+    return last;
+  }
+
+  private void addLastChange(Replica writer, List<Dot> to) {
+    long counter = staged.vector().get(writer);
+    if (counter > 0 && counter != VersionVector.ALL) {
+      to.add(new Dot(writer, counter));
+    }
+  }
+
+  /**
+   * Switches to another replica of the same node. The changes so far can still be repeated later.
+   */
+  void continueAs(Now now, Replica replica) {
+    if (staged.vector().get(self) > 0) {
+      formerSinceNanos.put(self, now.nanos());
+    }
+    if (formerSinceNanos.size() > MAX_FORMER) {
+      formerSinceNanos.remove(formerSinceNanos.keySet().iterator().next());
+    }
+    switchTo(replica);
+  }
+
+  /**
+   * Switches to another replica of the same node, and writes all changes of this process again
+   * under the new one, because a member would ignore them. A removal that this node has not seen
+   * yet does not affect the repeated write, so this is done only when it is necessary.
+   */
+  void repeatAs(Now now, Replica replica) {
+    repetitions++;
+    Set<Replica> former = new HashSet<>(formerSinceNanos.keySet());
+    former.add(self);
     List<Delta<OverlayKey, Value.Dictionary>> rewritten = new ArrayList<>();
-    past.repeat(store, self, replica).forEach(change -> rewritten.add(Delta.of(change)));
+    past.repeat(store, former, replica).forEach(change -> rewritten.add(Delta.of(change)));
     rename(replica);
     List<List<Delta<OverlayKey, Value.Dictionary>>> restaged = new ArrayList<>(waiting);
     unstage();
@@ -169,9 +222,14 @@ final class OverlayReplica {
 
   /** Switches to another replica of the same node. Earlier writes stay as they are. */
   void rename(Replica replica) {
+    past = new OwnWrites();
+    formerSinceNanos.clear();
+    switchTo(replica);
+  }
+
+  private void switchTo(Replica replica) {
     long last = clock.last();
     self = replica;
-    past = new OwnWrites();
     clock = HybridClock.of(replica, () -> wallMillis);
     clock.resumeAfter(last);
   }

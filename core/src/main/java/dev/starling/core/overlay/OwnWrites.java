@@ -18,9 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Remembers what the current incarnation of this node has written, and which writes of others that
- * replaced. So the changes can be repeated under another incarnation if other members retired this
- * one before it began.
+ * Remembers what this process has written, and which writes of others that replaced. So the changes
+ * can be repeated under another incarnation if other members retired theirs before it began.
  */
 final class OwnWrites {
   /**
@@ -67,7 +66,7 @@ final class OwnWrites {
    * and keep their timestamps.
    */
   List<Change<OverlayKey, Value.Dictionary>> repeat(
-      CausalStore<OverlayKey, Value.Dictionary> store, Replica former, Replica present) {
+      CausalStore<OverlayKey, Value.Dictionary> store, Set<Replica> former, Replica present) {
     if (forgotten) {
       rememberExisting(store, former);
     }
@@ -75,10 +74,11 @@ final class OwnWrites {
     long counter = store.vector().get(present);
     for (Map.Entry<OverlayKey, Set<Dot>> entry : new TreeMap<>(replaced).entrySet()) {
       List<Dot> gone = new ArrayList<>(entry.getValue());
+      gone.removeIf(dot -> former.contains(dot.replica()));
       Value.Dictionary value = null;
       long stamp = 0;
       for (Write<OverlayKey, Value.Dictionary> write : store.writes(entry.getKey())) {
-        if (write.dot().replica().equals(former)) {
+        if (former.contains(write.dot().replica())) {
           gone.add(write.dot());
           value = write.value();
           stamp = write.stamp();
@@ -116,9 +116,10 @@ final class OwnWrites {
         List.copyOf(gone));
   }
 
-  private void rememberExisting(CausalStore<OverlayKey, Value.Dictionary> store, Replica former) {
+  private void rememberExisting(
+      CausalStore<OverlayKey, Value.Dictionary> store, Set<Replica> former) {
     for (Write<OverlayKey, Value.Dictionary> write : store.range(0, Integer.MAX_VALUE)) {
-      if (write.dot().replica().equals(former)) {
+      if (former.contains(write.dot().replica())) {
         replaced.put(write.key(), Set.of());
       }
     }

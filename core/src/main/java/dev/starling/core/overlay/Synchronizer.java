@@ -6,6 +6,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashMap;
@@ -32,6 +33,7 @@ final class Synchronizer {
   private final SnapshotTransfer transfer;
   private final IncarnationRetirement retirement;
   private final long syncNanos;
+  private final long retentionNanos;
 
   /** Connected members. Those that received the version vector last come last. */
   private final Map<String, SyncPeer> peers = new LinkedHashMap<>();
@@ -43,6 +45,7 @@ final class Synchronizer {
   private long divergences;
   private long contradictions;
   private long memoryRefusals;
+  private boolean ownChangesIgnored;
 
   /** Whether this node lacks changes because there was no memory for them. */
   private boolean outOfMemory;
@@ -56,6 +59,7 @@ final class Synchronizer {
     this.effects = effects;
     this.retirement = new IncarnationRetirement(config.replicaRetention(), effects);
     this.syncNanos = config.syncInterval().toNanos();
+    this.retentionNanos = config.replicaRetention().toNanos();
     this.deltas = new DeltaSender(replica, peers, syncNanos, effects);
     this.vectors = new VectorSender(config, replica, peers, effects);
     this.transfer = new SnapshotTransfer(replica, random, effects::send, vectors::send);
@@ -85,14 +89,14 @@ final class Synchronizer {
 
   /** Returns whether a connected member has received all writes of this node since its start. */
   boolean areOwnWritesReceived() {
-    long written = replica.vector().get(replica.self());
-    return written == 0
+    List<Dot> written = replica.lastOwnChanges();
+    return written.isEmpty()
         || peers.values().stream()
             .anyMatch(
                 peer ->
                     peer.known
                         && peer.number == peer.acknowledged
-                        && peer.expectedVector.get(replica.self()) >= written);
+                        && containsAll(peer.expectedVector, written));
   }
 
   /** Returns the names of the connected members. */
@@ -112,10 +116,19 @@ final class Synchronizer {
     return peer.firstVector == null;
   }
 
-  /** Returns whether a connected member has confirmed the changes of a replica up to a counter. */
-  boolean hasConfirmed(String member, Replica writer, long counter) {
+  /** Returns whether a connected member has confirmed these changes. */
+  boolean hasConfirmed(String member, List<Dot> changes) {
     SyncPeer peer = peers.get(member);
-    return peer != null && peer.known && peer.confirmedVector.get(writer) >= counter;
+    return peer != null && peer.known && containsAll(peer.confirmedVector, changes);
+  }
+
+  static boolean containsAll(VersionVector vector, List<Dot> changes) {
+    for (Dot change : changes) {
+      if (!vector.contains(change)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns whether a connected member has confirmed all changes of a vector. */
@@ -315,7 +328,7 @@ final class Synchronizer {
 
     @Override
     public void handle(OverlayMessage.Range range) {
-      raiseIncarnationAbove(now, range.vector());
+      raiseIncarnationAbove(now, peer, range.vector());
       if (transfer.handleRange(now, peer.node, range)) {
         outOfMemory = false;
         peer.pullDue = false;
@@ -355,7 +368,7 @@ final class Synchronizer {
     boolean mayWrite = effects.mayWrite(peer.node);
     if (mayWrite) {
       replica.clocks.update(now, peer.node, state.clockMillis());
-      raiseIncarnationAbove(now, state.vector());
+      raiseIncarnationAbove(now, peer, state.vector());
     }
     // Shares the names of replicas with this node's vector, since thousands of vectors contain the
     // same ones.
@@ -409,19 +422,45 @@ final class Synchronizer {
    * knows changes of the current incarnation that this process has not made: its next changes would
    * be mistaken for those.
    */
-  private void raiseIncarnationAbove(Now now, VersionVector theirs) {
+  private void raiseIncarnationAbove(Now now, SyncPeer peer, VersionVector theirs) {
     long latest = theirs.latestIncarnation(replica.node()).orElse(Long.MIN_VALUE);
-    if (latest > replica.self().incarnation()) {
-      effects.higherIncarnationSeen(now, latest);
+    ownChangesIgnored = ignoresOwnChanges(now, peer, theirs);
+    if (ownChangesIgnored || latest > replica.self().incarnation()) {
+      effects.higherIncarnationSeen(now, Math.max(latest, replica.self().incarnation()));
     }
-    long known = theirs.get(replica.self());
-    if (known == VersionVector.ALL) {
+    ownChangesIgnored = false;
+    if (theirs.get(replica.self()) == VersionVector.ALL) {
       throw new IllegalArgumentException(
           "it retires the incarnation of this node, " + replica.self());
     }
-    if (known > replica.vector().get(replica.self())) {
-      effects.higherIncarnationSeen(now, replica.self().incarnation());
+  }
+
+  private boolean ignoresOwnChanges(Now now, SyncPeer peer, VersionVector theirs) {
+    VersionVector ours = replica.vector();
+    for (Map.Entry<Replica, Long> former : replica.formerSinceNanos().entrySet()) {
+      long made = ours.get(former.getKey());
+      // A regular retirement comes long after the end, from a member that has all these changes.
+      boolean regular =
+          now.nanos() - former.getValue() >= retentionNanos / 2
+              && peer.confirmedVector.get(former.getKey()) >= made;
+      if (theirs.get(former.getKey()) > made && !regular) {
+        return true;
+      }
     }
+    return theirs.get(replica.self()) > ours.get(replica.self());
+  }
+
+  /**
+   * Returns whether the incarnation is being raised because a member would ignore changes of it.
+   */
+  boolean areOwnChangesIgnored() {
+    return ownChangesIgnored;
+  }
+
+  /** Returns whether members are connected, and this node has the data of each that may write. */
+  boolean hasDataOfAll() {
+    return !peers.isEmpty()
+        && peers.keySet().stream().allMatch(node -> hasDataOf(node) || !effects.mayWrite(node));
   }
 
   /**

@@ -162,6 +162,7 @@ public final class TacticalOverlay implements Timed {
             replica,
             durability,
             effects,
+            this::hasDataOfAll,
             (now, values) -> write(now, values, true, WriteCallback.IGNORED));
     this.synchronizer = new Synchronizer(config, replica, random, effects);
     this.acks = new AwaitedAcks(replica, synchronizer, effects);
@@ -401,6 +402,10 @@ public final class TacticalOverlay implements Timed {
     return true;
   }
 
+  private boolean hasDataOfAll() {
+    return synchronizer.hasDataOfAll();
+  }
+
   private void checkAdmitted() {
     String refusal = effects.writeRefusal();
     if (refusal != null) {
@@ -494,15 +499,25 @@ public final class TacticalOverlay implements Timed {
   }
 
   /**
-   * Switches to another replica, because other members know a later incarnation of this node.
-   * Writes everything again that the current incarnation has written, in one step.
+   * Switches to another replica, because other members know a later incarnation of this node. If a
+   * member would ignore what this process has written, writes all of it again, in one step.
    */
   public void handleIncarnationChanged(Now now, Replica self) {
-    replica.changeIncarnation(now, self);
+    if (!synchronizer.areOwnChangesIgnored()) {
+      replica.continueAs(now, self);
+      counters.handleRenamed();
+      return;
+    }
+    replica.repeatAs(now, self);
     counters.handleRenamed();
-    counters.advance(now);
+    counters.foldNow(now);
     acks.handleRepeated();
     synchronizer.handleWritten(now, 1);
+  }
+
+  /** Returns how often this process has repeated its writes under another incarnation. */
+  public long repetitions() {
+    return replica.repetitions();
   }
 
   /** Switches to another replica. Earlier writes stay as they are. */

@@ -104,12 +104,13 @@ public final class OperationLog {
    * given order, one new operation replaces all former ones and everything that they replaced. It
    * has the value that the node still showed, if any.
    */
-  void repeat(String former, String present, List<String> keys, KnownOperations known) {
+  void repeat(Set<String> former, String present, List<String> keys, KnownOperations known) {
+    List<Operation> made = former.stream().flatMap(each -> operationsOf(each).stream()).toList();
     Set<Id> own = new HashSet<>();
-    operationsOf(former).forEach(operation -> own.add(operation.id()));
+    made.forEach(operation -> own.add(operation.id()));
     for (String key : keys) {
       Set<Id> gone = new HashSet<>();
-      for (Operation operation : operationsOf(former)) {
+      for (Operation operation : made) {
         if (operation.key().equals(key)) {
           gone.addAll(replaced.getOrDefault(operation.id(), Set.of()));
         }
@@ -120,9 +121,7 @@ public final class OperationLog {
         last = own.contains(operation.id()) ? operation : last;
       }
       if (last != null || !gone.isEmpty()) {
-        operationsOf(former).stream()
-            .filter(o -> o.key().equals(key))
-            .forEach(o -> gone.add(o.id()));
+        made.stream().filter(o -> o.key().equals(key)).forEach(o -> gone.add(o.id()));
         long stamp = last == null ? 0 : last.stamp();
         Long value = last == null ? null : last.value();
         add(new Operation(present, operationsOf(present).size() + 1L, stamp, key, value), gone);

@@ -17,6 +17,7 @@ import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,6 +57,10 @@ public final class OverlayChecker implements Observer {
   private OverlaySnapshot snapshot;
   private KnownOperations vector;
   private long incarnation;
+  private long repetitions;
+
+  /** The replicas of this process since it has last repeated its operations. */
+  private final Set<String> unrepeated = new LinkedHashSet<>();
 
   /** Like {@link #vector}, but updated after each operation of this node during an input. */
   private KnownOperations known;
@@ -353,11 +358,14 @@ public final class OverlayChecker implements Observer {
   @Override
   public void afterInput() {
     timestamps.readClocks(self.now());
-    if (renaming) {
-      incarnation = self.core().incarnation();
+    if (renaming && incarnation != self.core().incarnation()) {
+      unrepeated.clear();
+    } else if (incarnation != self.core().incarnation()) {
+      unrepeated.add(self.node() + "#" + incarnation);
     }
+    incarnation = self.core().incarnation();
     OverlaySnapshot now = self.core().overlay().snapshot();
-    if (now == snapshot) {
+    if (now == snapshot && repetitions == self.core().overlay().repetitions()) {
       replay.checkNoEvent();
       return;
     }
@@ -389,25 +397,30 @@ public final class OverlayChecker implements Observer {
                     "it had retired incarnations of " + node + ", but has lost this information"));
   }
 
-  /**
-   * A node that takes a higher incarnation repeats its operations under the new one, ordered by
-   * kind and id.
-   */
+  /** A node may repeat its operations under a higher incarnation, ordered by kind and id. */
   private void checkIncarnation(KnownOperations before) {
-    String former = self.node() + "#" + incarnation;
+    if (repetitions == self.core().overlay().repetitions()) {
+      return;
+    }
+    repetitions = self.core().overlay().repetitions();
     String present = replicaName();
-    if (!former.equals(present)) {
-      incarnation = self.core().incarnation();
+    Set<OverlayKey> keys = new TreeSet<>(EventReplay.ORDER);
+    for (String former : unrepeated) {
       // Waiting operations are written under the new incarnation, but may be on disk under the
       // former one, too.
       writeLog.attempts(present).addAll(writeLog.attempts(former));
-      Set<OverlayKey> keys = new TreeSet<>(EventReplay.ORDER);
       writeLog.log().operationsOf(former).forEach(operation -> keys.add(key(operation.key())));
-      writeLog.repeated(former, present, keys.stream().map(WriteLog::name).toList(), before);
-      check(
-          writeLog.log().operationsOf(present).size() == vector.count(present),
-          "it has repeated " + vector.count(present) + " operations of " + former);
     }
+    writeLog.repeated(unrepeated, present, keys.stream().map(WriteLog::name).toList(), before);
+    check(
+        writeLog.log().operationsOf(present).size() == vector.count(present),
+        "it has repeated " + vector.count(present) + " operations of " + unrepeated);
+    unrepeated.clear();
+  }
+
+  /** Returns whether this process has written under a replica, and may still repeat that. */
+  boolean mayRepeat(String replica) {
+    return replicaName().equals(replica) || unrepeated.contains(replica);
   }
 
   @Override

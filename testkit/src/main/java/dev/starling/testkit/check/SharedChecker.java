@@ -13,6 +13,8 @@ import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -30,6 +32,8 @@ final class SharedChecker implements Observer {
   private final Map<String, Value> state = new TreeMap<>();
 
   private Replica replica;
+  private long repetitions;
+  private final List<Replica> unrepeated = new ArrayList<>();
 
   /** The version vector at the last comparison. Null if events have changed the state since. */
   private @Nullable VersionVector compared;
@@ -95,8 +99,13 @@ final class SharedChecker implements Observer {
   public void afterInput() {
     Replica present = SharedLog.replica(self);
     if (!present.equals(replica)) {
-      log.repeated(replica, self);
+      unrepeated.add(replica);
       replica = present;
+    }
+    if (repetitions != self.core().overlay().repetitions()) {
+      repetitions = self.core().overlay().repetitions();
+      unrepeated.forEach(former -> log.repeated(former, self));
+      unrepeated.clear();
     }
   }
 

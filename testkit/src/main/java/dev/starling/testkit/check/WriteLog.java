@@ -229,8 +229,8 @@ public final class WriteLog {
    * Records that a node has repeated the operations of its former incarnation under the present
    * one.
    */
-  void repeated(String former, String present, List<String> keys, KnownOperations known) {
-    abandoned.add(former);
+  void repeated(Set<String> former, String present, List<String> keys, KnownOperations known) {
+    abandoned.addAll(former);
     log.repeat(former, present, keys, known);
   }
 
@@ -262,8 +262,7 @@ public final class WriteLog {
   private void checkRetired(OverlayChecker first, long count, String replica) {
     boolean lived =
         isAbandoned(replica)
-            || checkers.values().stream()
-                .anyMatch(process -> process.replicaName().equals(replica));
+            || checkers.values().stream().anyMatch(process -> process.mayRepeat(replica));
     for (OverlayChecker process : checkers.values()) {
       if (!lived && process.vector().count(replica) > count) {
         throw new AssertionError(
