@@ -18,8 +18,7 @@ import java.util.function.LongConsumer;
  * }</pre>
  *
  * <p>What a node has counted is lost only if no other node has received it and its data are lost,
- * too. A counter cannot be reset or removed; subtract its value instead. The name of a node that
- * counts has at most 188 bytes of UTF-8.
+ * too. The name of a node that counts has at most 188 bytes of UTF-8.
  *
  * <p>Writes become visible, complete and fail as those of {@link Overlay}.
  */
@@ -49,6 +48,16 @@ public interface SharedCounter {
   /** Subtracts from the counter. */
   default CompletionStage<Void> subtract(long amount) {
     return add(Math.negateExact(amount));
+  }
+
+  /**
+   * Removes the counter, so that its value is 0 and its name is no longer listed. What other nodes
+   * add concurrently is kept. Completes with false if there is no such counter.
+   *
+   * @throws UnsupportedOperationException if this is no counter of a node
+   */
+  default CompletionStage<Boolean> remove() {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot be removed");
   }
 
   /** Calls {@code listener} with the current value after each change, including local ones. */

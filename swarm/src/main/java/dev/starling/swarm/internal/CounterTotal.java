@@ -16,9 +16,12 @@ final class CounterTotal {
   /** Rises with each draft of a removal, which hides the additions before it. */
   private int epoch;
 
-  /** The sum of the drafts of the current epoch. */
+  /** The sum and the number of the additions among the drafts of the current epoch. */
   private long drafted;
 
+  private int additions;
+
+  private boolean listed;
   private volatile long value;
 
   long value() {
@@ -39,8 +42,10 @@ final class CounterTotal {
       removals++;
       epoch++;
       drafted = 0;
+      additions = 0;
     } else {
       drafted += amount;
+      additions++;
     }
     return epoch;
   }
@@ -51,12 +56,21 @@ final class CounterTotal {
       removals--;
     } else if (itsEpoch == epoch) {
       drafted -= amount;
+      additions--;
     }
   }
 
-  /** Makes the changes so far visible. */
-  void publish() {
+  /** Makes the changes so far visible. Returns whether {@link #exists} has changed. */
+  boolean publish() {
     value = (removals > 0 ? 0 : stored) + drafted;
+    boolean before = listed;
+    listed = exists();
+    return listed != before;
+  }
+
+  /** Returns whether readers see a counter of this name. */
+  boolean exists() {
+    return additions > 0 || (removals == 0 && !shares.isEmpty());
   }
 
   boolean isUnused() {

@@ -44,6 +44,15 @@ final class CounterView implements SharedCounter {
   }
 
   @Override
+  public CompletionStage<Boolean> remove() {
+    return data.writes()
+        .write(
+            0,
+            List.of(data.index().counterDraft(name(), null)),
+            (overlay, now, outcome) -> overlay.removeCounter(now, name(), outcome));
+  }
+
+  @Override
   public Subscription subscribe(LongConsumer listener) {
     return data.subscribe(change -> listener.accept(value()), missed -> listener.accept(value()));
   }

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,8 @@ public final class SharedIndex {
 
   private final TextTable<TextTable<Value>> maps = new TextTable<>();
   private final TextTable<TextTable<Value>> sets = new TextTable<>();
-  private final TextTable<CounterTotal> counters = new TextTable<>();
+  private final Map<String, CounterTotal> counters = new ConcurrentHashMap<>();
+  private volatile TextTree<Boolean> counterNames = TextTree.empty();
   private final OverlayIndex overlay = new OverlayIndex();
   private final DataFaults faults = new DataFaults();
 
@@ -102,7 +104,7 @@ public final class SharedIndex {
     for (TextTable<TextTable<Value>> tables : List.of(maps, sets)) {
       tables.keys().keySet().forEach(name -> requireTable(tables, name).sort());
     }
-    counters.keys().keySet().forEach(this::publishCounter);
+    counters.keySet().forEach(this::publishCounter);
     overlay.load(snapshot);
   }
 
@@ -291,15 +293,17 @@ public final class SharedIndex {
   }
 
   private CounterTotal counter(String name) {
-    return counters.getOrAdd(name, CounterTotal::new);
+    return counters.computeIfAbsent(name, unused -> new CounterTotal());
   }
 
   private void publishCounter(String name) {
     CounterTotal counter = counters.get(name);
     if (counter != null) {
-      counter.publish();
+      if (counter.publish()) {
+        counterNames = counterNames.with(name, counter.exists() ? true : null);
+      }
       if (counter.isUnused()) {
-        counters.set(name, null);
+        counters.remove(name);
       }
     }
   }
@@ -323,7 +327,7 @@ public final class SharedIndex {
 
   /** Returns the names of all collections of a kind that have an entry. */
   TextTree<Boolean> names(SharedKind kind) {
-    return kind == SharedKind.COUNTER ? counters.keys() : tables(kind).keys();
+    return kind == SharedKind.COUNTER ? counterNames : tables(kind).keys();
   }
 
   TextTree<Value.Dictionary> entries(OverlayKind kind) {

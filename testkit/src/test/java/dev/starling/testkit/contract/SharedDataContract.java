@@ -246,6 +246,31 @@ abstract class SharedDataContract {
     assertFalse(await(overlay.removeEntity("e")));
   }
 
+  @Test
+  void aRemovedCounterIsGoneEverywhereAndCountsAgainFromZero() {
+    Swarm a = start("a");
+    Swarm b = start("b");
+    SharedCounter counter = a.counter("c");
+    await(b.counter("c").withAck(Ack.ONE).add(5));
+    until("the count", () -> counter.value() == 5);
+
+    counter.add(1);
+    CompletionStage<Boolean> removed = counter.withAck(Ack.ONE).remove();
+    assertEquals(0, counter.value());
+    assertEquals(Set.of(), a.names(SharedKind.COUNTER));
+    assertTrue(await(removed));
+    until("the removal", () -> b.count(SharedKind.COUNTER) == 0);
+    assertFalse(await(counter.remove()));
+
+    counter.add(7);
+    counter.remove();
+    CompletionStage<Void> added = counter.add(2);
+    assertEquals(2, counter.value());
+    await(added);
+    assertEquals(2, counter.value());
+    until("the new count", () -> b.counter("c").value() == 2);
+  }
+
   private boolean hasArrived(CompletionStage<?> write, BooleanSupplier check) {
     return await(write.thenApply(done -> check.getAsBoolean()));
   }

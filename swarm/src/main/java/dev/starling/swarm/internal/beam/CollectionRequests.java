@@ -9,6 +9,7 @@ import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.internal.SharedData;
 import java.time.Duration;
@@ -23,6 +24,7 @@ record CollectionRequests(SharedData shared, Executor reads) {
         .query("counter", 1, args -> counter(args.name(0)))
         .queryAsync("elements", 1, this::elements)
         .command(Right.WRITE, "count", 2, this::count)
+        .command(Right.WRITE, "delete_counter", 1, args -> ok(counter(args).remove()))
         .command(Right.WRITE, "add", 2, args -> ok(set(args).add(args.name(1))))
         .command(Right.WRITE, "add", 3, args -> ok(set(args).add(args.name(1), lifeTime(args))))
         .command(Right.WRITE, "remove", 2, args -> ok(set(args).remove(args.name(1))));
@@ -32,12 +34,12 @@ record CollectionRequests(SharedData shared, Executor reads) {
     return IntegerTerm.of(shared.counter(name).value());
   }
 
+  private SharedCounter counter(RequestArguments args) {
+    return shared.counter(args.name(0)).withAck(args.ack(), args.timeout());
+  }
+
   private CompletionStage<Term> count(RequestArguments args) {
-    return ok(
-        shared
-            .counter(args.name(0))
-            .withAck(args.ack(), args.timeout())
-            .add(Terms.integer(args.term(1))));
+    return ok(counter(args).add(Terms.integer(args.term(1))));
   }
 
   private SharedSet<String> set(RequestArguments args) {
