@@ -18,6 +18,7 @@
     <module>workload</module>
     <module>runner</module>
     <module>starling</module>
+    <module>store</module>
     <module>pekko</module>
     <module>jgroups</module>
     <module>scalecube</module>

@@ -28,6 +28,11 @@ public final class HazelcastText implements SharedText {
 
   @Override
   public void start(StateSettings settings) throws Exception {
+    map = startMember(settings).getReplicatedMap("units");
+  }
+
+  /** Returns when the cluster is complete. */
+  static HazelcastInstance startMember(StateSettings settings) throws InterruptedException {
     Config config = new Config().setClusterName("benchmark");
     config.setProperty("hazelcast.phone.home.enabled", "false");
     config.setProperty("hazelcast.socket.bind.any", "false");
@@ -47,7 +52,7 @@ public final class HazelcastText implements SharedText {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
-    map = member.getReplicatedMap("units");
+    return member;
   }
 
   private Map<String, String> map() {

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * are local. A value is text without field names, for which Pekko has a serializer.
  */
 public final class PekkoState implements SharedState {
-  private static final String SYSTEM = "bench";
-  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
+  static final String SYSTEM = "bench";
+  static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration FLUSH_INTERVAL = Duration.ofMillis(2);
 
   /**
@@ -89,7 +89,7 @@ public final class PekkoState implements SharedState {
     }
   }
 
-  private static Config config(StateSettings settings) {
+  static Config config(StateSettings settings) {
     Map<String, Object> values = new HashMap<>();
     values.put("pekko.actor.provider", "cluster");
     values.put("pekko.loglevel", "ERROR");
@@ -171,7 +171,7 @@ public final class PekkoState implements SharedState {
   }
 
   /** Counts the nodes that are up. */
-  private static final class Members extends AbstractActor {
+  static final class Members extends AbstractActor {
     private final CountDownLatch joined;
     private final Cluster cluster = Cluster.get(getContext().getSystem());
 

@@ -62,7 +62,8 @@ final class Bench implements AutoCloseable {
       case STATE -> state(row, contender, measurements);
       case HEAP -> heap(row, contender, measurements);
       case REPLICATION -> replication(row, contender, measurements);
-      case MAP -> map(row, contender, measurements);
+      case MAP, MAJORITY -> map(row, contender, measurements);
+      case STORE -> add(row, contender, measurements, store(row));
       case WRITES -> writes(row, contender, measurements);
       case CLUSTER -> cluster(row, contender, measurements);
       case NODE -> add(row, contender, measurements, nodes());
@@ -202,17 +203,19 @@ final class Bench implements AutoCloseable {
   private void map(Row row, Contender contender, Measurements measurements)
       throws IOException, MeasurementException, InterruptedException {
     List<Integer> ports = List.of(freePort(), freePort(), freePort());
+    boolean majority = row.kind() == Kind.MAJORITY;
     List<Child> nodes = new ArrayList<>();
     try {
       for (StateSettings settings : Replication.settings(ports, epmdPort, 0, false)) {
-        List<String> command = commands.shared(contender, "Text", settings);
+        List<String> command = commands.shared(contender, majority ? "Majority" : "Text", settings);
         nodes.add(start(command, row + "-" + contender + "-" + settings.node()));
       }
       for (Child node : nodes) {
         node.awaitReady(Replication.START_TIMEOUT);
       }
       Child first = nodes.get(0);
-      first.writeLine(effort.messages() + " " + effort.rounds());
+      int writes = majority ? effort.messages() / 10 : effort.messages();
+      first.writeLine(writes + " " + effort.rounds() + " " + (majority ? 0 : 10 * writes));
       first.awaitResult(MapProcess.DONE, WORK_TIMEOUT);
       for (Metric metric : row.metrics()) {
         double result = Numbers.median(first.results(metric.resultName()));
@@ -223,6 +226,14 @@ final class Bench implements AutoCloseable {
         node.close();
       }
     }
+  }
+
+  private List<Double> store(Row row)
+      throws IOException, MeasurementException, InterruptedException {
+    Path data = Folders.recreate(folder.resolve("store"));
+    return new StoreRun(
+            (step, entries) -> start(commands.store(step, entries, data), row + "-" + step), effort)
+        .measure(row);
   }
 
   private void cluster(Row row, Contender contender, Measurements measurements)

@@ -209,6 +209,20 @@ record Commands(Path benchmarks, Path java) {
     return command;
   }
 
+  /** Returns the command of one step with a large store. A million entries need a larger heap. */
+  List<String> store(String step, int entries, Path folder) {
+    Path target = benchmarks.resolve("store/target");
+    return List.of(
+        java.toString(),
+        "-Xmx3g",
+        "-cp",
+        target.resolve("benchmark.jar") + ":" + target.resolve("lib") + "/*",
+        "dev.starling.benchmarks.store.StoreSteps",
+        step,
+        Integer.toString(entries),
+        folder.toString());
+  }
+
   private List<String> beamMain(String module) {
     String compiled = benchmarks.resolve("beam/target").toString();
     return List.of("-pa", compiled, "-s", module, "main", "-extra");

@@ -23,6 +23,10 @@ enum Kind {
   REPLICATION,
   /** Writes and reads a map that three processes share. */
   MAP,
+  /** Writes to such a map, and waits for a second process to have each write. */
+  MAJORITY,
+  /** Lists, restores, reopens and copies a large store. */
+  STORE,
   /** Starts members of a cluster, and kills their leader. */
   CLUSTER,
   /** Starts nodes with the command line. */
@@ -38,7 +42,8 @@ enum Kind {
       case MESSAGES -> contender != PEKKO_MAP && contender != HAZELCAST;
       case STATE, HEAP -> contender == STARLING || contender == PEKKO;
       case MAP -> contender == STARLING || contender == HAZELCAST;
-      case WRITES, NODE, LARGE -> contender == STARLING;
+      case MAJORITY -> contender == STARLING || contender == HAZELCAST || contender == PEKKO;
+      case WRITES, NODE, LARGE, STORE -> contender == STARLING;
       case CLUSTER ->
           contender == STARLING
               || contender == PEKKO

@@ -73,6 +73,7 @@ final class Main implements Callable<Integer> {
       description =
           "For daily use: one pair with less work, in under 15 minutes; no table written. Unless"
               + " you name them, omits cluster-of-9, swarm-of-300, simulation, map-access, writes,"
+              + " majority-write, restart-and-join,"
               + " starling-c1, starling-warm, pekko-map, and pekko in the rows on messages and clusters.")
   private boolean brief;
 
@@ -186,7 +187,13 @@ final class Main implements Callable<Integer> {
     return brief && !isGiven("--rows")
         ? EnumSet.complementOf(
             EnumSet.of(
-                Row.CLUSTER_OF_9, Row.SWARM_OF_300, Row.SIMULATION, Row.MAP_ACCESS, Row.WRITES))
+                Row.CLUSTER_OF_9,
+                Row.SWARM_OF_300,
+                Row.SIMULATION,
+                Row.MAP_ACCESS,
+                Row.MAJORITY_WRITE,
+                Row.RESTART_AND_JOIN,
+                Row.WRITES))
         : rows;
   }
 

@@ -27,6 +27,10 @@ enum Row {
   REPLICATION(Kind.REPLICATION),
   REPLICATION_MANY(Kind.REPLICATION),
   MAP_ACCESS(Kind.MAP),
+  MAJORITY_WRITE(Kind.MAJORITY),
+  LISTING(Kind.STORE),
+  RESTORE(Kind.STORE),
+  RESTART_AND_JOIN(Kind.STORE),
   CLUSTER(Kind.CLUSTER),
   CLUSTER_OF_9(Kind.CLUSTER),
   NODE(Kind.NODE),
@@ -73,7 +77,13 @@ enum Row {
               Metric.UPDATES_TRAFFIC,
               Metric.UPDATES_PROCESSOR);
       case REPLICATION_MANY -> List.of(Metric.IDLE_MANY);
-      case MAP_ACCESS -> List.of(Metric.MAP_WRITES, Metric.MAP_WRITE_P50, Metric.MAP_READS);
+      case MAP_ACCESS ->
+          List.of(Metric.MAP_WRITES, Metric.MAP_WRITE_P50, Metric.MAP_READS, Metric.MAP_READS_BARE);
+      case MAJORITY_WRITE -> List.of(Metric.MAJORITY_WRITES, Metric.MAJORITY_WRITE_P50);
+      case LISTING -> List.of(Metric.SIZE, Metric.SIZE_GROWTH, Metric.PAGE, Metric.PAGE_GROWTH);
+      case RESTORE -> List.of(Metric.RESTORE, Metric.RESTORE_SHARE);
+      case RESTART_AND_JOIN ->
+          List.of(Metric.STORE_WRITE, Metric.RESTART_SHARE, Metric.LATE_JOIN_SHARE);
       case CLUSTER -> List.of(Metric.JOIN, Metric.MEMBER_MEMORY, Metric.FORMATION, Metric.FAILOVER);
       case CLUSTER_OF_9 -> List.of(Metric.FAILOVER_OF_9);
       case NODE -> List.of(Metric.NODE_START, Metric.NODE_MEMORY, Metric.NODE_FORMATION);

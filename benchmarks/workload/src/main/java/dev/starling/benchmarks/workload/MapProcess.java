@@ -1,12 +1,14 @@
 package dev.starling.benchmarks.workload;
 
 import java.util.Arrays;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * The main program of every contender in {@link SharedText}. The parent sends the number of
- * operations and of rounds to the node that measures.
+ * The main program of every contender in {@link SharedText}. The parent sends the number of writes
+ * in a round, of rounds, and of reads in a round to the node that measures.
  */
 public final class MapProcess {
   /** The result that follows all others. */
@@ -37,15 +39,20 @@ public final class MapProcess {
   private void execute(String[] words) {
     int operations = Integer.parseInt(words[0]);
     int rounds = Integer.parseInt(words[1]);
-    writes(KEYS);
+    int readCount = Integer.parseInt(words[2]);
+    writes(readCount == 0 ? operations : KEYS);
+    Map<String, String> bare = new ConcurrentHashMap<>();
+    IntStream.range(0, KEYS).forEach(i -> bare.put(key(i), TEXT + i));
     for (int round = 0; round <= rounds; round++) {
       double writes = writes(operations);
       double median = writeMedian(operations / THREADS);
-      double reads = reads(operations);
+      double reads = reads(readCount);
+      double bareReads = bareReads(bare, readCount);
       if (round > 0) { // The first one is the warm-up.
         Output.result("writes_per_second", writes);
         Output.result("write_p50_us", median);
         Output.result("reads_per_second", reads);
+        Output.result("bare_reads_per_second", bareReads);
       }
     }
     Output.result(DONE, operations);
@@ -91,6 +98,17 @@ public final class MapProcess {
     long start = System.nanoTime();
     for (int i = 0; i < count; i++) {
       if (!map.get(key(i)).startsWith(TEXT)) {
+        throw new IllegalStateException("wrong value of " + key(i));
+      }
+    }
+    return perSecond(count, start);
+  }
+
+  /** A loop of its own, so that the compiler treats both maps alike. */
+  private static double bareReads(Map<String, String> bare, int count) {
+    long start = System.nanoTime();
+    for (int i = 0; i < count; i++) {
+      if (!bare.getOrDefault(key(i), "").startsWith(TEXT)) {
         throw new IllegalStateException("wrong value of " + key(i));
       }
     }

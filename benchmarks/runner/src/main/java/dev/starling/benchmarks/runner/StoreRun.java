@@ -1,0 +1,62 @@
+package dev.starling.benchmarks.runner;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/** Measures the rows of {@link Kind#STORE}, which compare Starling with itself. */
+record StoreRun(Starter starter, Effort effort) {
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+
+  /** Starts the process of one step. */
+  interface Starter {
+    Child start(String step, int entries) throws IOException;
+  }
+
+  /** Returns the figures in the order of the row's metrics. */
+  List<Double> measure(Row row) throws IOException, MeasurementException, InterruptedException {
+    int entries = 2 * effort.manyEntities();
+    return switch (row) {
+      case LISTING -> {
+        List<Double> small = listing(entries / 10);
+        List<Double> large = listing(entries);
+        yield List.of(
+            large.get(0),
+            large.get(0) / small.get(0),
+            large.get(1) / 1e3,
+            large.get(1) / small.get(1));
+      }
+      case RESTORE -> {
+        double written = seconds("backup", entries);
+        double restored = seconds("restore", entries);
+        yield List.of(restored, restored / written);
+      }
+      default -> restartAndJoin(5 * entries);
+    };
+  }
+
+  private List<Double> listing(int entries)
+      throws IOException, MeasurementException, InterruptedException {
+    try (Child child = starter.start("list", entries)) {
+      child.awaitSuccess(TIMEOUT);
+      return List.of(child.results("size_ns").get(0), child.results("page_ns").get(0));
+    }
+  }
+
+  private List<Double> restartAndJoin(int entries)
+      throws IOException, MeasurementException, InterruptedException {
+    double written = seconds("write", entries);
+    try (Child keeper = starter.start("restart", entries)) {
+      double restarted = keeper.awaitResult("seconds", TIMEOUT);
+      return List.of(written, restarted / written, seconds("join", entries) / written);
+    }
+  }
+
+  private double seconds(String step, int entries)
+      throws IOException, MeasurementException, InterruptedException {
+    try (Child child = starter.start(step, entries)) {
+      child.awaitSuccess(TIMEOUT);
+      return child.results("seconds").get(0);
+    }
+  }
+}
