@@ -70,7 +70,10 @@ public interface SharedMap<K, V> {
   /** Returns a copy of all entries, in the order of their keys as text. */
   Map<K, V> entries();
 
-  /** Returns some of the entries. The time depends on the page, not on the size of the map. */
+  /**
+   * Returns some of the entries. The time depends on the page, and on how many keys have come or
+   * gone since the last listing.
+   */
   default Page<Map.Entry<K, V>> page(PageQuery query) {
     return Pages.ofAll(entries().entrySet(), entry -> SharedKey.textOf(entry.getKey()), query);
   }

@@ -50,7 +50,7 @@ public interface SharedSet<E> {
   /** Returns a copy of all elements, in the order of their text. */
   Set<E> elements();
 
-  /** Returns some of the elements. The time depends on the page, not on the size of the set. */
+  /** Returns some of the elements. Takes as long as {@link SharedMap#page}. */
   default Page<E> page(PageQuery query) {
     return Pages.ofAll(elements(), SharedKey::textOf, query);
   }

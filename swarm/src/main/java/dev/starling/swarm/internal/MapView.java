@@ -91,7 +91,7 @@ final class MapView<K, V> implements SharedMap<K, V> {
 
   @Override
   public int size() {
-    return data.keys().size();
+    return data.size();
   }
 
   @Override

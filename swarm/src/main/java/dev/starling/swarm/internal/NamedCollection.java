@@ -49,6 +49,10 @@ record NamedCollection(
     return index.get(kind, name, key);
   }
 
+  int size() {
+    return index.size(kind, name);
+  }
+
   TextTree<Boolean> keys() {
     return index.keys(kind, name);
   }

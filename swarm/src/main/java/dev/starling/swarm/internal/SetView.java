@@ -65,7 +65,7 @@ final class SetView<E> implements SharedSet<E> {
 
   @Override
   public int size() {
-    return data.keys().size();
+    return data.size();
   }
 
   @Override

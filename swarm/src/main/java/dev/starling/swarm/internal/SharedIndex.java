@@ -15,6 +15,7 @@ import dev.starling.core.overlay.CounterShare;
 import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -36,9 +37,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Changes of the overlay and of counters become visible together at the end of an input. Readers
  * therefore never see half of {@code updateEntities}, or an amount both as a draft and as stored.
  *
- * <p>Readers take no lock. Writers and the event loop hold the monitor of this object briefly.
+ * <p>Writers and the event loop hold the monitor of this object briefly. Readers do not take it.
  */
 public final class SharedIndex {
+  /** So many changes enter a sorted tree faster in order. */
+  private static final int MANY_CHANGES = 4_096;
+
   /** A write that readers see before it is stored. */
   interface Draft {
     /** Shows the write. Called once, with the monitor held. */
@@ -98,12 +102,9 @@ public final class SharedIndex {
                   counter(key.collection()).setShare(node, total);
                 }
               } else if (key != null && entry != null) {
-                table(key).load(key.key(), entry.value());
+                table(key).set(key.key(), entry.value());
               }
             });
-    for (TextTable<TextTable<Value>> tables : List.of(maps, sets)) {
-      tables.keys().keySet().forEach(name -> requireTable(tables, name).sort());
-    }
     counters.keySet().forEach(this::publishCounter);
     overlay.load(snapshot);
   }
@@ -140,6 +141,11 @@ public final class SharedIndex {
     }
     List<SwarmEvent> changed = changes;
     changes = new ArrayList<>(); // A cleared list would keep the size of the largest transfer.
+    if (changed.size() > MANY_CHANGES) {
+      // A transfer arrives in the order of hashes. The sort is stable, so each id keeps its order.
+      changed.sort(
+          Comparator.comparing(event -> event instanceof OverlayChanged change ? change.id() : ""));
+    }
     synchronized (this) {
       for (SwarmEvent event : changed) {
         if (event instanceof SharedChanged share) {
@@ -274,7 +280,7 @@ public final class SharedIndex {
     }
     TextTable<Value> table = table(key);
     Value before = table.set(key.key(), value);
-    if (table.keys().isEmpty()) {
+    if (table.size() == 0) {
       tables(key.kind()).set(key.collection(), null);
     }
     return before;
@@ -318,6 +324,11 @@ public final class SharedIndex {
   TextTree<Boolean> keys(SharedKind kind, String collection) {
     TextTable<Value> table = tables(kind).get(collection);
     return table == null ? TextTree.empty() : table.keys();
+  }
+
+  int size(SharedKind kind, String collection) {
+    TextTable<Value> table = tables(kind).get(collection);
+    return table == null ? 0 : table.size();
   }
 
   long counterValue(String name) {

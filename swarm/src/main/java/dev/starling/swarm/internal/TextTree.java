@@ -52,7 +52,14 @@ final class TextTree<V> extends AbstractMap<String, V> {
   static <T, V> TextTree<V> copyOf(Map<String, T> entries, Function<T, V> value) {
     List<Map.Entry<String, T>> sorted = new ArrayList<>(entries.entrySet());
     sorted.sort(Map.Entry.comparingByKey());
-    return new TextTree<>(build(sorted, 0, sorted.size(), value));
+    // A concurrent map may return a key twice if it is removed and added again meanwhile.
+    int size = 0;
+    for (int i = 0; i < sorted.size(); i++) {
+      if (size == 0 || !sorted.get(i).getKey().equals(sorted.get(size - 1).getKey())) {
+        sorted.set(size++, sorted.get(i));
+      }
+    }
+    return new TextTree<>(build(sorted, 0, size, value));
   }
 
   private static <T, V> @Nullable Node<V> build(

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TextTreeTest {
@@ -36,6 +38,26 @@ class TextTreeTest {
       tree.from(start).forEachRemaining(tail::add);
       assertEquals(List.copyOf(model.tailMap(start).entrySet()), tail);
     }
+  }
+
+  @Test
+  void aTableListsItsKeysWhileAnotherThreadListsThemToo() {
+    TextTable<Integer> table = new TextTable<>();
+    TreeMap<String, Integer> model = new TreeMap<>();
+    Random random = new Random(2);
+    CompletableFuture<Void> other =
+        CompletableFuture.runAsync(() -> IntStream.range(0, 20_000).forEach(i -> table.keys()));
+    for (int round = 0; round < 300; round++) {
+      for (int i = random.nextInt(300); i >= 0; i--) {
+        String key = Integer.toString(random.nextInt(200));
+        Integer value = random.nextBoolean() ? null : i;
+        table.set(key, value);
+        model.compute(key, (k, before) -> value);
+      }
+      assertEquals(model.size(), table.size());
+      assertEquals(List.copyOf(model.keySet()), List.copyOf(table.keys().keySet()));
+    }
+    other.join();
   }
 
   /** A tree that is not balanced would overflow the stack. */
