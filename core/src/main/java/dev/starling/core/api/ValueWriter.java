@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -76,11 +77,18 @@ enum ValueWriter {
         throw ValueMapper.unsupported(object.getClass());
       }
       ValueMapper.read(Value.of(constant.name()), declared, 0);
-    } else if (object instanceof SortedSet<?> set
-        && set.comparator() != null
-        && SortedSet.class.isAssignableFrom(declared.raw)) {
-      throw new ValueException("a comparator cannot be read back; declare a List or a Set");
+    } else if (hasComparator(object, declared.raw)) {
+      throw new ValueException("a comparator cannot be read back; declare a List, Set or Map");
     }
+  }
+
+  private static boolean hasComparator(Object object, Class<?> declared) {
+    if (object instanceof SortedSet<?> set && SortedSet.class.isAssignableFrom(declared)) {
+      return set.comparator() != null;
+    }
+    return object instanceof SortedMap<?, ?> map
+        && SortedMap.class.isAssignableFrom(declared)
+        && map.comparator() != null;
   }
 
   /** Returns whether an object is read back as its class even if nothing declares that class. */

@@ -134,6 +134,8 @@ class TypeRefTest {
     assertRefused(Codec.of(Double.class), Double.NaN, "finite");
     assertRefused(
         new TypeRef<SortedSet<String>>() {}, new TreeSet<>(Comparator.reverseOrder()), "List");
+    assertRefused(
+        new TypeRef<TreeMap<String, Long>>() {}, new TreeMap<>(Comparator.reverseOrder()), "Map");
     assertThrows(IllegalArgumentException.class, TypeRefTest::listOfAnything);
   }
 
