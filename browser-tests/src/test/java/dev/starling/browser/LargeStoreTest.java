@@ -47,6 +47,16 @@ class LargeStoreTest {
       page.locator("#drawer").getByText("Remove it on all nodes").click();
       assertThat(rows).hasCount(0);
 
+      page.keyboard().press("Escape");
+
+      server.swarm().counter("visits").add(4).toCompletableFuture().join();
+      page.locator("#data-filter").fill("visits");
+      assertThat(rows).containsText("counter4");
+      rows.locator("button").click();
+      page.locator("#drawer").getByText("Remove entry").click();
+      page.locator("#drawer").getByText("Remove it on all nodes").click();
+      assertThat(rows).hasCount(0);
+
       assertEquals(
           2_000,
           page.evaluate("import('./ui/store.js').then(({store}) => store.overlay.all().length)"));

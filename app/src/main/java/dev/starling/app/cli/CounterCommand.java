@@ -12,7 +12,12 @@ import tools.jackson.databind.node.JsonNodeFactory;
     name = "counter",
     description = "Reads and changes the named counters that programs share.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {CounterCommand.List.class, CounterCommand.Get.class, CounterCommand.Add.class})
+    subcommands = {
+      CounterCommand.List.class,
+      CounterCommand.Get.class,
+      CounterCommand.Add.class,
+      CounterCommand.Remove.class
+    })
 final class CounterCommand extends CommandGroup {
   private static final String COUNTERS = "counters";
   private static final String NAME = "Name of the counter.";
@@ -53,11 +58,30 @@ final class CounterCommand extends CommandGroup {
         description = "An integer. Write -- before a negative one, which is subtracted.")
     private long amount;
 
+    @Mixin private final AckOptions ack = new AckOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
       String body = JsonNodeFactory.instance.objectNode().put("add", amount).toString();
-      out().println(send("POST", path(COUNTERS, name), body.getBytes(StandardCharsets.UTF_8)));
+      out().println(send(ack, "POST", path(COUNTERS, name), body.getBytes(StandardCharsets.UTF_8)));
       out().flush();
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(
+      name = "rm",
+      description =
+          "Removes a counter. What other nodes add at the same time is kept, and starts it again.")
+  static final class Remove extends SharedCommand {
+    @Parameters(paramLabel = "NAME", description = NAME)
+    private String name = "";
+
+    @Mixin private final AckOptions ack = new AckOptions();
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      send(ack, "DELETE", path(COUNTERS, name), new byte[0]);
       return ExitCode.DONE;
     }
   }

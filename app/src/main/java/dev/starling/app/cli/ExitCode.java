@@ -7,6 +7,7 @@ final class ExitCode {
   static final int USAGE = 2;
   static final int NOT_REACHABLE = 3;
   static final int HANDOVER_INCOMPLETE = 4;
+  static final int OUTCOME_UNKNOWN = 5;
 
   private ExitCode() {}
 }

@@ -80,6 +80,8 @@ final class MapCommand extends CommandGroup {
 
     @Mixin private final TtlOption ttl = new TtlOption();
 
+    @Mixin private final AckOptions ack = new AckOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
       byte[] json;
@@ -88,7 +90,7 @@ final class MapCommand extends CommandGroup {
       } catch (IllegalArgumentException e) {
         throw usageError(e);
       }
-      send("PUT", path(MAPS, name, key) + ttl.query(), json);
+      send(ack, "PUT", path(MAPS, name, key) + ttl.query(), json);
       return ExitCode.DONE;
     }
   }
@@ -101,9 +103,11 @@ final class MapCommand extends CommandGroup {
     @Parameters(paramLabel = "KEY", description = "Key of the entry.")
     private String key = "";
 
+    @Mixin private final AckOptions ack = new AckOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      send("DELETE", path(MAPS, name, key), new byte[0]);
+      send(ack, "DELETE", path(MAPS, name, key), new byte[0]);
       return ExitCode.DONE;
     }
   }

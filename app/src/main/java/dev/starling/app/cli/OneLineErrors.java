@@ -2,6 +2,7 @@ package dev.starling.app.cli;
 
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
+import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.swarm.SwarmException;
 import java.util.List;
 import java.util.logging.Level;
@@ -41,6 +42,10 @@ final class OneLineErrors implements IParameterExceptionHandler, IExecutionExcep
     if (error instanceof NotReachableException) {
       print(command, error.getMessage(), null);
       return ExitCode.NOT_REACHABLE;
+    }
+    if (error instanceof OutcomeUnknownException) {
+      print(command, error.getMessage(), null);
+      return ExitCode.OUTCOME_UNKNOWN;
     }
     if (error instanceof SwarmException || error instanceof ApiException) {
       print(command, withOrigin(masked(error.getMessage())), null);

@@ -25,9 +25,14 @@ final class OverlayChanges {
   private OverlayChanges() {}
 
   static void put(
-      AppCommand command, ClientOptions client, String kind, String id, JsonArgument value)
+      AppCommand command,
+      ClientOptions client,
+      AckOptions ack,
+      String kind,
+      String id,
+      JsonArgument value)
       throws NotReachableException, ApiException {
-    client.client().send("PUT", path(kind, id), json(command, value));
+    ack.send(client, "PUT", path(kind, id), json(command, value));
   }
 
   /** Writes a value under its original id. */
@@ -75,14 +80,14 @@ final class OverlayChanges {
     return kind.name().toLowerCase(Locale.ROOT) + "s";
   }
 
-  static JsonNode add(AppCommand command, ClientOptions client, JsonArgument value)
+  static JsonNode add(AppCommand command, ClientOptions client, AckOptions ack, JsonArgument value)
       throws NotReachableException, ApiException {
-    return client.client().send("POST", OVERLAY + "waypoints", json(command, value));
+    return ack.send(client, "POST", OVERLAY + "waypoints", json(command, value));
   }
 
-  static void remove(ClientOptions client, String kind, String id)
+  static void remove(ClientOptions client, AckOptions ack, String kind, String id)
       throws NotReachableException, ApiException {
-    client.client().send("DELETE", path(kind, id), new byte[0]);
+    ack.send(client, "DELETE", path(kind, id), new byte[0]);
   }
 
   /** Returns the value as JSON, or throws a usage error. */

@@ -8,6 +8,7 @@ import picocli.CommandLine.Parameters;
 /** Base class of commands that write a value under an id. */
 abstract class OverlayPutCommand extends AppCommand {
   @Mixin private final ClientOptions client = new ClientOptions();
+  @Mixin private final AckOptions ack = new AckOptions();
 
   @Parameters(
       paramLabel = "ID",
@@ -30,7 +31,7 @@ abstract class OverlayPutCommand extends AppCommand {
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    OverlayChanges.put(this, client, collection, id, value);
+    OverlayChanges.put(this, client, ack, collection, id, value);
     return ExitCode.DONE;
   }
 }

@@ -8,6 +8,7 @@ import picocli.CommandLine.Parameters;
 /** Base class of commands that remove the value with an id. */
 abstract class OverlayRemoveCommand extends AppCommand {
   @Mixin private final ClientOptions client = new ClientOptions();
+  @Mixin private final AckOptions ack = new AckOptions();
 
   @Parameters(
       paramLabel = "ID",
@@ -28,7 +29,7 @@ abstract class OverlayRemoveCommand extends AppCommand {
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    OverlayChanges.remove(client, collection, id);
+    OverlayChanges.remove(client, ack, collection, id);
     return ExitCode.DONE;
   }
 }

@@ -55,9 +55,11 @@ final class SetCommand extends CommandGroup {
 
     @Mixin private final TtlOption ttl = new TtlOption();
 
+    @Mixin private final AckOptions ack = new AckOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      send("PUT", path(SETS, name, element) + ttl.query(), new byte[0]);
+      send(ack, "PUT", path(SETS, name, element) + ttl.query(), new byte[0]);
       return ExitCode.DONE;
     }
   }
@@ -70,9 +72,11 @@ final class SetCommand extends CommandGroup {
     @Parameters(paramLabel = "ELEMENT", description = "The element.")
     private String element = "";
 
+    @Mixin private final AckOptions ack = new AckOptions();
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      send("DELETE", path(SETS, name, element), new byte[0]);
+      send(ack, "DELETE", path(SETS, name, element), new byte[0]);
       return ExitCode.DONE;
     }
   }

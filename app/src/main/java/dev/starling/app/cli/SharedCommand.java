@@ -29,9 +29,9 @@ abstract class SharedCommand extends AppCommand {
     return client.client().get(path);
   }
 
-  final JsonNode send(String method, String path, byte[] json)
+  final JsonNode send(AckOptions ack, String method, String path, byte[] json)
       throws NotReachableException, ApiException {
-    return client.client().send(method, path, json);
+    return ack.send(client, method, path, json);
   }
 
   /** Prints each element of the array at {@code path} in a line of its own. */

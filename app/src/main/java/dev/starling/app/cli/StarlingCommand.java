@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
       "2:usage",
       "3:node not reachable",
       "4:a node has stopped without handing everything over",
+      "5:outcome unknown: a write with --ack was not confirmed, but may have happened",
     })
 final class StarlingCommand extends CommandGroup {
   private static final List<Class<?>> COMMANDS =

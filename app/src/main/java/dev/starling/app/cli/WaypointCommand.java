@@ -21,12 +21,13 @@ final class WaypointCommand extends CommandGroup {
       })
   static final class Add extends AppCommand {
     @Mixin private final ClientOptions client = new ClientOptions();
+    @Mixin private final AckOptions ack = new AckOptions();
 
     @Mixin private final JsonArgument value = new JsonArgument();
 
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      JsonNode added = OverlayChanges.add(this, client, value);
+      JsonNode added = OverlayChanges.add(this, client, ack, value);
       out().println(Printable.of(added.path("id").asString()));
       out().flush();
       return ExitCode.DONE;

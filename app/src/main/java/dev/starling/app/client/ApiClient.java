@@ -227,7 +227,8 @@ public final class ApiClient {
             : "no node answers at %s: %s; start one with \"starling node\", or name another with --url"
                 .formatted(url, why),
         why,
-        cause);
+        cause,
+        !FailureText.isBeforeRequest(cause));
   }
 
   private static ApiException refusal(HttpCall call, String body) {

@@ -45,7 +45,7 @@ public final class EventText {
       case "entity_removed", "waypoint_removed", "annotation_removed" ->
           thing(event) + " is removed";
       case "map_updated", "set_added", "counter_updated" -> entry(event) + now(event);
-      case "map_removed", "set_removed" -> entry(event) + " is removed";
+      case "map_removed", "set_removed", "counter_removed" -> entry(event) + " is removed";
       case "link_changed" -> "the link to " + peer + " is " + text(event, "to") + was(event);
       case "message_received" -> {
         String priority = text(event, "priority");

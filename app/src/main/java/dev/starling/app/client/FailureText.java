@@ -3,6 +3,7 @@ package dev.starling.app.client;
 import dev.starling.erldist.connection.Causes;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
@@ -12,6 +13,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** Describes why a request failed, with a remedy if one is known. */
@@ -28,9 +30,7 @@ final class FailureText {
       return ofTls(tls, url);
     }
     if (error instanceof SocketTimeoutException) {
-      boolean connecting =
-          String.valueOf(error.getMessage()).toLowerCase(Locale.ROOT).contains("connect");
-      return connecting
+      return isConnecting(error)
           ? "no connection within " + HttpCall.CONNECT_TIMEOUT.toSeconds() + " s"
           : "no answer within " + HttpCall.ANSWER_TIMEOUT.toSeconds() + " s";
     }
@@ -47,6 +47,19 @@ final class FailureText {
       return error.getMessage() + "; if it serves HTTPS, write https://";
     }
     return Causes.describe(error);
+  }
+
+  /** Returns whether an error is one of connecting, so that no request was sent. */
+  static boolean isBeforeRequest(IOException error) {
+    return error instanceof ConnectException
+        || error instanceof NoRouteToHostException
+        || error instanceof UnknownHostException
+        || error instanceof SSLHandshakeException
+        || (error instanceof SocketTimeoutException && isConnecting(error));
+  }
+
+  private static boolean isConnecting(IOException timeout) {
+    return String.valueOf(timeout.getMessage()).toLowerCase(Locale.ROOT).contains("connect");
   }
 
   private static String ofTls(SSLException error, NodeUrl url) {

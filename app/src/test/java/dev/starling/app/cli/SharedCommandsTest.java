@@ -78,6 +78,9 @@ class SharedCommandsTest {
     assertEquals("NAME  VALUE\nhits  3\n", run("counter", "ls").out());
     assertEquals(printed("{\"hits\":3}\n"), run("counter", "ls", "--json"));
     assertEquals(ExitCode.USAGE, run("counter", "add", "hits", "many").exitCode());
+    assertEquals(DONE, run("counter", "rm", "hits"));
+    assertEquals(DONE, run("counter", "ls"));
+    assertTrue(run("counter", "rm", "hits").err().contains("There is no counter \"hits\""));
   }
 
   @Test

@@ -2,13 +2,14 @@ package dev.starling.server.http;
 
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Value;
 import dev.starling.server.json.JsonNames;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.Overlay;
 import java.util.List;
 import java.util.Map;
 
-/** Changes the overlay. Responds when this node has acknowledged the change. */
+/** Changes the overlay. Responds when the nodes that the request names have the change. */
 record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Action action)
     implements Endpoint {
   private static final String ID = "/{id}";
@@ -64,18 +65,21 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
 
   private static void putEntity(Exchange exchange, Overlay overlay) {
     String id = id(exchange);
-    WriteRequests.await(overlay.updateEntity(id, WriteRequests.body(exchange)));
+    Value.Dictionary value = WriteRequests.body(exchange);
+    WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.updateEntity(id, value));
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
   private static void putAnnotation(Exchange exchange, Overlay overlay) {
     String id = id(exchange);
-    WriteRequests.await(overlay.addAnnotation(id, WriteRequests.body(exchange)));
+    Value.Dictionary value = WriteRequests.body(exchange);
+    WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.addAnnotation(id, value));
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
   private static void addWaypoint(Exchange exchange, Overlay overlay) {
-    String id = WriteRequests.await(overlay.addWaypoint(WriteRequests.body(exchange)));
+    Value.Dictionary value = WriteRequests.body(exchange);
+    String id = WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.addWaypoint(value));
     exchange
         .status(HttpStatus.CREATED)
         .header("Location", WAYPOINTS + "/" + PathId.encode(id))
@@ -86,12 +90,16 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
     String id = id(exchange);
     WriteRequests.check(() -> OverlayLimits.checkId(id));
     boolean removed =
-        WriteRequests.await(
-            switch (kind) {
-              case ENTITY -> overlay.removeEntity(id);
-              case WAYPOINT -> overlay.removeWaypoint(id);
-              case ANNOTATION -> overlay.removeAnnotation(id);
-            });
+        WriteAck.of(exchange)
+            .write(
+                overlay,
+                overlay::withAck,
+                it ->
+                    switch (kind) {
+                      case ENTITY -> it.removeEntity(id);
+                      case WAYPOINT -> it.removeWaypoint(id);
+                      case ANNOTATION -> it.removeAnnotation(id);
+                    });
     if (!removed) {
       throw new ApiError(
           HttpStatus.NOT_FOUND,

@@ -57,7 +57,9 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
             COUNTERS + NAME,
             node,
             (exchange, swarm) -> exchange.json(counter(exchange, swarm).value())),
-        new SharedEndpoint(HttpMethod.POST, COUNTERS + NAME, node, SharedEndpoint::count));
+        new SharedEndpoint(HttpMethod.POST, COUNTERS + NAME, node, SharedEndpoint::count),
+        new SharedEndpoint(
+            HttpMethod.DELETE, COUNTERS + NAME, node, SharedEndpoint::removeCounter));
   }
 
   @Override
@@ -105,17 +107,18 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     SharedMap<String, Value> map = map(exchange, swarm);
     Value value = WriteRequests.value(exchange);
     Duration ttl = ttl(exchange);
-    WriteRequests.await(
-        WriteRequests.checked(
-            () ->
-                ttl == null ? map.put(key(exchange), value) : map.put(key(exchange), value, ttl)));
+    WriteAck.of(exchange)
+        .write(
+            map,
+            map::withAck,
+            it -> ttl == null ? it.put(key(exchange), value) : it.put(key(exchange), value, ttl));
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
   private static void removeEntry(Exchange exchange, Swarm swarm) {
     SharedMap<String, Value> map = map(exchange, swarm);
     String key = WriteRequests.checked(() -> key(exchange));
-    if (!WriteRequests.await(WriteRequests.checked(() -> map.remove(key)))) {
+    if (!WriteAck.of(exchange).write(map, map::withAck, it -> it.remove(key))) {
       throw absent(map.name(), key, MAPS);
     }
     exchange.status(HttpStatus.NO_CONTENT);
@@ -124,16 +127,18 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   private static void add(Exchange exchange, Swarm swarm) {
     SharedSet<String> set = set(exchange, swarm);
     Duration ttl = ttl(exchange);
-    WriteRequests.await(
-        WriteRequests.checked(
-            () -> ttl == null ? set.add(key(exchange)) : set.add(key(exchange), ttl)));
+    WriteAck.of(exchange)
+        .write(
+            set,
+            set::withAck,
+            it -> ttl == null ? it.add(key(exchange)) : it.add(key(exchange), ttl));
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
   private static void removeElement(Exchange exchange, Swarm swarm) {
     SharedSet<String> set = set(exchange, swarm);
     String element = WriteRequests.checked(() -> key(exchange));
-    if (!WriteRequests.await(WriteRequests.checked(() -> set.remove(element)))) {
+    if (!WriteAck.of(exchange).write(set, set::withAck, it -> it.remove(element))) {
       throw absent(set.name(), element, SETS);
     }
     exchange.status(HttpStatus.NO_CONTENT);
@@ -158,8 +163,19 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
           HttpStatus.UNPROCESSABLE_CONTENT,
           "The body needs a 64-bit integer \"add\"; a negative one is subtracted.");
     }
-    WriteRequests.await(counter.add(amount.value().longValue()));
+    WriteAck.of(exchange)
+        .write(counter, counter::withAck, it -> it.add(amount.value().longValue()));
     exchange.json(counter.value());
+  }
+
+  private static void removeCounter(Exchange exchange, Swarm swarm) {
+    SharedCounter counter = counter(exchange, swarm);
+    if (!WriteAck.of(exchange).write(counter, counter::withAck, SharedCounter::remove)) {
+      throw new ApiError(
+          HttpStatus.NOT_FOUND,
+          "There is no counter \"%s\"; GET %s lists all.".formatted(counter.name(), COUNTERS));
+    }
+    exchange.status(HttpStatus.NO_CONTENT);
   }
 
   private static @Nullable Duration ttl(Exchange exchange) {

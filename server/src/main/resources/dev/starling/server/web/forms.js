@@ -237,7 +237,7 @@ const COLLECTIONS = { entity: "entities", waypoint: "waypoints", annotation: "an
 /**
  * Creates a form that removes shared data after a confirmation.
  *
- * @param path in the API; only for an entry of a map or set
+ * @param path in the API; only for an entry of a map or set, or a counter
  */
 export function removeForm(kind, id, path) {
   let isSure = false;

@@ -142,7 +142,7 @@ function ofMark({ kind, id }) {
     list,
     h("details", { class: "raw" }, h("summary", {}, "Full value"), json),
     ...(kind === "entity" && mark ? [section("Move", moveForm(mark))] : []),
-    ...(mark?.path === null ? [] : [section("", removeForm(kind, id, mark?.path))]),
+    section("", removeForm(kind, id, mark?.path)),
   ];
   return [mark ? `${kind[0].toUpperCase()}${kind.slice(1)} ${mark.label}` : id, content, update];
 }

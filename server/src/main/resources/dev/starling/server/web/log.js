@@ -15,7 +15,7 @@ export const GROUPS = {
     types: [
       "entity_updated", "entity_removed", "waypoint_added", "waypoint_removed",
       "annotation_updated", "annotation_removed",
-      "map_updated", "map_removed", "set_added", "set_removed", "counter_updated",
+      "map_updated", "map_removed", "set_added", "set_removed", "counter_updated", "counter_removed",
     ],
   },
   discovery: { label: "Discovery", types: ["discovery_failed", "connection_refused"] },

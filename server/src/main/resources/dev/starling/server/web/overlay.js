@@ -160,8 +160,8 @@ function entry(kind, name, key, value, seenAt, before) {
     heading: null,
     status: null,
     label: idOf(name, key),
-    /** Path of the entry in the API; null for a counter, which cannot be removed. */
-    path: kind === "counter" ? null : `/${kind}s/${encodeURIComponent(name)}/${encodeURIComponent(key)}`,
+    /** Path of the entry in the API. */
+    path: `/${kind}s/${encodeURIComponent(name)}${kind === "counter" ? "" : `/${encodeURIComponent(key)}`}`,
   };
 }
 

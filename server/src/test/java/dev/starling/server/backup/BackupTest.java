@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
@@ -211,6 +212,23 @@ class BackupTest {
     Await.until("the member has the data", () -> values(member).equals(values(b)));
     b.close();
     assertEquals(values(member), values(node("b", builder -> builder.dataDirectory(folder))));
+  }
+
+  @Test
+  void aRemovedCounterComesBackOnceAndOnlyIfItWasSaved() throws Exception {
+    Swarm a = node("a");
+    done(a.counter("hits").add(7));
+    String before = backup(a);
+    done(a.counter("hits").remove());
+    String after = backup(a);
+    Swarm b = node("b");
+
+    assertEquals(new Counts(0, 0, 0, 0), restore(b, after, Mode.FILL).counters());
+    assertEquals(Set.of(), b.names(SharedKind.COUNTER));
+    assertEquals(new Counts(0, 0, 1, 0), restore(a, before, Mode.MERGE).counters());
+    assertEquals(new Counts(1, 0, 0, 0), restore(a, before, Mode.FILL).counters());
+    assertEquals(new Counts(0, 1, 0, 0), restore(a, before, Mode.FILL).counters());
+    assertEquals(7, a.counter("hits").value());
   }
 
   @Test

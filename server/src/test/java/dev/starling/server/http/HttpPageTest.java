@@ -61,7 +61,8 @@ class HttpPageTest {
           changed(SharedKind.MAP, null),
           changed(SharedKind.SET, Value.TRUE),
           changed(SharedKind.SET, null),
-          changed(SharedKind.COUNTER, Value.of(5)));
+          changed(SharedKind.COUNTER, Value.of(5)),
+          changed(SharedKind.COUNTER, null));
 
   private static SwarmEvent changed(OverlayKind kind, Value.@Nullable Dictionary after) {
     return new SwarmEvent.OverlayChanged(1, kind, "a", null, after);
