@@ -132,7 +132,7 @@ final class Dashboard {
     } else if (input instanceof DashboardInput.Lost lost) {
       model.lost(lost.reason(), lost.nextTryAt());
     } else if (input instanceof DashboardInput.Places places) {
-      model.places(places.places());
+      model.places(places.places(), places.isPartial());
     } else if (input instanceof DashboardInput.Happened happened) {
       model.line(happened.line());
       if (happened.change() != null) {

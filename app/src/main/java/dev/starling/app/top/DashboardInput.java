@@ -16,7 +16,7 @@ sealed interface DashboardInput {
   record Lost(String reason, long nextTryAt) implements DashboardInput {}
 
   /** The complete shared state. */
-  record Places(List<Place> places) implements DashboardInput {}
+  record Places(List<Place> places, boolean isPartial) implements DashboardInput {}
 
   /** An event. {@code change} is null if it does not change shared state. */
   record Happened(LogLine line, @Nullable PlaceChange change) implements DashboardInput {}

@@ -8,12 +8,11 @@ import dev.starling.app.client.NotReachableException;
 import dev.starling.app.top.model.LogLine;
 import dev.starling.app.top.model.ModelReader;
 import dev.starling.app.top.model.NodeStatusReport;
-import dev.starling.app.top.model.Place;
+import dev.starling.app.top.model.SwarmModel;
 import dev.starling.app.top.screen.Text;
 import dev.starling.erldist.connection.Causes;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -91,8 +90,13 @@ final class Feed implements AutoCloseable {
     }
   }
 
-  static List<Place> places(ApiClient api) throws NotReachableException, ApiException {
-    return ModelReader.places(api.get("/api/v1/overlay"), System.currentTimeMillis());
+  /** Reads as much of the overlay as the model keeps. */
+  static DashboardInput.Places places(ApiClient api) throws NotReachableException, ApiException {
+    ApiClient.Response page =
+        api.request("GET", "/api/v1/overlay?limit=" + SwarmModel.MAX_PLACES, new byte[0]);
+    return new DashboardInput.Places(
+        ModelReader.places(page.body(), System.currentTimeMillis()),
+        page.header("Link").contains("rel=\"next\""));
   }
 
   private void run(Loop loop) {
@@ -158,7 +162,7 @@ final class Feed implements AutoCloseable {
     while (!closed) {
       try (EventStream stream = api.events(lastEventId)) {
         open = stream;
-        inputs.put(new DashboardInput.Places(places(api)));
+        inputs.put(places(api));
         failures = 0;
         for (JsonNode event = stream.next(); event != null; event = stream.next()) {
           lastEventId = stream.lastEventId();
@@ -182,7 +186,7 @@ final class Feed implements AutoCloseable {
       askNow.release();
     }
     if (EventText.type(event).equals("reset")) {
-      inputs.put(new DashboardInput.Places(places(api)));
+      inputs.put(places(api));
     }
   }
 

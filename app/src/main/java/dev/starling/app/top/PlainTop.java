@@ -25,7 +25,8 @@ final class PlainTop {
   /** Prints the current state once. */
   void once(ApiClient api, String url) throws NotReachableException, ApiException {
     SwarmModel model = new SwarmModel(url, Feed.fetchReport(api), System.currentTimeMillis());
-    model.places(Feed.places(api));
+    DashboardInput.Places places = Feed.places(api);
+    model.places(places.places(), places.isPartial());
     print(text.all(model, System.currentTimeMillis()));
   }
 

@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.FakeNode;
+import dev.starling.app.top.model.SwarmModel;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Value;
 import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,21 @@ class TopCommandTest {
       assertTrue(run.out().contains("Links"), run.out());
       assertTrue(run.out().contains("Map: 0 entities"), run.out());
       assertFalse(run.out().contains("\u001b"), run.out());
+    }
+  }
+
+  @Test
+  void showsABoundedPartOfALargeOverlay() throws Exception {
+    try (FakeNode api = FakeNode.started()) {
+      Map<String, Value.Dictionary> entities = new HashMap<>();
+      for (int i = 0; i <= SwarmModel.MAX_PLACES; i++) {
+        entities.put("e" + i, Value.map(Map.of()));
+      }
+      api.swarm.overlay().updateEntities(entities).toCompletableFuture().join();
+
+      Run run = Run.of("top", "--once", "--url", api.url().toString());
+
+      assertTrue(run.out().matches("(?s).*Data: the first 10,?000 entities.*"), run.err());
     }
   }
 

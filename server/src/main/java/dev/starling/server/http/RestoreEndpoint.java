@@ -84,7 +84,7 @@ final class RestoreEndpoint implements Endpoint {
               mode,
               (done, total) -> {
                 begun[0] = true;
-                writeLine(exchange, new Progress(done, total));
+                report(exchange, new Progress(done, total));
               });
     } catch (OverlayException | SwarmException e) {
       if (!begun[0]) {
@@ -96,6 +96,14 @@ final class RestoreEndpoint implements Endpoint {
   }
 
   private record Progress(long done, long total) {}
+
+  private void report(Exchange exchange, Progress progress) {
+    try {
+      writeLine(exchange, progress);
+    } catch (IOException e) {
+      // The client has gone. A restore that is finished is better than one that is half done.
+    }
+  }
 
   private void writeLine(Exchange exchange, Object line) throws IOException {
     OutputStream out = exchange.contentType(produces()).output();

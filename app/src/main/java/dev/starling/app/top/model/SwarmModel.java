@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The displayed state. Times are milliseconds of the local clock. Not thread-safe. */
 public final class SwarmModel {
+  /** Maximum number of entities, waypoints and annotations that are kept, together. */
+  public static final int MAX_PLACES = 10_000;
+
   private static final int MAX_LINES = 5_000;
 
   /** Age after which the data is marked as old. The node is polled each second. */
@@ -21,6 +24,7 @@ public final class SwarmModel {
   private NodeStatusReport report;
   private long factsAt;
   private @Nullable Loss loss;
+  private boolean isPartial;
   private final Map<String, Place> places = new TreeMap<>();
   private final Deque<LogLine> lines = new ArrayDeque<>();
 
@@ -47,6 +51,12 @@ public final class SwarmModel {
 
   /** Replaces the shared state. Keeps the time of the last change of unchanged places. */
   public void places(List<Place> all) {
+    places(all, false);
+  }
+
+  /** Same as {@link #places(List)}, and records whether the node has more. */
+  public void places(List<Place> all, boolean hasMore) {
+    isPartial = hasMore;
     Map<String, Place> before = new TreeMap<>(places);
     places.clear();
     for (Place place : all) {
@@ -64,9 +74,16 @@ public final class SwarmModel {
     String key = key(change.kind(), change.id());
     if (change.place() == null) {
       places.remove(key);
-    } else {
+    } else if (places.size() < MAX_PLACES || places.containsKey(key)) {
       places.put(key, change.place());
+    } else {
+      isPartial = true;
     }
+  }
+
+  /** Returns whether the node has more places than this model. */
+  public boolean isPartial() {
+    return isPartial;
   }
 
   public void line(LogLine line) {

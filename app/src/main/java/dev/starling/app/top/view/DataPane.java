@@ -18,7 +18,8 @@ final class DataPane {
 
   /** Text beside the title. */
   static String summary(SwarmModel model) {
-    return Figures.count(model.places().size(), "entry", "entries");
+    return (model.isPartial() ? "the first " : "")
+        + Figures.count(model.places().size(), "entry", "entries");
   }
 
   static void draw(Canvas canvas, SwarmModel model, int selected, long now) {

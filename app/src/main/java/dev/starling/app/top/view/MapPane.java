@@ -47,7 +47,7 @@ final class MapPane {
 
   /** Text beside the title. */
   static String summary(SwarmModel model, Controls controls) {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text = new StringBuilder(model.isPartial() ? "the first " : "");
     text.append(Figures.count(model.count(Place.Kind.ENTITY), "entity", "entities"));
     long waypoints = model.count(Place.Kind.WAYPOINT);
     if (waypoints > 0) {
