@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs a program to its end, with a time limit. */
-final class Command {
+public final class Command {
   private static final Duration BOUND = Duration.ofSeconds(60);
 
   /** The end of a program, and what it printed. */
@@ -20,7 +20,7 @@ final class Command {
   private Command() {}
 
   /** Returns what the program printed. Fails if it takes a minute, or if its exit code is not 0. */
-  static String run(String... command) {
+  public static String run(String... command) {
     return run(new ProcessBuilder(command), BOUND);
   }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * A real {@code dnsmasq} that serves only {@code .test}, with a TTL of zero, on a simulated host or
  * on the loopback interface.
  */
-final class Dnsmasq implements AutoCloseable {
+public final class Dnsmasq implements AutoCloseable {
   private final List<String> command;
   private final Path hosts;
   private final Map<String, Long> queries = new ConcurrentHashMap<>();
@@ -35,7 +35,7 @@ final class Dnsmasq implements AutoCloseable {
     restart("--local=/test/");
   }
 
-  static Dnsmasq start(Lan.Host host) throws IOException {
+  public static Dnsmasq start(Lan.Host host) throws IOException {
     return new Dnsmasq(host.prefix(), List.of(host.address(), host.addressV6()), 53);
   }
 
@@ -43,7 +43,7 @@ final class Dnsmasq implements AutoCloseable {
     return new Dnsmasq(List.of(), List.of("127.0.0.1"), port);
   }
 
-  static void assumeInstalled() {
+  public static void assumeInstalled() {
     boolean installed =
         List.of("/usr/sbin/dnsmasq", "/usr/bin/dnsmasq", "/usr/local/sbin/dnsmasq").stream()
             .anyMatch(path -> Files.isExecutable(Path.of(path)));
@@ -51,7 +51,7 @@ final class Dnsmasq implements AutoCloseable {
   }
 
   /** Restarts the server with additional options. */
-  void restart(String... options) throws IOException {
+  public void restart(String... options) throws IOException {
     if (process != null) {
       end();
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * them therefore share a class archive, like those that {@code ./starling} starts. The first test
  * that needs it creates it. Without a packaged command line, as in an IDE, there is none.
  */
-final class JavaCommand {
+public final class JavaCommand {
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final Duration BOUND = Duration.ofMinutes(5);
@@ -38,7 +38,7 @@ final class JavaCommand {
   private JavaCommand() {}
 
   /** Returns the command up to the class path. The name of the main class comes next. */
-  static List<String> with(String... options) {
+  public static List<String> with(String... options) {
     List<String> command = new ArrayList<>(OPTIONS);
     command.addAll(List.of(options));
     // An archive is valid if the class path begins with the jar for which it was created.

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * <p>Each namespace belongs to a process that exits at the end of its standard input. Therefore
  * nothing remains, however the test ends.
  */
-final class Lan implements AutoCloseable {
+public final class Lan implements AutoCloseable {
   private static final String NETWORK = "10.66.0.";
   private static final String NETWORK_V6 = "fd00:66::";
 
@@ -33,9 +33,10 @@ final class Lan implements AutoCloseable {
   private static final String UNUSED_MAC = "02:00:00:00:00:99";
 
   private final Deque<Host> hosts = new ArrayDeque<>();
+  private int ports;
 
   /** Creates the switch and connects this process to it. */
-  Lan() {
+  public Lan() {
     Command.run("ip", "link", "set", "lo", "up");
     Command.run("ip", "link", "add", "switch", "type", "bridge", "mcast_snooping", "0");
     Command.run("ip", "addr", "add", NETWORK + "254/24", "dev", "switch");
@@ -43,8 +44,9 @@ final class Lan implements AutoCloseable {
   }
 
   /** Adds a host with its own address. */
-  final class Host {
+  public final class Host {
     private final Process holder;
+    private final String port = "port" + ++ports;
     private String address;
     private String addressV6;
 
@@ -57,7 +59,6 @@ final class Lan implements AutoCloseable {
           "the namespace of " + address + " exists",
           Duration.ofSeconds(10),
           () -> !Files.readSymbolicLink(namespace).equals(Files.readSymbolicLink(OWN_NAMESPACE)));
-      String port = "port" + number;
       String pid = Long.toString(holder.pid());
       Command.run("ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", pid);
       Command.run("ip", "link", "set", port, "master", "switch", "up");
@@ -69,7 +70,7 @@ final class Lan implements AutoCloseable {
       ip("route add default dev eth0");
     }
 
-    String address() {
+    public String address() {
       return address;
     }
 
@@ -127,8 +128,20 @@ final class Lan implements AutoCloseable {
      * Returns the words to put before a command so that it runs on this host. The started process
      * is that of the command.
      */
-    List<String> prefix() {
+    public List<String> prefix() {
       return List.of("nsenter", "--net=/proc/" + holder.pid() + "/ns/net");
+    }
+
+    /** Disconnects the host from the switch, without a sign for the host itself. */
+    public void unplug() {
+      Command.run("ip", "link", "set", port, "nomaster");
+    }
+
+    /** Removes the host from the network for good. */
+    public void remove() {
+      hosts.remove(this);
+      Command.run("ip", "link", "del", port);
+      holder.destroyForcibly().onExit().join();
     }
 
     private void ip(String arguments) {
@@ -145,7 +158,12 @@ final class Lan implements AutoCloseable {
   }
 
   Host addHost() throws IOException {
-    Host host = new Host(hosts.size() + 1);
+    return addHost(hosts.size() + 1);
+  }
+
+  /** Adds a host whose address ends with {@code number}, from 1 to 253. */
+  public Host addHost(int number) throws IOException {
+    Host host = new Host(number);
     hosts.push(host);
     return host;
   }
@@ -183,7 +201,7 @@ final class Lan implements AutoCloseable {
   }
 
   /** Skips the test if this user may not create network namespaces. */
-  static void assumePossible() throws InterruptedException {
+  public static void assumePossible() throws InterruptedException {
     assumeTrue(
         canCreateNamespaces(),
         "this user cannot create network namespaces with bridges (unshare -n, ip link add)");
@@ -203,7 +221,7 @@ final class Lan implements AutoCloseable {
   }
 
   /** Runs a program in a new network namespace, and fails if its exit code is not 0. */
-  static void runScenario(Class<?> program, String... arguments)
+  public static void runScenario(Class<?> program, String... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("unshare", "-n"));
     command.addAll(JavaCommand.with());

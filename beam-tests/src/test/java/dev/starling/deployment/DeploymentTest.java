@@ -1,0 +1,57 @@
+package dev.starling.deployment;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.starling.beam.Dnsmasq;
+import dev.starling.beam.Lan;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the {@link Orchestrator}, which fails if the {@link Checker} finds a violation. */
+class DeploymentTest {
+  @BeforeAll
+  static void assumeTools() throws InterruptedException {
+    Lan.assumePossible();
+    Dnsmasq.assumeInstalled();
+    assumeTrue(
+        Stream.of("/usr/sbin/nft", "/usr/bin/nft").map(Path::of).anyMatch(Files::isExecutable),
+        "there is no nft (Debian package nftables)");
+  }
+
+  @Test
+  void oneLeaderThroughRolloutAndFaults() throws Exception {
+    Lan.runScenario(Orchestrator.class, "--seed=4", "--steps=surge,crash,partition");
+  }
+
+  /** The four seeds cover both kinds of names, with and without disks. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  void oneLeaderThroughEveryStep(int seed) throws Exception {
+    Lan.runScenario(Orchestrator.class, "--seed=" + seed, "--rollouts=12");
+  }
+
+  @ParameterizedTest
+  @MethodSource("upgrades")
+  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
+  void oneLeaderThroughUpgrade(String options) throws Exception {
+    String from = "--from=" + System.getProperty("starling.previous");
+    Lan.runScenario(
+        Orchestrator.class,
+        Stream.concat(Stream.of(from), Stream.of(options.split(" "))).toArray(String[]::new));
+  }
+
+  static Stream<String> upgrades() {
+    return Stream.of("--steps=rolling_restart,freeze", "--steps=surge,freeze")
+        .flatMap(options -> Stream.of(options, options + " --quorum-size"))
+        .flatMap(options -> Stream.of(options + " --disks=true", options + " --disks=false"))
+        .flatMap(options -> Stream.of(options + " --leader=first", options + " --leader=last"));
+  }
+}

@@ -1,0 +1,112 @@
+package dev.starling.deployment;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import picocli.CommandLine;
+
+/**
+ * Runs the steps of one seed and lets the {@link Checker} judge the history. The exit code is 0 if
+ * it finds nothing, 1 if it does, and 2 for a wrong command line. Needs a network namespace of its
+ * own.
+ *
+ * <p>The seed decides the steps and the choices within them. It does not decide the timing of the
+ * processes, so a failure may need several runs to recur.
+ */
+final class Orchestrator {
+  private Orchestrator() {}
+
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    Options options = new Options();
+    CommandLine line = new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true);
+    try {
+      line.parseArgs(arguments);
+    } catch (CommandLine.ParameterException e) {
+      System.err.println(e.getMessage());
+      System.exit(2);
+    }
+    if (options.help) {
+      line.usage(System.out);
+      return;
+    }
+    Runtime.getRuntime().addShutdownHook(new Thread(Orchestrator::killDescendants));
+    Path file = options.check == null ? run(options, String.join(" ", arguments)) : options.check;
+    Verdict verdict = Checker.judge(History.read(file));
+    System.out.println(verdict);
+    System.exit(verdict.violations().isEmpty() ? 0 : 1);
+  }
+
+  private static void killDescendants() {
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+  }
+
+  /** Returns the file of the history. The logs of the instances are beside it. */
+  private static Path run(Options options, String arguments)
+      throws IOException, InterruptedException {
+    Path parent = Files.createDirectories(options.out).toAbsolutePath();
+    Path directory = Files.createTempDirectory(parent, "deployment-" + options.seed + "-");
+    Path file = directory.resolve("history");
+    System.out.println("seed " + options.seed + ", history in " + file);
+    SplittableRandom seeds = new SplittableRandom(options.seed);
+    List<Step> plan = plan(options, new Random(seeds.nextLong()));
+    try (History history = new History(file);
+        Fleet fleet = new Fleet(options, directory, history)) {
+      history.add(
+          "begin",
+          Event.seconds(options.leaseMillis * 1_000),
+          Event.seconds(options.maxGapMillis * 1_000),
+          arguments);
+      try (Writers writers = new Writers(fleet, history, new Random(seeds.nextLong()))) {
+        fleet.found();
+        writers.awaitAgreement();
+        for (Step step : plan) {
+          System.out.println(history.nowMicros() / 1_000_000 + " s: " + step);
+          step.run(new Stage(options, fleet, history, writers, new Random(seeds.nextLong())));
+        }
+        fleet.awaitLeader(fleet.all());
+        history.add("end");
+      } catch (AssertionError e) {
+        history.add("gave-up", e.getMessage());
+        if (options.from == null) {
+          fleet.all().forEach(instance -> instance.probe("voters"));
+        }
+      }
+    }
+    return file;
+  }
+
+  /** Alternates rollouts and faults. Each fault occurs once before any occurs again. */
+  private static List<Step> plan(Options options, Random random) {
+    if (!options.steps.isEmpty()) {
+      return options.steps;
+    }
+    List<Step> rollouts = steps(Step.Kind.ROLLOUT);
+    List<Step> faults = new ArrayList<>(steps(Step.Kind.FAULT));
+    if (options.hasDisks()) {
+      faults.addAll(steps(Step.Kind.FAULT_WITH_DISKS));
+    }
+    if (options.quorumSize) {
+      // An open set of voters is safe in a partition only while there are three instances.
+      faults.retainAll(List.of(Step.FREEZE, Step.PARTITION, Step.POWER_FAILURE));
+    }
+    List<Step> plan = new ArrayList<>();
+    for (int i = 0; i < options.rollouts; i++) {
+      if (i % faults.size() == 0) {
+        Collections.shuffle(faults, random);
+      }
+      plan.add(rollouts.get(random.nextInt(rollouts.size())));
+      plan.add(faults.get(i % faults.size()));
+    }
+    return plan;
+  }
+
+  private static List<Step> steps(Step.Kind kind) {
+    return Arrays.stream(Step.values()).filter(step -> step.kind() == kind).toList();
+  }
+}
