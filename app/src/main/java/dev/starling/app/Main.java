@@ -1,6 +1,7 @@
 package dev.starling.app;
 
 import dev.starling.app.cli.Cli;
+import dev.starling.app.cli.LastingLogManager;
 import dev.starling.erldist.connection.NettyDefaults;
 import java.io.PrintWriter;
 
@@ -10,6 +11,9 @@ public final class Main {
 
   @SuppressWarnings("deprecation") // Unlike a library, this program owns its JVM.
   public static void main(String[] arguments) {
+    // Before anything logs. A manager that the user has chosen stays.
+    System.getProperties()
+        .putIfAbsent("java.util.logging.manager", LastingLogManager.class.getName());
     NettyDefaults.apply();
     PrintWriter out = StandardOutput.open();
     int exitCode = Cli.commandLine(System.getenv(), arguments).setOut(out).execute(arguments);

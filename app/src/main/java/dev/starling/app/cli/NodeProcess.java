@@ -66,6 +66,7 @@ final class NodeProcess implements AutoCloseable {
 
   /** Adds a shutdown hook that leaves the swarm, and ends the process even if that hangs. */
   void leaveAtShutdown(Duration leaveTimeout) {
+    LastingLogManager.keepHandlers();
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
@@ -89,6 +90,7 @@ final class NodeProcess implements AutoCloseable {
       return ExitCode.FAILED;
     }
     if (handover.isComplete()) {
+      LOG.log(System.Logger.Level.INFO, "the node has left the swarm");
       return ExitCode.DONE;
     }
     // The node has logged what it missed.

@@ -76,9 +76,15 @@ class NodeCommandTest {
       do {
         lines.add(new JsonMapper().readTree(out.readLine()));
       } while (!lines.get(lines.size() - 1).get("message").asString().contains("has started"));
+      // Unlike Process.destroy, this keeps the output open.
+      node.toHandle().destroy();
+      out.lines().forEach(line -> lines.add(new JsonMapper().readTree(line)));
     } finally {
       node.destroyForcibly();
     }
+    assertTrue(
+        lines.stream().anyMatch(line -> line.get("message").asString().contains("has left")),
+        "the log lasts until the node has left: " + lines);
     assertEquals("logs@127.0.0.1", lines.get(lines.size() - 1).get("node").asString());
   }
 

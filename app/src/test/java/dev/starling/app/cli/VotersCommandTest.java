@@ -97,8 +97,15 @@ class VotersCommandTest {
     Path options =
         Files.writeString(
             folder.resolve("options"),
-            "--voters=3\n--lease=1s\n--swarm=shop\n--http=off\n--discovery-grace=100ms\n"
-                + "--strategy=epmd\n--hosts=a@127.0.0.1\n");
+            """
+            --voters=3
+            --lease=1s
+            --swarm=shop
+            --http=off
+            --discovery-grace=100ms
+            --strategy=epmd
+            --hosts=a@127.0.0.1
+            """);
     try (SwarmServer a =
         server(node -> node.quorum(Quorum.majorityOf(3)).lease(Duration.ofSeconds(1)))) {
       String url = "--url=" + a.url();

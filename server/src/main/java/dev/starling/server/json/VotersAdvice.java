@@ -20,7 +20,7 @@ public final class VotersAdvice {
         .formatted(
             String.join(", ", missing),
             missing.size() == 1 ? "is" : "are",
-            spare == 0 ? ", and without one more voter nobody can command" : "",
+            spare == 0 ? ", and if one more fails, nobody can command" : "",
             missing.size() == 1 ? "it" : "them");
   }
 }
