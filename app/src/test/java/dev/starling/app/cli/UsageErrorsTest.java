@@ -85,7 +85,7 @@ class UsageErrorsTest {
   @Test
   void reportsMissingAndUnknownArguments() {
     assertUsageError(
-        "starling: a command is missing: node, demo, certs, nodes, connect, doctor, topology,"
+        "starling: a command is missing: node, demo, certs, nodes, connect, doctor, topology, voters,"
             + " promote, overlay, entity, waypoint, annotation, map, set, counter, recover, backup,"
             + " restore, links, send, events, top, sim, generate-completion; see starling --help",
         Run.of());
