@@ -256,9 +256,11 @@ public final class TacticalOverlay implements Timed {
   public void count(Now now, String counter, long amount, WriteCallback outcome) {
     checkAdmitted();
     Map<OverlayKey, Value.Dictionary> share = counters.add(counter, amount);
-    boolean counted = share.keySet().stream().allMatch(key -> replica.staged().get(key) != null);
+    boolean counted =
+        share.keySet().stream().allMatch(key -> replica.staged().get(key) != null)
+            || counters.exists(counter);
     limits.check(share, replica.staged());
-    // What a node has counted hardly grows with further calls.
+    // An existing counter grows only by one share for each process.
     write(now, share, counted, outcome);
     counters.added(counter);
   }

@@ -140,6 +140,16 @@ class OverlayCodecTest {
   }
 
   @Test
+  void packedRangesAndDroppedChangesAreDecodedAsTheyWereSent() {
+    OverlayMessage.Range range = ((OverlayMessage.Range) MEANING.get("overlay_range")).toPacked();
+    for (Message message : List.of(range, new OverlayMessage.Ack(3, true, true))) {
+      assertEquals(
+          new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));
+    }
+    assertInstanceOf(BinaryTerm.class, entries(MessageCodec.encode(range)));
+  }
+
+  @Test
   void theDeltasOfATransferAreKeptUntilItsLastOne() {
     List<OverlayMessage.Changes> transfer = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
