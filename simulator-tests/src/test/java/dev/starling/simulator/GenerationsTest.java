@@ -14,6 +14,7 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Replica;
 import dev.starling.testkit.scenario.Orchestrator;
 import dev.starling.testkit.world.Shutdown;
 import dev.starling.testkit.world.SimulatedProcess;
@@ -162,16 +163,24 @@ class GenerationsTest {
     String host = "clone" + sessions;
     String original = any();
     swarm.world.startClone(host, original);
-    count(host);
+    SimulatedProcess clone = swarm.world.requireProcess(host);
+    Replica writer = Replica.of(clone.node(), clone.core().incarnation());
+    swarm.count(host, "c0", 1_000);
+    DataWorld.Outcome outcome = new DataWorld.Outcome();
+    swarm.input(
+        host, (core, now) -> core.overlay().awaitAck(now, Ack.ONE, DataWorld.PATIENCE, outcome));
     count(original);
     swarm.introduce(host);
-    awaitAck(host, Ack.ONE);
-    SimulatedProcess clone = swarm.world.requireProcess(host);
     swarm.await("the refusal of the clone", () -> clone.core().sessions().isRefusedTwin());
     assertFalse(orchestrator.isReady(host));
     swarm.world.kill(host);
     crashed++;
     swarm.awaitMesh();
+    swarm.world.advance(Duration.ofSeconds(1));
+    swarm.awaitEqual();
+    // Without an acknowledgement, the addition may have ended with the clone.
+    boolean arrived = outcome.acknowledged || swarm.store(original).vector().get(writer) > 0;
+    counts[0] += arrived ? 1_000 : 0;
   }
 
   /** An instance counts on behind a partition while the others consider it down. */
