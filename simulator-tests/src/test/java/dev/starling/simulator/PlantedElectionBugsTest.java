@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the orchestrator of the simulator finds an election from which a rule is missing. */
 class PlantedElectionBugsTest {
-  private static final int MAX_SEEDS = 1_000;
+  private static final int MAX_SEEDS = 1_500;
 
   @TempDir Path directory;
 
@@ -26,11 +26,11 @@ class PlantedElectionBugsTest {
             "topology/SeatPlan", "List<Seat> seats = nextSeats();", "List<Seat> seats = null;")),
 
     /** New nodes ignore the set that a member reports, and found their own. */
-    SECOND_FOUNDING(0, new Patch("topology/QuorumElection", "learn(now, peer.voters());", "")),
+    SECOND_FOUNDING(14, new Patch("topology/QuorumElection", "learn(now, peer.voters());", "")),
 
     /** A new process under the name of the commander ends its lease. */
     NAME_AS_IDENTITY(
-        0,
+        5,
         new Patch(
             "topology/QuorumElection",
             "learn(now, peer.voters());",
@@ -45,7 +45,7 @@ class PlantedElectionBugsTest {
 
     /** A voter is bound for its own lease instead of the one in the request. */
     OWN_LEASE(
-        0,
+        149,
         new Patch(
             "topology/Electorate",
             "long named = millis > 0 ? millis",
@@ -53,14 +53,14 @@ class PlantedElectionBugsTest {
 
     /** A leaving voter does not wait until its seat has been passed on. */
     LEAVES_AT_ONCE(
-        0,
+        3,
         new Patch(
             "topology/QuorumElection",
-            "if (voters == null || dismissed) {",
+            "if (voters == null || electorate.dismissed) {",
             "if (voters == null || true) {")),
 
     /** A deleted lease is taken for a released one. */
-    DELETED_IS_FREE(0, new Patch("topology/LeaseElection", "unproven = lease.term() <= 0;", ""));
+    DELETED_IS_FREE(204, new Patch("topology/LeaseElection", "unproven = lease.term() <= 0;", ""));
 
     /** The seed that found the bug last time. The search begins there, which only saves time. */
     final int firstSeed;

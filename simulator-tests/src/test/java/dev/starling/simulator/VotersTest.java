@@ -173,6 +173,20 @@ class VotersTest {
   }
 
   @Test
+  void votersThatLeaveDuringAStallWaitUntilTheyCanHandOver() {
+    Service service = service(true).start("a", "b", "c", "d", "e", "f");
+    service.cut(List.of("a"), List.of("b", "c"));
+    service.cut(List.of("b"), List.of("c"));
+    service
+        .await(8)
+        .world
+        .eventQueue()
+        .after(3_000_000_000L, () -> List.of("b", "c").forEach(it -> service.world.heal("a", it)));
+    assertEquals(List.of(), service.stop("a", "b", "c"));
+    assertEquals(List.of("d", "e", "f"), service.seats("d"));
+  }
+
+  @Test
   void swarmsWithDifferentNamesStayApartAndSayWhy() {
     Service service = new Service(7, Quorum.majorityOf(3), false);
     service.world.setSwarmName("prod");

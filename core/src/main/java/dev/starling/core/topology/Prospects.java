@@ -5,6 +5,7 @@ import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -82,9 +83,9 @@ final class Prospects {
     return 1 + count(electorate::isSeated) >= voters.majority();
   }
 
-  /** Returns whether a member is not known to leave or to have ended. */
-  boolean knowsOneThatStays() {
-    return peers.all().stream().anyMatch(peer -> !peer.isLeaving());
+  /** Returns whether one of these members could take a seat, and is not known to leave. */
+  boolean knowsOneThatStays(Collection<PeerState> members) {
+    return members.stream().anyMatch(peer -> !peer.isLeaving() && electorate.isVoter(peer));
   }
 
   private long count(Predicate<PeerState> condition) {

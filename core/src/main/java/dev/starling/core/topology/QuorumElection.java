@@ -42,7 +42,7 @@ final class QuorumElection implements Election {
   private static final int ABANDONED_LEASES = 3;
 
   /** A request that only a {@linkplain VoteRule#isTemporary temporary} rule forbids. */
-  private record Deferred(PeerState candidate, VoteMessage.Request request) {}
+  private record Deferred(PeerState candidate, VoteMessage.Request request, long sinceNanos) {}
 
   private final Electorate electorate;
   private final PeerStates peers;
@@ -142,6 +142,9 @@ final class QuorumElection implements Election {
       VoteRule rule =
           request.won() ? handleRenewal(now, peer, request) : handleRequest(now, peer, request);
       if (rule != null) {
+        if (rule.isTemporary()) {
+          defer(now, peer, request);
+        }
         effects.send(
             peer.node,
             new VoteMessage.Denied(request.term(), request.number(), voter.highestTerm(), rule));
@@ -189,9 +192,6 @@ final class QuorumElection implements Election {
       deferred = null;
       release(now);
       vote(now, candidate, request);
-    } else if (rule.isTemporary()
-        && (deferred == null || deferred.request().term() <= request.term())) {
-      deferred = new Deferred(candidate, request);
     }
     return rule;
   }
@@ -212,7 +212,6 @@ final class QuorumElection implements Election {
     long leaseNanos = Electorate.withMargin(electorate.leaseNanos(request.leaseMillis()));
     state = new Follower(new Commander(peer.incarnation(), token), now.nanos() + leaseNanos);
     peer.lapsed = false;
-    deferred = null;
     vacancy.resetBackOff();
     vacancy.close();
 
@@ -431,12 +430,23 @@ final class QuorumElection implements Election {
     return view(now);
   }
 
+  /** The request of a successor can overtake the release, and even a renewal, of the last term. */
+  private void defer(Now now, PeerState candidate, VoteMessage.Request request) {
+    if (deferred == null || deferred.request().term() <= request.term()) {
+      deferred = new Deferred(candidate, request, now.nanos());
+    }
+  }
+
   private void answerDeferred(Now now) {
     Deferred waiting = deferred;
-    deferred = null;
-    if (waiting != null
-        && waiting.candidate().connected
-        && waiting.candidate().releasedTerm < waiting.request().term()) {
+    if (waiting == null) {
+      return;
+    }
+    if (now.nanos() - waiting.sinceNanos() > candidacyNanos
+        || !waiting.candidate().connected
+        || waiting.candidate().releasedTerm >= waiting.request().term()) {
+      deferred = null;
+    } else {
       handleRequest(now, waiting.candidate(), waiting.request());
     }
   }
@@ -534,14 +544,16 @@ final class QuorumElection implements Election {
           : null;
     }
     boolean possible = followed || state instanceof Leader || prospects.reachesMajority(voters);
-    if (!possible && (electorate.durable || !prospects.knowsOneThatStays())) {
+    // The majority may be back in a moment, and even a node with a disk may never return.
+    boolean worthWaiting = possible || prospects.knowsOneThatStays(peers.live());
+    if (!worthWaiting && (electorate.durable || !prospects.knowsOneThatStays(peers.all()))) {
       return null;
     }
     return new Unfinished(
         "its seat as a voter, because "
             + (possible ? "no commander has passed it on" : "no majority can be reached")
             + "; \"starling voters\" shows whether the others have a majority",
-        possible);
+        worthWaiting);
   }
 
   private LeaderView view(Now now) {

@@ -138,6 +138,9 @@ public final class SwarmNode implements Swarm {
   private void handOverAtShutdown() {
     // Logging has a hook of its own, which may have closed its handlers by now.
     departure.handOver(() -> {}).missed().forEach(what -> System.err.println(MISSED + what));
+    if (parts.disk != null) {
+      parts.disk.drain();
+    }
   }
 
   private void changeHook(Consumer<Thread> change) {

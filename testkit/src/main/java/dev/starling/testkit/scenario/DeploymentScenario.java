@@ -399,7 +399,7 @@ public final class DeploymentScenario {
 
   /** Processes that start from now on have another lease. */
   private void changeLease() {
-    world.setLease(Duration.ofSeconds(List.of(1, 2, 5).get(random.nextInt(3))));
+    world.setLease(Duration.ofSeconds(List.of(2, 5, 8).get(random.nextInt(3))));
   }
 
   private void setCutOffFromLeases(List<String> hosts, boolean cutOff) {
@@ -416,6 +416,9 @@ public final class DeploymentScenario {
   private List<String> startInstances(int number) {
     List<String> started = new ArrayList<>();
     for (int i = 0; i < number; i++) {
+      if (random.nextInt(3) == 0) {
+        changeLease();
+      }
       started.add(orchestrator.start());
       world.advance(millis(random.nextBoolean() ? 10 : 1_000));
     }
