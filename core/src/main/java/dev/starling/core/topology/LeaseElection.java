@@ -172,8 +172,6 @@ final class LeaseElection implements Election {
         held = null;
       } else if (electorate.hasResigned() || order.yieldsToPromoted(peer -> true)) {
         held = null;
-        vacancy.open(now);
-        vacancy.yielded(now);
       }
     }
     StoredLease lease = seen;

@@ -518,7 +518,6 @@ final class QuorumElection implements Election {
             : order.yieldsToPromoted(command::isPrepared);
     if (yields) {
       release(now);
-      vacancy.yielded(now);
     }
   }
 

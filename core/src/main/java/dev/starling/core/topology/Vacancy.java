@@ -105,11 +105,6 @@ final class Vacancy {
     failures = 0;
   }
 
-  /** This node has stopped commanding for a successor, which needs time to win. */
-  void yielded(Now now) {
-    nextCandidacyNanos = now.nanos() + 2 * candidacyNanos;
-  }
-
   /** Returns the nanoseconds until the next wait ends; {@link Long#MAX_VALUE} if there is none. */
   long untilNextNanos(Now now) {
     long until = open ? untilNanos(now, nextCandidacyNanos) : Long.MAX_VALUE;

@@ -43,6 +43,7 @@ public final class DeploymentScenario {
   private final Orchestrator orchestrator;
   private final @Nullable LeaseServer leases;
   private final boolean disks;
+  private final boolean listsOnlyReady;
   private int voters;
   private Duration longestHandover = Duration.ZERO;
   private int resets;
@@ -66,8 +67,9 @@ public final class DeploymentScenario {
                 List.of(checker::observe)));
     leases = stored ? new LeaseServer(world, seed) : null;
     world.setLeases(leases);
-    orchestrator =
-        new Orchestrator(world, random.split(), random.nextInt(3) == 0, checker::tasksEnded);
+    SplittableRandom names = random.split();
+    listsOnlyReady = random.nextInt(3) == 0;
+    orchestrator = new Orchestrator(world, names, listsOnlyReady, checker::tasksEnded);
     changeLease();
   }
 
@@ -202,6 +204,9 @@ public final class DeploymentScenario {
     setCutOffFromLeases(zone, random.nextBoolean());
     world.advance(millis(random.nextBoolean() ? 300 : 8_000));
     boolean twins = random.nextBoolean();
+    // Instances without a majority are not listed, and are still connected to the earlier holders
+    // of these names. The replacements would be a partition that contains only new nodes.
+    world.setJoinOnly(twins && listsOnlyReady && !tolerable && leases == null);
     for (String host : zone) {
       if (twins) {
         orchestrator.startAs(world.nodeOn(host));
@@ -209,6 +214,7 @@ public final class DeploymentScenario {
         orchestrator.start();
       }
     }
+    world.setJoinOnly(false);
     world.advance(Duration.ofSeconds(20).plus(millis(30_000)));
     if (twins || random.nextBoolean()) {
       orchestrator.destroyAbandoned();
@@ -275,6 +281,7 @@ public final class DeploymentScenario {
       running.forEach(other -> world.heal(victim, other));
     }
     orchestrator.await(shutdowns);
+    world.advance(Duration.ofSeconds(1));
     resetIfNeeded();
   }
 
@@ -338,7 +345,7 @@ public final class DeploymentScenario {
 
   private boolean reportsLostMajority(String host) {
     return world.requireProcess(host).core().problems().all().stream()
-        .anyMatch(problem -> problem.text().contains("voters reset"));
+        .anyMatch(problem -> problem.text().matches(".*(voters reset|join-only).*"));
   }
 
   private void admin(String host, BiConsumer<VoterAdmin, Now> request) {
