@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * the program has added to a record survive if an older version replaces it.
  *
  * <p>Writes become visible, complete and fail as those of {@link Overlay}. They throw a {@link
- * dev.starling.core.api.ValueException} if a key or a value cannot be converted, or the value could
- * not be read back. Reads never wait. Listeners run as described in {@link Swarm}.
+ * dev.starling.core.api.ValueException} if a key or a value cannot be converted. A value that could
+ * not be read back is refused in the same way, or reported as a problem if a class declares the
+ * values. Reads never wait. Listeners run as described in {@link Swarm}.
  *
  * <p>Another program may write an entry that does not fit the types. {@link #get} then throws for
  * that key, and {@link #size} counts it; listings and listeners leave it out. It is logged, and

@@ -194,8 +194,9 @@ abstract class SharedDataContract {
 
     assertEquals(Optional.of(prices), typed.get("k"));
     assertEquals(Optional.of(List.of("a", 1)), untyped.get("k"));
-    String cure = assertThrows(ValueException.class, () -> untyped.put("k", prices)).getMessage();
-    assertTrue(cure.contains("TypeRef"), cure);
+    untyped.put("k", prices);
+    assertEquals(1, untyped.size());
+    until("the cure is reported", () -> problems(node).toString().contains("TypeRef"));
     assertThrows(ValueException.class, () -> typed.put("k", null));
   }
 
