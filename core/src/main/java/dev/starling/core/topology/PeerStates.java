@@ -124,9 +124,10 @@ final class PeerStates {
    */
   boolean isEnded(Commander commander) {
     PeerState heard = states.get(commander.node());
-    return heard != null && heard.incarnation() == commander.incarnation()
-        ? heard.hasReleased(commander)
-        : commander.incarnation() <= endedIncarnation(commander.node());
+    if (heard != null && heard.incarnation() == commander.incarnation()) {
+      return heard.hasReleased(commander);
+    }
+    return commander.incarnation() <= endedIncarnation(commander.node());
   }
 
   /** Returns the last incarnation of a node that has ended; {@link Long#MIN_VALUE} if none has. */
