@@ -25,6 +25,9 @@ final class Synchronizer {
   /** Time before this node asks for changes that it lacks. Usually they arrive earlier. */
   private static final long ASK_AFTER_NANOS = 50_000_000;
 
+  /** So many changes are sent as deltas, however small the store is. */
+  private static final int FEW_CHANGES = 1_024;
+
   private final OverlayReplica replica;
   private final TacticalOverlay.Effects effects;
   private final DeltaSender deltas;
@@ -384,6 +387,7 @@ final class Synchronizer {
       adopt(now, heardBefore, theirs);
     }
     VersionVector expected = peer.expectedVector;
+    boolean isFirst = !peer.known;
     boolean wasReceiving = peer.known && !peer.waits;
     peer.expectedVector = expected.join(peer.theirVector);
     peer.known = true;
@@ -394,13 +398,25 @@ final class Synchronizer {
       divergences++;
       effects.send(peer.node, new OverlayMessage.Offer());
     }
-    if (!peer.expectedVector.covers(ours)) {
+    if (isFirst && isStoreSmallerThanChanges(peer.expectedVector)) {
+      peer.waits = true;
+      effects.send(peer.node, new OverlayMessage.Offer());
+    } else if (!peer.expectedVector.covers(ours)) {
       peer.wantsAll |= !wasReceiving || isStalled(peer, expected);
       deltas.sendTo(now, peer);
     }
     if (mayWrite && !ours.covers(peer.theirVector) && asking.add(peer)) {
       peer.askNanos = now.nanos() + ASK_AFTER_NANOS;
     }
+  }
+
+  /**
+   * Returns whether most changes that a member lacks were replaced, so that it should skip them.
+   */
+  private boolean isStoreSmallerThanChanges(VersionVector theirs) {
+    long[] lacking = {0};
+    replica.vector().forEachNewerThan(theirs, (writer, known, upTo) -> lacking[0] += upTo - known);
+    return lacking[0] > FEW_CHANGES + 2L * replica.store().size();
   }
 
   /**

@@ -141,4 +141,18 @@ class SnapshotTransferTest {
     bench.setUnreadable("a", "b", false);
     assertTrue(bench.converges(Duration.ofSeconds(15)), "the state arrives once it can be decoded");
   }
+
+  @Test
+  void aNewMemberGetsTheStoreInsteadOfALongHistory() {
+    OverlayBench history = new OverlayBench(1, 65_536);
+    history.start("a");
+    for (int i = 0; i < 2_000; i++) {
+      history.put("a", "id" + i % 10, "v" + i);
+    }
+    history.start("b");
+    history.connect("a", "b");
+    assertTrue(history.converges(Duration.ofSeconds(1)));
+    assertEquals(0, history.countSent(OverlayMessage.Changes.class));
+    assertEquals(10, history.events.get("b").size());
+  }
 }
