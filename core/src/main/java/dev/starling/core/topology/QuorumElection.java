@@ -221,8 +221,8 @@ final class QuorumElection implements Election {
     report.handleCommander(
         !electorate.selfVotes()
             || request.verdict() == VoteMessage.Verdict.COUNTED
-            // A commander of the first release has no verdicts.
-            || (request.leaseMillis() == 0 && rule == null));
+            // A commander of the first release has no verdicts, and takes no new term for a member.
+            || (request.leaseMillis() == 0 && (rule == null || rule == VoteRule.LATER_TERM)));
     if (rule == null) {
       vote(now, peer, request);
     }
