@@ -4,7 +4,8 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class TaskPool implements Executor {
   private final ThreadPoolExecutor threads;
   private final Executor spare;
+
+  /** One for each further thread that may run tasks. */
+  private final Semaphore permits;
+
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /** Whether a thread was woken that has not looked for tasks yet. */
@@ -30,26 +35,11 @@ final class TaskPool implements Executor {
    */
   TaskPool(int maxThreads, ThreadFactory factory, Executor spare) {
     this.spare = spare;
-    HandOff handOff = new HandOff();
+    this.permits = new Semaphore(maxThreads);
+    // Not a LinkedTransferQueue: on JDK 17, a thread that waits for one can spin for ever.
     this.threads =
         new ThreadPoolExecutor(
-            0, maxThreads, 60, TimeUnit.SECONDS, handOff, factory, handOff::keep);
-  }
-
-  /** Accepts a task only for an idle thread, so that the pool grows before anything waits. */
-  private static final class HandOff extends LinkedTransferQueue<Runnable> {
-    @Override
-    public boolean offer(Runnable task) {
-      return tryTransfer(task);
-    }
-
-    /** Keeps a task for the next thread that becomes idle, since the pool is at its limit. */
-    void keep(Runnable task, ThreadPoolExecutor pool) {
-      put(task);
-      if (pool.getPoolSize() == 0) {
-        pool.execute(() -> {}); // All threads have ended meanwhile.
-      }
-    }
+            0, Integer.MAX_VALUE, 60, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
   }
 
   @Override
@@ -80,19 +70,39 @@ final class TaskPool implements Executor {
   }
 
   private void wakeIfNeeded() {
-    if (waiting.isEmpty() || !woken.compareAndSet(false, true)) {
-      return;
+    while (!waiting.isEmpty()
+        && permits.availablePermits() > 0
+        && woken.compareAndSet(false, true)) {
+      if (permits.tryAcquire()) {
+        wake();
+        return;
+      }
+      // A thread that has returned its permit meanwhile has found this flag set, so look again.
+      woken.set(false);
     }
+  }
+
+  private void wake() {
     try {
       threads.execute(this::runWaiting);
     } catch (OutOfMemoryError e) {
       woken.set(false);
-      spare.execute(this::runWaiting);
+      permits.release();
+      spare.execute(this::runAll);
     }
   }
 
   private void runWaiting() {
     woken.set(false);
+    try {
+      runAll();
+    } finally {
+      permits.release();
+      wakeIfNeeded();
+    }
+  }
+
+  private void runAll() {
     for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
       // This task may block, or throw.
       wakeIfNeeded();
