@@ -23,6 +23,7 @@
     <module>jgroups</module>
     <module>scalecube</module>
     <module>hazelcast</module>
+    <module>leader</module>
   </modules>
 
   <properties>
