@@ -76,7 +76,11 @@ final class DataRules {
           backedUp = agreed;
           keepOnly(new Safe());
         }
-        case "restored" -> safe.plus(backedUp);
+        case "restored" -> {
+          safe.plus(backedUp);
+          // Restored sessions begin their life again.
+          sessionAckedAt.replaceAll((key, at) -> event.micros());
+        }
         default -> {}
       }
     }

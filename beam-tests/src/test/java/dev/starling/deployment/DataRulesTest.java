@@ -83,6 +83,13 @@ class DataRulesTest {
   }
 
   @Test
+  void letsRestoredSessionsLiveAgain() {
+    String restored = "3 - agreed 3 1 0 0\n4 - all-lost\n50 - restored";
+    assertAccepts(restored, "51 - agreed 51 1 0 0");
+    assertFinds("not expired: 0", with(restored, "98 - agreed 98 1 0 0"));
+  }
+
+  @Test
   void refusesRunWithoutAnyAcknowledgement() {
     assertFinds("no write was acknowledged", with().replace("acked", "unknown"));
   }
