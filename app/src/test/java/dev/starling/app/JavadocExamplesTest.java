@@ -36,6 +36,7 @@ class JavadocExamplesTest {
       import dev.starling.discovery.tailscale.*;
       import dev.starling.journal.*;
       import dev.starling.swarm.*;
+      import dev.starling.swarm.jackson.*;
       import dev.starling.testkit.*;
       import java.nio.file.Path;
       import java.time.*;
@@ -49,6 +50,12 @@ class JavadocExamplesTest {
         }
 
         record MyApp(Swarm swarm) {}
+        record Price(String currency, long cents) {}
+        SwarmEvent.MessageReceived message;
+        static class Customer {}
+        tools.jackson.databind.ObjectMapper mapper;
+        SharedMap<String, Price> prices;
+        abstract void show(Object page);
 
         Swarm swarm;
         Path directory;

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.DownReason;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.StoredLease;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -120,6 +122,13 @@ class HandoverTest {
     Swarm parent =
         start("parent", it -> it.quorum(Quorum.majorityOf(2)).lease(Duration.ofSeconds(2)));
     BlockingQueue<Token> terms = terms(parent);
+    CompletableFuture<DownReason> down = new CompletableFuture<>();
+    parent.subscribe(
+        event -> {
+          if (event instanceof SwarmEvent.NodeDown gone) {
+            down.complete(gone.reason());
+          }
+        });
     Process child =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -142,6 +151,7 @@ class HandoverTest {
       while (own.compareTo(last) < 0) {
         own = next(terms);
       }
+      assertEquals(DownReason.LEFT, down.get(SOON.toSeconds(), TimeUnit.SECONDS));
       assertEquals(List.of(), parent.topology().voters().missing());
       assertEquals(1, parent.topology().voters().seats().size());
       assertEquals(1, parent.counter("goodbyes").value());

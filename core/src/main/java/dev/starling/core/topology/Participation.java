@@ -36,7 +36,10 @@ public final class Participation {
     difference = null;
     for (PeerState peer : electorate.peers.all()) {
       Profile theirs = peer.state.profile();
+      // The setting of an observer, such as the node of "starling doctor", changes no election.
       if (peer.connected
+          && electorate.selfVotes()
+          && electorate.isVoter(peer)
           && theirs != null
           && (theirs.mode() != own.mode() || theirs.number() != own.number())) {
         difference =

@@ -141,8 +141,8 @@ final class QuorumReport {
           + " for good, run \"starling voters reset\" on one node";
     }
     if (electorate.options.joinOnly() && !hasKnownCommander && isFounding(seats)) {
-      return "this node has found no swarm, and may not found one (join-only); check discovery,"
-          + " or start the first nodes without that option";
+      return "this node has found no swarm, and may not found one (join-only); check discovery"
+          + " and the swarm name. Only the first nodes of a new swarm start without that option";
     }
     if (present < quorum.size()) {
       return count + "; start more nodes, or check that discovery finds them";

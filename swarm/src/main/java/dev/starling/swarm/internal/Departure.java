@@ -19,6 +19,8 @@ final class Departure {
   /** Time for the event loop to report the result, even after the deadline. */
   private static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
   private final CoreLoop loop;
   private final CommanderWatch tasks;
   private final long timeoutNanos;
@@ -67,6 +69,16 @@ final class Departure {
   /** Waits until the other nodes have read that this one has left. Others find it down. */
   void awaitFarewell() {
     await(loop.when(core -> !core.sessions().awaitsFarewell()), LAST_STEP_NANOS);
+  }
+
+  /**
+   * Gives the members a moment to read that this node has finished. The JVM ends next, perhaps
+   * before that is sent, and they would take it for a crash.
+   */
+  void linger() {
+    if (!loop.nodes().isEmpty()) {
+      await(left, LINGER_NANOS);
+    }
   }
 
   /** The node has ended. */

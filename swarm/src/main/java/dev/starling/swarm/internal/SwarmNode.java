@@ -141,6 +141,7 @@ public final class SwarmNode implements Swarm {
     if (parts.disk != null) {
       parts.disk.drain();
     }
+    departure.linger();
   }
 
   private void changeHook(Consumer<Thread> change) {
