@@ -108,7 +108,9 @@ public final class Lifecycle {
         String node = session.node();
         Stage stage = own.stageOf(node);
         boolean has = overlay.hasDataOf(node);
-        boolean source = has && stage != null && stage != Stage.JOINING;
+        session.metJoining |= stage == Stage.JOINING;
+        // What counts is the data that the member had when it connected, and so its stage then.
+        boolean source = has && stage != null && !session.metJoining;
         anyMember = true;
         hasAll &= has;
         hasSource |= source;

@@ -41,6 +41,9 @@ final class Sessions {
     boolean takesComms;
     boolean sharesTopology;
 
+    /** Whether the peer did not have the data of the swarm itself when it connected. */
+    boolean metJoining;
+
     Session(ConnectedPeer peer, Set<Right> rights, long joinNanos, long handshakeStartNanos) {
       this.peer = peer;
       this.rights = rights;

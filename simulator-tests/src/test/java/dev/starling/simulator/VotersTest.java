@@ -6,12 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.Profile;
+import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.LeaseServer;
+import dev.starling.testkit.world.SimulatedProcess;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** How the voters change, and what an operator sees and does. */
@@ -184,6 +191,55 @@ class VotersTest {
         .after(3_000_000_000L, () -> List.of("b", "c").forEach(it -> service.world.heal("a", it)));
     assertEquals(List.of(), service.stop("a", "b", "c"));
     assertEquals(List.of("d", "e", "f"), service.seats("d"));
+  }
+
+  @Test
+  void votersThatLeaveWaitForSparesThatAreLate() {
+    Service service = service(true);
+    service.world.setLease(Duration.ofSeconds(2));
+    List<String> green = List.of("d", "e", "f");
+    service.start("a", "b", "c").start("d", "e", "f");
+    green.forEach(service.world::stop);
+    service
+        .await(3)
+        .world
+        .eventQueue()
+        .after(4_000_000_000L, () -> green.forEach(service.world::resume));
+    assertEquals(List.of(), service.stop("a", "b", "c"));
+    assertEquals(green, service.seats("d"));
+  }
+
+  /** The second new node has everything that the first had when they met, which was nothing. */
+  @Test
+  void aNodeIsNotReadyThroughAMemberThatJoinedWithIt() {
+    Service service = service(false).start("a", "b");
+    service.on(
+        "a", (core, now) -> core.overlay().put(now, OverlayKind.ENTITY, "k", Value.map(Map.of())));
+    service.cut(List.of("a", "b"), List.of("x", "y"));
+    service.world.add("x", "y");
+    service.world.start("x", "y");
+    assertTrue(
+        service.world.advanceUntil(
+            () -> service.world.health("y", "x").isPresent(), Duration.ofSeconds(1)));
+    service.world.heal("a", "x");
+    service
+        .world
+        .requireProcess("x")
+        .input(CoreInput.TIMER, (core, now) -> core.connector().handleRequested(now, "a"));
+    for (int step = 0; step < 1_000; step++) {
+      service.world.advance(Duration.ofMillis(1));
+      SimulatedProcess y = service.world.requireProcess("y");
+      assertTrue(y.core().lifecycle().readiness(y.now()).toString().contains("shared data"));
+    }
+    assertEquals(
+        Profile.Stage.SERVING,
+        service
+            .world
+            .requireProcess("y")
+            .core()
+            .topology()
+            .participation(service.world.requireProcess("y").now())
+            .stageOf("x"));
   }
 
   @Test

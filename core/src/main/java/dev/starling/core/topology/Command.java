@@ -116,8 +116,12 @@ final class Command {
 
   /** Returns whether it has replaced the set. */
   private boolean changeVoters(Now now, VoterSet voters) {
-    SeatPlan plan = new SeatPlan(voters, self(), others(now));
-    anyoneStays = plan.doesAnyoneStay();
+    // A member that is late with its vote still stays. Without it, the seats would leave for good.
+    anyoneStays =
+        !electorate.isLeaving()
+            || electorate.peers.live().stream()
+                .anyMatch(p -> electorate.stays(p) && electorate.electsAlike(p));
+    SeatPlan plan = new SeatPlan(voters, self(), others(now), anyoneStays);
     VoterSet next = plan.next(wanted == 0 ? voters.wanted() : wanted);
     if (next != null && next.isDissolved() && !electorate.hasResigned()) {
       next = null;

@@ -212,6 +212,11 @@ final class Electorate {
     return role(peer) != Role.OBSERVER;
   }
 
+  /** Returns whether a member could command, and is not known to leave. */
+  boolean stays(PeerState peer) {
+    return isVoter(peer) && !peer.isLeaving();
+  }
+
   boolean isEligible(PeerState peer) {
     return peer.isSettled() && isVoter(peer);
   }

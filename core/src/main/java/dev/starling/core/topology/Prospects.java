@@ -5,7 +5,6 @@ import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -81,11 +80,6 @@ final class Prospects {
   /** Returns whether this node, which has a seat, can reach a majority of its set. */
   boolean reachesMajority(VoterSet voters) {
     return 1 + count(electorate::isSeated) >= voters.majority();
-  }
-
-  /** Returns whether one of these members could take a seat, and is not known to leave. */
-  boolean knowsOneThatStays(Collection<PeerState> members) {
-    return members.stream().anyMatch(peer -> !peer.isLeaving() && electorate.isVoter(peer));
   }
 
   private long count(Predicate<PeerState> condition) {

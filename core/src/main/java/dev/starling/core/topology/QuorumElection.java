@@ -544,8 +544,9 @@ final class QuorumElection implements Election {
     }
     boolean possible = followed || state instanceof Leader || prospects.reachesMajority(voters);
     // The majority may be back in a moment, and even a node with a disk may never return.
-    boolean worthWaiting = possible || prospects.knowsOneThatStays(peers.live());
-    if (!worthWaiting && (electorate.durable || !prospects.knowsOneThatStays(peers.all()))) {
+    boolean worthWaiting = possible || peers.live().stream().anyMatch(electorate::stays);
+    if (!worthWaiting
+        && (electorate.durable || peers.all().stream().noneMatch(electorate::stays))) {
       return null;
     }
     return new Unfinished(

@@ -33,6 +33,7 @@ final class SeatPlan {
   private final VoterSet voters;
   private final Member self;
   private final List<Member> members;
+  private final boolean anyoneStays;
   private final List<Member> seated = new ArrayList<>();
   private final List<Seat> absent = new ArrayList<>();
 
@@ -40,8 +41,10 @@ final class SeatPlan {
    * Looks at the present state.
    *
    * @param others the other members, those that should command first at the front
+   * @param anyoneStays whether a node stays that has a seat or could get one, now or soon
    */
-  SeatPlan(VoterSet voters, Member self, List<Member> others) {
+  SeatPlan(VoterSet voters, Member self, List<Member> others, boolean anyoneStays) {
+    this.anyoneStays = anyoneStays;
     this.voters = voters;
     this.self = self;
     this.members = Stream.concat(Stream.of(self), others.stream()).toList();
@@ -52,11 +55,6 @@ final class SeatPlan {
       }
     }
     voters.seats().stream().filter(seat -> !found.contains(seat.voter())).forEach(absent::add);
-  }
-
-  /** Returns whether a member stays that has a seat or could get one. */
-  boolean doesAnyoneStay() {
-    return members.stream().anyMatch(Member::stays);
   }
 
   /**
@@ -112,7 +110,7 @@ final class SeatPlan {
       return without(last.seat());
     }
     // Otherwise members without a seat, such as observers, would remember the set for ever.
-    boolean isLast = size == 1 && self.profile().isLeaving() && !doesAnyoneStay();
+    boolean isLast = size == 1 && self.profile().isLeaving() && !anyoneStays;
     return isLast && !self.profile().durable() ? List.of() : null;
   }
 
@@ -121,7 +119,7 @@ final class SeatPlan {
    * a data directory may return, so it keeps its seat unless the others need it for a majority.
    */
   private boolean mustShrink(int stayingSeats) {
-    boolean majorityLeaves = stayingSeats < voters.majority() && doesAnyoneStay();
+    boolean majorityLeaves = stayingSeats < voters.majority() && anyoneStays;
     return seated.stream()
         .map(Member::profile)
         .anyMatch(profile -> profile.isLeaving() && (!profile.durable() || majorityLeaves));
