@@ -29,6 +29,13 @@ import org.jspecify.annotations.Nullable;
  * {@link #isHandoverOver} or at its deadline, {@link #finish}. Each step may be repeated.
  */
 public final class Lifecycle {
+  /**
+   * With this many peers, their data is not compared after each input. Inputs are frequent then.
+   */
+  private static final int MANY_PEERS = 16;
+
+  private static final long LOOK_NANOS_PER_PEER = 2_000_000;
+
   private final Sessions sessions;
   private final SessionManager manager;
   private final Connector connector;
@@ -50,6 +57,7 @@ public final class Lifecycle {
   /** This node's part in the elections once it leaves; null before. */
   private @Nullable Participation leaving;
 
+  private @Nullable Long lookedNanos;
   private long votersVersion;
   private @Nullable String reportedProblem;
   private @Nullable String reportedDifference;
@@ -73,7 +81,12 @@ public final class Lifecycle {
 
   /** Called after each input. */
   void update(Now now) {
-    if (!joined) {
+    int peers = sessions.all().size();
+    if (!joined
+        && (peers < MANY_PEERS
+            || lookedNanos == null
+            || now.nanos() - lookedNanos >= peers * LOOK_NANOS_PER_PEER)) {
+      lookedNanos = now.nanos();
       updateData(now);
     }
     if (topology.voters().version() != votersVersion) {
@@ -108,9 +121,7 @@ public final class Lifecycle {
         String node = session.node();
         Stage stage = own.stageOf(node);
         boolean has = overlay.hasDataOf(node);
-        session.metJoining |= stage == Stage.JOINING;
-        // What counts is the data that the member had when it connected, and so its stage then.
-        boolean source = has && stage != null && !session.metJoining;
+        boolean source = has && own.wasServing(node);
         anyMember = true;
         hasAll &= has;
         hasSource |= source;

@@ -41,9 +41,6 @@ final class Sessions {
     boolean takesComms;
     boolean sharesTopology;
 
-    /** Whether the peer did not have the data of the swarm itself when it connected. */
-    boolean metJoining;
-
     Session(ConnectedPeer peer, Set<Right> rights, long joinNanos, long handshakeStartNanos) {
       this.peer = peer;
       this.rights = rights;

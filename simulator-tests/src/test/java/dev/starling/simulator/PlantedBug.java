@@ -29,7 +29,10 @@ enum PlantedBug implements LongFunction<@Nullable String> {
               .filter(earlier -> earlier.node().equals(self.node()))
               .forEach(this::rename);
           """),
-      new Patch("overlay/Synchronizer", "known > replica.vector().get(replica.self())", "false")),
+      new Patch(
+          "overlay/Synchronizer",
+          "theirs.get(replica.self()) > ours.get(replica.self())",
+          "false")),
 
   /** Removals by other nodes advance the version vector, but remove nothing. */
   DROPPED_REMOVAL(

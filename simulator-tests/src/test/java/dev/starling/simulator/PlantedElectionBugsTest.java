@@ -60,7 +60,7 @@ class PlantedElectionBugsTest {
             "if (voters == null || true) {")),
 
     /** A deleted lease is taken for a released one. */
-    DELETED_IS_FREE(204, new Patch("topology/LeaseElection", "unproven = lease.term() <= 0;", ""));
+    DELETED_IS_FREE(293, new Patch("topology/LeaseElection", "unproven = lease.term() <= 0;", ""));
 
     /** The seed that found the bug last time. The search begins there, which only saves time. */
     final int firstSeed;

@@ -81,6 +81,12 @@ public final class Participation {
     return peer == null || !peer.connected ? null : peer.stage();
   }
 
+  /** Returns whether a connected member had the data of the swarm when it connected. */
+  public boolean wasServing(String node) {
+    PeerState peer = electorate.peers.get(node);
+    return peer != null && peer.connected && peer.metServing;
+  }
+
   /** Returns whether a member has been running for longer than this node. */
   public boolean isElder(String node) {
     PeerState peer = electorate.peers.get(node);

@@ -26,6 +26,9 @@ final class PeerState {
   /** Whether it has been running for longer than this node. */
   boolean elder;
 
+  /** Whether it had the data of the swarm when its present connection began. */
+  boolean metServing;
+
   /** Whether it commanded, and has let its lease end without a word. */
   boolean lapsed;
 

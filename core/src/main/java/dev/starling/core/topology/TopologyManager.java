@@ -401,6 +401,9 @@ public final class TopologyManager implements Timed {
     PeerState before = peers.get(from);
     boolean reconnected = before == null || !before.connected;
     PeerState peer = peers.update(from, state);
+    if (reconnected) {
+      peer.metServing = !peer.isJoining();
+    }
     if (!peer.equals(before)) {
       peer.elder = state.ageMillis() > run.joinOrder.ageMillis(now);
     }

@@ -4,6 +4,7 @@ import dev.starling.swarm.Handover;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -54,16 +55,35 @@ final class Departure {
       missed.add("writes that the disk has not stored");
     }
     loop.input((core, now) -> core.lifecycle().handleLastWrite(now));
-    await(loop.when(core -> core.lifecycle().isHandoverOver()), leftNanos(startNanos));
-
-    CompletableFuture<List<String>> rest = new CompletableFuture<>();
-    loop.input((core, now) -> rest.complete(core.lifecycle().finish(now)));
-    await(rest, Math.max(leftNanos(startNanos), LAST_STEP_NANOS));
+    List<String> rest = finish(startNanos);
     if (left.isDone()) {
       return Handover.COMPLETE; // Another thread has closed the node, and reports the result.
     }
-    missed.addAll(rest.getNow(List.of("its vote and data, because it was interrupted or stalled")));
+    missed.addAll(rest);
     return new Handover(missed);
+  }
+
+  /** Waits for the end of the handover, and returns what it has missed. */
+  private List<String> finish(long startNanos) {
+    while (true) {
+      await(loop.when(core -> core.lifecycle().isHandoverOver()), leftNanos(startNanos));
+      boolean last = leftNanos(startNanos) <= 0 || Thread.currentThread().isInterrupted();
+      CompletableFuture<Optional<List<String>>> step = new CompletableFuture<>();
+      // The member that has the data may have begun to leave since the wait ended.
+      loop.input(
+          (core, now) ->
+              step.complete(
+                  last || core.lifecycle().isHandoverOver()
+                      ? Optional.of(core.lifecycle().finish(now))
+                      : Optional.empty()));
+      await(step, Math.max(leftNanos(startNanos), LAST_STEP_NANOS));
+      Optional<List<String>> missed =
+          step.getNow(
+              Optional.of(List.of("its vote and data, because it was interrupted or stalled")));
+      if (missed.isPresent()) {
+        return missed.get();
+      }
+    }
   }
 
   /** Waits until the other nodes have read that this one has left. Others find it down. */
