@@ -27,6 +27,7 @@ class OverlayNetworkTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void idleTrafficDoesNotDependOnTheNumberOfEntities() throws Exception {
     Lan.runScenario(OverlayIdleScenario.class, "10", "1000", "15", "100", "10000");
   }

@@ -189,6 +189,7 @@ class TypeRefTest {
 
   @Test
   void unknownFieldsStayInSetsAndArrays() {
+    @SuppressWarnings("ArrayRecordComponent") // Users have such records.
     record Old(Set<Item> set, Item[] array) {}
     record New(Set<NewItem> set, List<NewItem> array) {}
     Value.Dictionary stored =
