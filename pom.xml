@@ -8,7 +8,7 @@
     <groupId>dev.starling</groupId>
     <artifactId>starling-bom</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>bom/pom.xml</relativePath>
+    <relativePath>modules/bom/pom.xml</relativePath>
   </parent>
   <artifactId>starling-parent</artifactId>
   <packaging>pom</packaging>
@@ -16,23 +16,24 @@
   <description>The build of all modules of Starling</description>
 
   <modules>
-    <module>bom</module>
-    <module>crdt</module>
-    <module>erldist</module>
-    <module>journal</module>
+    <module>modules/bom</module>
+    <module>modules/crdt</module>
+    <module>modules/erldist</module>
+    <module>modules/journal</module>
     <module>lint</module>
-    <module>core</module>
-    <module>swarm</module>
-    <module>discovery</module>
-    <module>library</module>
-    <module>testkit</module>
+    <module>modules/core</module>
+    <module>modules/swarm</module>
+    <module>modules/discovery</module>
+    <module>modules/library</module>
+    <module>modules/testkit</module>
     <!-- Before modules whose tests wait, so that it uses the processor meanwhile. -->
-    <module>simulator-tests</module>
-    <module>server</module>
-    <module>integrations/spring-boot-starter</module>
+    <module>tests/simulator</module>
+    <module>modules/server</module>
+    <module>modules/spring-boot-starter</module>
     <module>app</module>
-    <module>beam-tests</module>
-    <module>compat-tests</module>
+    <module>tests/beam</module>
+    <module>tests/deployment</module>
+    <module>tests/compat</module>
   </modules>
 
   <properties>
@@ -186,7 +187,7 @@
             <!-- The default contains the year of the build. -->
             <bottom>Apache License 2.0</bottom>
             <!-- Programs, tests and the library, which have no API, and the starter, which is not a Java module. -->
-            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-compat-tests,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
+            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-compat-tests,starling-deployment-tests,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
           </configuration>
         </plugin>
         <plugin>
@@ -397,7 +398,7 @@
         </property>
       </activation>
       <modules>
-        <module>browser-tests</module>
+        <module>tests/browser</module>
       </modules>
     </profile>
     <profile>

@@ -13,7 +13,7 @@
   <description>The command line</description>
 
   <properties>
-    <!-- "write" writes docs/cli.md instead of checking it. -->
+    <!-- "write" writes docs/reference/cli.md instead of checking it. -->
     <starling.docs>check</starling.docs>
     <!-- More than the cores: these tests mostly wait. -->
     <test.forks>3</test.forks>

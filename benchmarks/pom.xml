@@ -11,7 +11,7 @@
   <artifactId>starling-benchmarks</artifactId>
   <packaging>pom</packaging>
   <name>Starling :: benchmarks</name>
-  <description>Comparisons with other libraries; see docs/performance.md</description>
+  <description>Comparisons with other libraries; see docs/reference/performance.md</description>
 
   <!-- Each library has its own module, because they need different releases of Netty. -->
   <modules>

@@ -99,14 +99,14 @@
             <id>default-compile</id>
             <configuration>
               <compileSourceRoots>
-                <root>${project.basedir}/../crdt/src/main/java/dev</root>
-                <root>${project.basedir}/../erldist/src/main/java/dev</root>
-                <root>${project.basedir}/../journal/src/main/java/dev</root>
-                <root>${project.basedir}/../core/src/main/java/dev</root>
-                <root>${project.basedir}/../swarm/src/main/java/dev</root>
-                <root>${project.basedir}/../discovery/src/main/java/dev</root>
-                <root>${project.basedir}/../testkit/src/main/java/dev</root>
-                <root>${project.basedir}/../server/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/crdt/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/erldist/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/journal/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/core/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/swarm/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/discovery/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/testkit/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/server/src/main/java/dev</root>
                 <root>${project.basedir}/../app/src/main/java/dev</root>
               </compileSourceRoots>
             </configuration>

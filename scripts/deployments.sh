@@ -5,7 +5,7 @@ set -euo pipefail
 
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-module=$root/beam-tests
+module=$root/tests/deployment
 # shellcheck source=scripts/toolchain.sh
 . "$root/scripts/toolchain.sh"
 PATH=$PATH:/usr/sbin
@@ -36,7 +36,7 @@ mkdir -p "$module/target"
     find "$root" -name target -prune -o -type f \( -name pom.xml -o -path '*/src/*' \) -newer "$class_path" -print -quit
   )" ]; then
     say "building Starling and its tests"
-    mvn -B -q -f "$root/pom.xml" -pl beam-tests -am package dependency:build-classpath -DskipTests \
+    mvn -B -q -f "$root/pom.xml" -pl tests/deployment -am package dependency:build-classpath -DskipTests \
       -Dspotless.check.skip=true -Dmdep.outputFile=target/class-path -Dmdep.regenerateFile=true >&2
   fi
 ) 9>"$module/target/.build-lock"

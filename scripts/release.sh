@@ -2,7 +2,7 @@
 # Builds a release from the last commit, signs it, and stages it in a local repository and in a bundle for Maven Central.
 #   scripts/release.sh 0.1.0           signs with the default key of gpg, and tags the release as v0.1.0
 #   scripts/release.sh --trial 0.1.0   signs with a temporary key, and sets no tag
-# The result is in target/release/VERSION. docs/releasing.md describes what to do before and afterwards.
+# The result is in target/release/VERSION. docs/reference/releasing.md describes what to do before and afterwards.
 set -euo pipefail
 # Archives contain the permissions of their files.
 umask 022
@@ -29,7 +29,7 @@ cd "$root"
 [ -z "$(git status --porcelain --untracked-files=no)" ] || fail "there are changes that are not committed"
 if [ $trial = false ]; then
   ! git rev-parse -q --verify "refs/tags/v$version" >/dev/null || fail "the tag v$version exists already"
-  ! grep -l 'starling\.example' bom/pom.xml scripts/package.sh >&2 ||
+  ! grep -l 'starling\.example' modules/bom/pom.xml scripts/package.sh >&2 ||
     fail "replace the addresses under starling.example in these files"
 fi
 
@@ -53,7 +53,7 @@ prepare_sources() {
   local snapshot time
   git worktree add -q --detach "$work/source"
   cd "$work/source"
-  snapshot=$(sed -n 's/^  <version>\(.*\)<.*/\1/p' bom/pom.xml)
+  snapshot=$(sed -n 's/^  <version>\(.*\)<.*/\1/p' modules/bom/pom.xml)
   time=$(TZ=UTC git log -1 --date=format-local:%Y-%m-%dT%H:%M:%SZ --format=%cd)
   git grep -lF "$snapshot" -- '*.xml' '*.md' | xargs sed -i "s/${snapshot//./\\.}/$version/g"
   sed -i "s/\(<project.build.outputTimestamp>\)[^<]*/\1$time/" pom.xml
@@ -65,7 +65,7 @@ build() {
   [ "$released" != none ] || options+=(-Djapicmp.skip)
   say "building $version; this takes a few minutes"
   rm -rf "$out"
-  mvn -B -q -Prelease,-errorprone -pl '!beam-tests,!compat-tests,!simulator-tests,!lint' "${options[@]}" \
+  mvn -B -q -Prelease,-errorprone -pl '!tests/beam,!tests/compat,!tests/deployment,!tests/simulator,!lint' "${options[@]}" \
     verify org.apache.maven.plugins:maven-deploy-plugin:3.1.4:deploy >&2
   # Maven Central writes the metadata itself. Modules share test classes that are not for users.
   find "$staged" \( -name 'maven-metadata.xml*' -o -name '*-tests.jar*' \) -delete
@@ -87,8 +87,8 @@ report_api_changes() {
 # Compares the files with the requirements of Maven Central, and the artifacts with those of the BOM.
 check_files() {
   local pom base file files suffix
-  diff <({ sed -n 's/.*<artifactId>\(starling.*\)<.*/\1/p' bom/pom.xml; echo starling-parent; } | sort -u) <(ls "$artifacts") >&2 ||
-    fail "the staged artifacts (>) are not those of bom/pom.xml (<)"
+  diff <({ sed -n 's/.*<artifactId>\(starling.*\)<.*/\1/p' modules/bom/pom.xml; echo starling-parent; } | sort -u) <(ls "$artifacts") >&2 ||
+    fail "the staged artifacts (>) are not those of modules/bom/pom.xml (<)"
   for pom in "$artifacts"/*/"$version"/*.pom; do
     base=${pom%.pom}
     files=("$pom")

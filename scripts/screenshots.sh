@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Takes the documentation's pictures of the dashboard:
 #   scripts/screenshots.sh [FOLDER]     default: docs/images
-# They show an imaginary swarm (Scene.patrol in browser-tests) with every state that the dashboard can show.
+# They show an imaginary swarm (Scene.patrol in tests/browser) with every state that the dashboard can show.
 set -euo pipefail
 
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
@@ -17,7 +17,7 @@ command -v chromium >/dev/null 2>&1 || install_packages chromium || exit 1
 fc-list 2>/dev/null | grep -q 'Inter' || install_packages fonts-inter || true
 
 cd "$root"
-mvn -q -B -pl browser-tests -am test -Dbrowser.skip=false -Dspotless.check.skip=true \
+mvn -q -B -pl tests/browser -am test -Dbrowser.skip=false -Dspotless.check.skip=true \
   -Dtest=ScreenshotsTest -Dsurefire.failIfNoSpecifiedTests=false \
   "-Dstarling.chromium=$(command -v chromium)" "-Dstarling.screenshots=$folder"
 say "pictures in $folder:"

@@ -67,22 +67,22 @@ tests:
           - exp_labels: {severity: critical, job: fleet}
             exp_annotations:
               summary: fleet has 2 commanders.
-              runbook: docs/alerts.md#starlingtwocommanders
+              runbook: docs/operations/alerts.md#starlingtwocommanders
       - eval_time: 10m
         alertname: StarlingNodesSeparated
         exp_alerts:
           - exp_labels: {severity: warning, job: fleet, instance: a}
             exp_annotations:
               summary: a sees only 2 of the running nodes, itself included.
-              runbook: docs/alerts.md#starlingnodesseparated
+              runbook: docs/operations/alerts.md#starlingnodesseparated
           - exp_labels: {severity: warning, job: fleet, instance: b}
             exp_annotations:
               summary: b sees only 2 of the running nodes, itself included.
-              runbook: docs/alerts.md#starlingnodesseparated
+              runbook: docs/operations/alerts.md#starlingnodesseparated
           - exp_labels: {severity: warning, job: fleet, instance: c}
             exp_annotations:
               summary: c sees only 1 of the running nodes, itself included.
-              runbook: docs/alerts.md#starlingnodesseparated
+              runbook: docs/operations/alerts.md#starlingnodesseparated
 
   - name: all nodes are gone
     interval: 1m
@@ -98,7 +98,7 @@ tests:
           - exp_labels: {severity: critical, job: fleet}
             exp_annotations:
               summary: Prometheus reads no metrics from any node of fleet.
-              runbook: docs/alerts.md#starlingswarmmissing
+              runbook: docs/operations/alerts.md#starlingswarmmissing
 
   - name: a voter restarts, then one is lost, then a second; one node is cut off all the time
     interval: 1m
@@ -130,7 +130,7 @@ tests:
           - exp_labels: {severity: warning, job: fleet}
             exp_annotations:
               summary: fleet lacks 1 of its voters; "starling voters" names them.
-              runbook: docs/alerts.md#starlingvotersmissing
+              runbook: docs/operations/alerts.md#starlingvotersmissing
       - eval_time: 30m
         alertname: StarlingMajorityLost
       - eval_time: 40m
@@ -139,4 +139,4 @@ tests:
           - exp_labels: {severity: critical, job: fleet}
             exp_annotations:
               summary: No node of fleet reaches a majority of the 3 voters. Start the missing ones, which "starling voters" names; if they are gone for good, run "starling voters reset".
-              runbook: docs/alerts.md#starlingmajoritylost
+              runbook: docs/operations/alerts.md#starlingmajoritylost

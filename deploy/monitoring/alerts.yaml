@@ -1,4 +1,4 @@
-# Alert rules of Prometheus. docs/alerts.md says how to install them, what each alert means and what to do.
+# Alert rules of Prometheus. docs/operations/alerts.md says how to install them, what each alert means and what to do.
 #
 # The rules treat all nodes of one scrape job (and Kubernetes namespace) as one swarm. They wait longer than a
 # restart takes, so that deployments do not cause alerts.
@@ -14,7 +14,7 @@ groups:
           severity: critical
         annotations:
           summary: Prometheus reads no metrics from any node of {{ $labels.job }}.
-          runbook: docs/alerts.md#starlingswarmmissing
+          runbook: docs/operations/alerts.md#starlingswarmmissing
 
       - alert: StarlingNoCommander
         expr: max by (namespace, job) (starling_commander_known) == 0
@@ -23,7 +23,7 @@ groups:
           severity: critical
         annotations:
           summary: No node of {{ $labels.job }} knows a commander.
-          runbook: docs/alerts.md#starlingnocommander
+          runbook: docs/operations/alerts.md#starlingnocommander
 
       - alert: StarlingTwoCommanders
         expr: sum by (namespace, job) (starling_commander_self) > 1
@@ -32,7 +32,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} has {{ $value }} commanders."
-          runbook: docs/alerts.md#starlingtwocommanders
+          runbook: docs/operations/alerts.md#starlingtwocommanders
 
       - alert: StarlingNoQuorum
         expr: starling_quorum_met == 0
@@ -41,7 +41,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} reaches too few voters."
-          runbook: docs/alerts.md#starlingnoquorum
+          runbook: docs/operations/alerts.md#starlingnoquorum
 
       # A spare node takes a free seat much sooner than this.
       - alert: StarlingVotersMissing
@@ -53,7 +53,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.job }} lacks {{ $value }} of its voters; \"starling voters\" names them."
-          runbook: docs/alerts.md#starlingvotersmissing
+          runbook: docs/operations/alerts.md#starlingvotersmissing
 
       - alert: StarlingMajorityLost
         expr: |
@@ -64,7 +64,7 @@ groups:
           severity: critical
         annotations:
           summary: "No node of {{ $labels.job }} reaches a majority of the {{ $value }} voters. Start the missing ones, which \"starling voters\" names; if they are gone for good, run \"starling voters reset\"."
-          runbook: docs/alerts.md#starlingmajoritylost
+          runbook: docs/operations/alerts.md#starlingmajoritylost
 
       # The left side is the number of Starling nodes that a node sees, itself included.
       - alert: StarlingNodesSeparated
@@ -76,7 +76,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} sees only {{ $value }} of the running nodes, itself included."
-          runbook: docs/alerts.md#starlingnodesseparated
+          runbook: docs/operations/alerts.md#starlingnodesseparated
 
       # BEAM nodes are left out, because they cannot report that they leave for good.
       - alert: StarlingNodeDown
@@ -86,7 +86,7 @@ groups:
           severity: warning
         annotations:
           summary: No other node reaches {{ $labels.node }}.
-          runbook: docs/alerts.md#starlingnodedown
+          runbook: docs/operations/alerts.md#starlingnodedown
 
       - alert: StarlingPingsLost
         expr: starling_node_loss_ratio > 0.05 and starling_node_healthy == 1
@@ -95,7 +95,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.node }} does not answer {{ $value | humanizePercentage }} of the pings of {{ $labels.instance }}."
-          runbook: docs/alerts.md#starlingpingslost
+          runbook: docs/operations/alerts.md#starlingpingslost
 
       # Messages of low priority are dropped on purpose while a link is slow.
       - alert: StarlingMessagesDropped
@@ -108,7 +108,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} keeps dropping messages of {{ $labels.priority }} priority."
-          runbook: docs/alerts.md#starlingmessagesdropped
+          runbook: docs/operations/alerts.md#starlingmessagesdropped
 
       - alert: StarlingMessagesLost
         expr: increase(starling_messages_lost_total[5m]) + increase(starling_messages_unhandled_total[5m]) > 0
@@ -117,7 +117,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} keeps losing messages that it receives."
-          runbook: docs/alerts.md#starlingmessageslost
+          runbook: docs/operations/alerts.md#starlingmessageslost
 
       # Half of what may wait for one node.
       - alert: StarlingQueueFilling
@@ -127,7 +127,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} messages wait on {{ $labels.instance }}."
-          runbook: docs/alerts.md#starlingqueuefilling
+          runbook: docs/operations/alerts.md#starlingqueuefilling
 
       - alert: StarlingDiskFailing
         expr: increase(starling_journal_failures_total[5m]) > 0
@@ -135,7 +135,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} cannot write to its data directory."
-          runbook: docs/alerts.md#starlingdiskfailing
+          runbook: docs/operations/alerts.md#starlingdiskfailing
 
       - alert: StarlingStoreFilling
         expr: starling_store_bytes / starling_store_limit_bytes > 0.8
@@ -144,7 +144,7 @@ groups:
           severity: warning
         annotations:
           summary: The shared data take {{ $value | humanizePercentage }} of their memory on {{ $labels.instance }}.
-          runbook: docs/alerts.md#starlingstorefilling
+          runbook: docs/operations/alerts.md#starlingstorefilling
 
       # A node without memory tries again every five minutes.
       - alert: StarlingDataOutdated
@@ -153,7 +153,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has no memory for changes of other nodes, and shows old data."
-          runbook: docs/alerts.md#starlingdataoutdated
+          runbook: docs/operations/alerts.md#starlingdataoutdated
 
       - alert: StarlingCertificateExpires
         expr: starling_problems{kind="certificate"} > 0
@@ -162,7 +162,7 @@ groups:
           severity: warning
         annotations:
           summary: The certificate of {{ $labels.instance }} expires soon.
-          runbook: docs/alerts.md#starlingcertificateexpires
+          runbook: docs/operations/alerts.md#starlingcertificateexpires
 
       # Candidates are left out: nodes of others on the same network can be among them.
       - alert: StarlingProblem
@@ -172,7 +172,7 @@ groups:
           severity: warning
         annotations:
           summary: Nodes of {{ $labels.job }} report a lasting problem of the kind {{ $labels.kind }}.
-          runbook: docs/alerts.md#starlingproblem
+          runbook: docs/operations/alerts.md#starlingproblem
 
       - alert: StarlingVersionsDiffer
         expr: count by (namespace, job) (count by (namespace, job, version) (starling_info)) > 1
@@ -181,4 +181,4 @@ groups:
           severity: warning
         annotations:
           summary: The nodes of {{ $labels.job }} run {{ $value }} versions of Starling.
-          runbook: docs/alerts.md#starlingversionsdiffer
+          runbook: docs/operations/alerts.md#starlingversionsdiffer

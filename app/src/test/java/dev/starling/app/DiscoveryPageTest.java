@@ -22,9 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the examples in {@code docs/discovery.md}. */
+/** Compiles and runs the examples in {@code docs/guides/discovery.md}. */
 class DiscoveryPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "discovery.md");
+  private static final Path PAGE = Path.of("..", "docs", "guides", "discovery.md");
   private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
   private static final Pattern NAME = Pattern.compile("public class (\\w+)");
   private static final String SERVICE = "META-INF/services/" + DiscoveryProvider.class.getName();

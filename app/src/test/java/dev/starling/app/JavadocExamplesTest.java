@@ -87,7 +87,8 @@ class JavadocExamplesTest {
   private static List<Source> examples() throws IOException {
     List<Source> examples = new ArrayList<>();
     for (String module : MODULES) {
-      try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
+      try (Stream<Path> files =
+          Files.walk(Path.of("..", "modules", module, "src", "main", "java"))) {
         for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
           String type = file.getFileName().toString().replace(".java", "").replace('-', '_');
           for (MatchResult example : EXAMPLE.matcher(Files.readString(file)).results().toList()) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that {@code docs/limits.md} names a test for each limit. */
+/** Checks that {@code docs/reference/limits.md} names a test for each limit. */
 class LimitsPageTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)#(\\w+)`");
@@ -19,7 +19,7 @@ class LimitsPageTest {
 
   @Test
   void everyRowNamesAnExistingTest() throws IOException {
-    List<String> lines = Files.readAllLines(ROOT.resolve("docs/limits.md"));
+    List<String> lines = Files.readAllLines(ROOT.resolve("docs/reference/limits.md"));
     int rows = 0;
     for (String line : lines) {
       Matcher test = TEST.matcher(line);
@@ -36,7 +36,7 @@ class LimitsPageTest {
   }
 
   static String source(String className) throws IOException {
-    try (Stream<Path> modules = Files.list(ROOT)) {
+    try (Stream<Path> modules = Files.walk(ROOT, 2)) {
       for (Path module : modules.map(path -> path.resolve("src/test/java")).toList()) {
         if (Files.isDirectory(module)) {
           try (Stream<Path> files = Files.walk(module)) {

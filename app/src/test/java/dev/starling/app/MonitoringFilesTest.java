@@ -31,7 +31,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 /** Compares the alert rules and the dashboard of Grafana with the metrics of a node. */
 class MonitoringFilesTest {
   private static final Path FILES = Path.of("..", "deploy", "monitoring");
-  private static final Path PAGE = Path.of("..", "docs", "alerts.md");
+  private static final Path PAGE = Path.of("..", "docs", "operations", "alerts.md");
 
   /** Labels that Prometheus adds. */
   private static final Set<String> OF_TARGET = Set.of("namespace", "job", "instance");
@@ -107,7 +107,7 @@ class MonitoringFilesTest {
       String alert = (String) rule.get("alert");
       alerts.add(alert);
       assertEquals(
-          "docs/alerts.md#" + alert.toLowerCase(Locale.ROOT),
+          "docs/operations/alerts.md#" + alert.toLowerCase(Locale.ROOT),
           ((Map<?, ?>) rule.get("annotations")).get("runbook"));
     }
     Set<String> explained =

@@ -1,4 +1,4 @@
-/** The command line, one class per command; see {@code docs/cli.md}. */
+/** The command line, one class per command; see {@code docs/reference/cli.md}. */
 @NullMarked
 package dev.starling.app.cli;
 

@@ -13,11 +13,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * Checks that {@code docs/cli.md} equals the output of {@code --help}. {@code
+ * Checks that {@code docs/reference/cli.md} equals the output of {@code --help}. {@code
  * -Dstarling.docs=write} updates it.
  */
 class CliPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "cli.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "cli.md");
   private static final String HEAD =
       """
       # Command line

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     usageHelpAutoWidth = true,
     description = {
       "Runs Starling and its peers side by side on the loopback interface, and prints a table.",
-      "A complete run also writes it into docs/performance.md, and appends its"
+      "A complete run also writes it into docs/reference/performance.md, and appends its"
           + " figures to benchmarks/history.tsv."
     })
 final class Main implements Callable<Integer> {
@@ -152,14 +152,16 @@ final class Main implements Callable<Integer> {
           "not reliable, and not written: the host took more than %d %% of the processor time%n",
           CpuTimes.MAX_PERCENT_STOLEN);
     } else if (isComplete()) {
-      Page.write(root.resolve("docs/performance.md"), head + unmeasured() + "\n" + report.full());
+      Page.write(
+          root.resolve("docs/reference/performance.md"),
+          head + unmeasured() + "\n" + report.full());
       History.append(
           benchmarks.resolve("history.tsv"),
           LocalDate.now(ZoneOffset.UTC).toString(),
           commit,
           Machine.processor(),
           measurements);
-      System.out.println("written: docs/performance.md and benchmarks/history.tsv");
+      System.out.println("written: docs/reference/performance.md and benchmarks/history.tsv");
     }
     return failed.isEmpty() ? 0 : 1;
   }

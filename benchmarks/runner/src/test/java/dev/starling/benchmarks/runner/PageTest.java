@@ -26,7 +26,7 @@ class PageTest {
 
   @Test
   void theGeneratedPageHasMarkers() throws IOException {
-    String page = Files.readString(Path.of("..", "..", "docs", "performance.md"));
+    String page = Files.readString(Path.of("..", "..", "docs", "reference", "performance.md"));
     assertEquals(page, Page.replace(Page.replace(page, "other\n"), between(page)));
   }
 

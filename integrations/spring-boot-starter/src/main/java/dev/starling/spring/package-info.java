@@ -1,8 +1,0 @@
-/**
- * Spring Boot support: each instance of an application becomes a node of one swarm. See {@code
- * docs/spring-boot.md}.
- */
-@NullMarked
-package dev.starling.spring;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The HTTP interface of a node, one class per endpoint; see {@code docs/reference/http.md}. */
+@NullMarked
+package dev.starling.server.http;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,136 @@
+package dev.starling.server.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.StrategyStatus;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.swarm.EpmdMode;
+import dev.starling.swarm.Swarm;
+import dev.starling.testkit.support.FakeSwarm;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class MetricsTest {
+  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "http.md");
+  private final FakeSwarm swarm = new FakeSwarm();
+
+  @Test
+  void pageListsExactlyTheExistingMetrics() throws Exception {
+    swarm.nodes = List.of(FakeSwarm.healthy("b@h"));
+    swarm.strategies = List.of(new StrategyStatus("gossip", 1_000, null));
+    Set<String> actual = names("^# TYPE (starling_\\w+)", new PrometheusText(swarm).read());
+    try (Swarm node =
+        Swarm.builder().name("metrics@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
+      actual.addAll(names("^# TYPE (starling_\\w+)", new PrometheusText(node).read()));
+    }
+
+    String page = Files.readString(PAGE);
+    String table = page.substring(page.indexOf("\n## Metrics\n"));
+
+    assertEquals(actual, names("`(starling_\\w+)", table));
+  }
+
+  private static Set<String> names(String pattern, String text) {
+    return Pattern.compile(pattern, Pattern.MULTILINE)
+        .matcher(text)
+        .results()
+        .map((MatchResult match) -> match.group(1))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  @Test
+  void hasWhatAlertsNeed() {
+    swarm.nodes = List.of(FakeSwarm.healthy("b@h"), FakeSwarm.silent("c@h"));
+
+    String text = new PrometheusText(swarm).read();
+
+    for (String line :
+        List.of(
+            "starling_info{node=\"app@127.0.0.1\",version=\"1.2.3\"} 1",
+            "starling_commander_known 1.0",
+            "starling_commander_self 0.0",
+            "starling_quorum_met 1.0",
+            "starling_nodes{status=\"suspect\"} 1.0",
+            "starling_messages_total{outcome=\"dropped\",priority=\"critical\"} 3.0",
+            "starling_messages_queued{priority=\"low\"} 1.0",
+            "starling_overlay_bytes{kind=\"entity\"} 0.0")) {
+      assertTrue(text.contains("\n" + line), line + " is missing in\n" + text);
+    }
+  }
+
+  @Test
+  void aRegistryFollowsTheNodes() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    try (SwarmMetrics metrics = new SwarmMetrics(swarm, Tags.of("swarm", "one"))) {
+      metrics.bindTo(registry);
+      swarm.nodes = List.of(FakeSwarm.healthy("b@h"));
+      swarm.emit(new SwarmEvent.NodeUp(1, "b@h", PeerKind.STARLING));
+
+      assertEquals(
+          1,
+          registry
+              .get("starling.node.healthy")
+              .tags("node", "b@h", "swarm", "one")
+              .gauge()
+              .value());
+      assertEquals(
+          4,
+          registry
+              .get("starling.messages")
+              .tags("priority", "high", "outcome", "sent")
+              .functionCounter()
+              .count());
+
+      swarm.nodes = List.of();
+      swarm.emit(new SwarmEvent.NodeForgotten(2, "b@h"));
+      assertTrue(registry.find("starling.node.healthy").gauges().isEmpty());
+    }
+    assertEquals(0, swarm.listeners());
+  }
+
+  @Test
+  void aWebServerOfTheProgramServesTheText() throws Exception {
+    PrometheusText metrics = new PrometheusText(swarm);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/metrics",
+        exchange -> {
+          byte[] text = metrics.read().getBytes(StandardCharsets.UTF_8);
+          exchange.getResponseHeaders().set("Content-Type", PrometheusText.CONTENT_TYPE);
+          exchange.sendResponseHeaders(200, text.length);
+          exchange.getResponseBody().write(text);
+          exchange.close();
+        });
+    server.start();
+    try {
+      URI uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/metrics");
+      String body =
+          HttpClient.newHttpClient()
+              .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
+              .body();
+      assertTrue(body.contains("\nstarling_commander_known 1.0\n"), body);
+    } finally {
+      server.stop(0);
+    }
+  }
+}

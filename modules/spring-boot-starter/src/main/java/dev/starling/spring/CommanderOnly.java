@@ -1,0 +1,30 @@
+package dev.starling.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a method on the commander only. On other instances, a call returns immediately and does
+ * nothing. Made for scheduled methods:
+ *
+ * <pre>{@code
+ * @Scheduled(cron = "0 0 3 * * *")
+ * @CommanderOnly
+ * void writeReport() {
+ *   store.save(report(), CommanderGate.term().token());
+ * }
+ * }</pre>
+ *
+ * <p>If the instance loses the command while the method runs, its thread is interrupted. {@code
+ * docs/guides/leadership.md} explains what is guaranteed.
+ *
+ * <p>The method must return {@code void}, and must be called from another bean, as for all
+ * annotations that Spring implements with proxies.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface CommanderOnly {}

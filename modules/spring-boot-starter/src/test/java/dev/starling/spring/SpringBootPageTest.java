@@ -1,0 +1,140 @@
+package dev.starling.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the application of {@code docs/guides/spring-boot.md} in two processes. */
+class SpringBootPageTest {
+  private static final Path PAGE = Path.of("..", "..", "docs", "guides", "spring-boot.md");
+
+  /** A property that has a value, as opposed to a group of properties. */
+  private static final Pattern PROPERTY =
+      Pattern.compile("\"name\": \"(starling\\.[a-z.-]+)\",\\s*\"type\": \"java\\.");
+
+  @TempDir Path folder;
+  private final List<Process> processes = new ArrayList<>();
+
+  @AfterEach
+  void end() {
+    processes.forEach(Process::destroyForcibly);
+    processes.forEach(process -> process.onExit().join());
+  }
+
+  @Test
+  void anotherInstanceContinuesAfterAKill() throws Exception {
+    compileApplication();
+    int port = freePort();
+    Path a = start("a", port);
+    await(a, ".*a@127.0.0.1 commands and runs the methods with @CommanderOnly");
+    await(a, "sending invoices");
+    Path b = start("b", port);
+    await(b, "met a@127.0.0.1");
+    assertFalse(Files.readString(b).contains("sending"), "only one instance runs the job");
+    processes.get(0).destroyForcibly().onExit().join();
+    await(b, "sending invoices");
+  }
+
+  @Test
+  void anInstanceWithoutAQuorumLogsWhyTheJobDoesNotRun() throws Exception {
+    compileApplication();
+    Path alone = start("a", freePort(), "--starling.voters=3");
+    await(
+        alone,
+        ".*there is no commander, so methods with @CommanderOnly do not run; a commander needs 2 votes.*");
+  }
+
+  @Test
+  void thePageHasAllProperties() throws IOException {
+    String page = Files.readString(PAGE);
+    try (InputStream metadata =
+        SwarmProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
+      assertNotNull(metadata, "the annotation processor of Spring Boot has run");
+      String text = new String(metadata.readAllBytes(), StandardCharsets.UTF_8);
+      List<String> properties =
+          PROPERTY.matcher(text).results().map(each -> each.group(1)).distinct().toList();
+      assertTrue(properties.contains("starling.cookie-file"), text);
+      for (String property : properties) {
+        assertTrue(page.contains("`" + property), property + " is not on the page");
+      }
+    }
+  }
+
+  private void compileApplication() throws IOException {
+    Matcher program =
+        Pattern.compile("```java\n(package .*?)```", Pattern.DOTALL)
+            .matcher(Files.readString(PAGE));
+    assertTrue(program.find(), "the page has an application");
+    Path source = Files.writeString(folder.resolve("Invoices.java"), program.group(1));
+    int compiled =
+        ToolProvider.getSystemJavaCompiler()
+            .run(
+                null,
+                null,
+                null,
+                "-proc:none",
+                "-parameters",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "-d",
+                folder.toString(),
+                source.toString());
+    assertEquals(0, compiled);
+  }
+
+  private Path start(String name, int epmdPort, String... options) throws IOException {
+    Path output = folder.resolve(name + ".log");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                folder + ":" + System.getProperty("java.class.path"),
+                "com.example.Invoices",
+                "--starling.name=" + name + "@127.0.0.1",
+                "--starling.cookie=invoices",
+                "--spring.main.log-startup-info=false")
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    builder.command().addAll(List.of(options));
+    builder.environment().put("ERL_EPMD_PORT", Integer.toString(epmdPort));
+    processes.add(builder.start());
+    return output;
+  }
+
+  private static void await(Path output, String line) throws IOException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (Files.readAllLines(output).stream().noneMatch(each -> each.matches(line))) {
+      if (System.nanoTime() > end) {
+        throw new AssertionError("no \"" + line + "\" within 60 s in\n" + Files.readString(output));
+      }
+      LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.Value;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Calls processes of BEAM nodes, and offers processes to them, as an Elixir or Erlang program does.
+ * {@code docs/guides/beam-from-java.md} has the other side of the examples.
+ *
+ * <pre>{@code
+ * swarm.beam()
+ *     .call("app@10.0.0.7", "Elixir.Shop.Stock", Value.atom("count"), Duration.ofSeconds(5))
+ *     .thenAccept(count -> System.out.println(count));
+ * swarm.beam().join("orders", order -> System.out.println("new order: " + order));
+ * }</pre>
+ *
+ * <p>Methods that take a node connect to it first if necessary. Their stages fail with a {@link
+ * SwarmException} if that is not possible. Names are atoms on the BEAM node, which never frees
+ * them: do not build them from user input. An Elixir module has the prefix {@code Elixir.}.
+ *
+ * <p>Each handler receives its messages in order, one at a time, on {@link
+ * SwarmBuilder#listenerExecutor}. If more than 10,000 wait for it, it loses messages. Messages that
+ * contain a pid, a reference or a function cannot be converted, and are logged and dropped.
+ */
+public interface Beam {
+  /**
+   * Calls a server by its registered name, like {@code GenServer.call}. Also fails if there is no
+   * such process, it ends, or it does not answer within {@code timeout}.
+   */
+  CompletionStage<Value> call(String node, String server, Value request, Duration timeout);
+
+  /** Sends a request without an answer to a server, like {@code GenServer.cast}. */
+  CompletionStage<Void> cast(String node, String server, Value request);
+
+  /**
+   * Sends a message to the process with a registered name, like {@code send({name, node},
+   * message)}. Completes when the message was passed to the connection.
+   */
+  CompletionStage<Void> send(String node, String process, Value message);
+
+  /**
+   * Calls {@code ended} once with the reason when a process ends, like {@code Process.monitor}. The
+   * reason is {@code :noproc} if there is no such process, and {@code :noconnection} if its node is
+   * not connected or is lost.
+   */
+  Subscription monitor(String node, String process, Consumer<? super Value> ended);
+
+  /**
+   * Registers a process on this node. BEAM nodes send to it with {@code send({name, node},
+   * message)}.
+   *
+   * @throws IllegalArgumentException if the name is taken
+   */
+  Subscription register(String name, Consumer<? super Value> handler);
+
+  /**
+   * Joins a process group of {@code pg}. The handler receives each message that any node sends to
+   * the members.
+   */
+  Subscription join(String group, Consumer<? super Value> handler);
+
+  /** Returns the node of each member of a process group, in no particular order. */
+  List<String> members(String group);
+
+  /** Sends a message to each member of a process group. Returns the number of members. */
+  int broadcast(String group, Value message);
+
+  /**
+   * Returns the topics of {@code Phoenix.PubSub} with a name, such as {@code Elixir.Shop.PubSub}.
+   * Call this when the node starts: other nodes are known a moment after that.
+   */
+  PubSub pubSub(String name);
+}

@@ -1,0 +1,133 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.swarm.internal.JavaViews;
+import dev.starling.swarm.internal.Pages;
+import dev.starling.swarm.internal.SharedData;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map that all nodes share. Every node reads and writes its own copy without waiting for others,
+ * and all copies converge.
+ *
+ * <pre>{@code
+ * record Price(String currency, long cents) {}
+ *
+ * SharedMap<String, Price> prices = swarm.map("prices", String.class, Price.class);
+ * prices.put("ACME", new Price("EUR", 1250), Duration.ofMinutes(5)); // expires on all nodes
+ * prices.get("ACME").ifPresent(price -> System.out.println(price.cents()));
+ * prices.subscribe(change -> System.out.println(change.key() + " is now " + change.after()));
+ * }</pre>
+ *
+ * <p>Of several concurrent writes of a key, the one with the latest timestamp is visible. A
+ * removal, and the end of the life of an entry, deletes only writes that its node had received, so
+ * a concurrent write survives.
+ *
+ * <p>Keys are of a type that {@link dev.starling.core.api.Value} converts to text or an integer,
+ * and have at most 188 bytes of UTF-8. Values are of any type that it or a {@link
+ * dev.starling.core.api.Codec} can convert, and have at most 64 KiB. Fields that a newer version of
+ * the program has added to a record survive if an older version replaces it.
+ *
+ * <p>Writes become visible, complete and fail as those of {@link Overlay}. They throw a {@link
+ * dev.starling.core.api.ValueException} if a key or a value cannot be converted. A value that could
+ * not be read back is refused in the same way, or reported as a problem if a class declares the
+ * values. Reads never wait. Listeners run as described in {@link Swarm}.
+ *
+ * <p>Another program may write an entry that does not fit the types. {@link #get} then throws for
+ * that key, and {@link #size} counts it; listings and listeners leave it out. It is logged, and
+ * appears in {@link Swarm#problems}.
+ */
+public interface SharedMap<K, V> {
+  /** Returns the name of this map. */
+  String name();
+
+  /** Same as {@link #withAck(Ack, Duration)} with a timeout of 10 s. */
+  default SharedMap<K, V> withAck(Ack ack) {
+    return withAck(ack, SharedData.ACK_TIMEOUT);
+  }
+
+  /**
+   * Returns a view of this map whose writes wait for other nodes, as {@link Overlay#withAck(Ack,
+   * Duration)} describes.
+   */
+  default SharedMap<K, V> withAck(Ack ack, Duration timeout) {
+    return SharedData.onlyLocal(this, ack);
+  }
+
+  /**
+   * Returns the value of a key; empty if there is none.
+   *
+   * @throws dev.starling.core.api.ValueException if the value does not fit the type
+   */
+  Optional<V> get(K key);
+
+  /** Returns a copy of all entries, in the order of their keys as text. */
+  Map<K, V> entries();
+
+  /**
+   * Returns some of the entries. The time depends on the page, and on how many keys have come or
+   * gone since the last listing.
+   */
+  default Page<Map.Entry<K, V>> page(PageQuery query) {
+    return Pages.ofAll(entries().entrySet(), entry -> SharedKey.textOf(entry.getKey()), query);
+  }
+
+  /** Returns the number of entries. Takes constant time. */
+  int size();
+
+  /**
+   * Returns a live view of this map. Its writes are those of this map; a failure is logged and
+   * appears in {@link Swarm#problems}. It accepts no null. Its iterators never throw {@link
+   * java.util.ConcurrentModificationException}, and may or may not show later changes.
+   *
+   * <p>Methods such as {@code putIfAbsent} and {@code merge} read and then write. They are not
+   * atomic, neither among threads nor among nodes.
+   *
+   * @throws IllegalStateException if this is a view that waits for other nodes
+   */
+  default Map<K, V> asMap() {
+    return JavaViews.of(this, Object.class, () -> entries().keySet().forEach(this::remove));
+  }
+
+  /** Adds or replaces the value of a key. */
+  CompletionStage<Void> put(K key, V value);
+
+  /**
+   * Adds or replaces the value of a key, and removes it on all nodes after a while.
+   *
+   * @param ttl 1 ms to 3,650 days. Each node measures it with its monotonic clock. The node that
+   *     wrote the entry removes it on time; if it is gone, another one does so within about two
+   *     seconds. {@code docs/guides/shared-state.md} says what restarts and partitions add
+   */
+  CompletionStage<Void> put(K key, V value, Duration ttl);
+
+  /** Removes a key. Completes with false if it has no value. */
+  CompletionStage<Boolean> remove(K key);
+
+  /** Same as {@link #subscribe(Consumer, Consumer)}, without notice of lost changes. */
+  default Subscription subscribe(Consumer<? super Change<K, V>> listener) {
+    return subscribe(listener, missed -> {});
+  }
+
+  /**
+   * Calls {@code listener} for every change from now on, including local ones, and {@code missed}
+   * when changes were lost because the listener is too slow. Read {@link #entries} then.
+   */
+  Subscription subscribe(
+      Consumer<? super Change<K, V>> listener, Consumer<? super EventsMissed> missed);
+
+  /**
+   * A changed entry.
+   *
+   * @param before the previous value; null if there was none, or it did not fit the type
+   * @param after the new value; null if the entry was removed or has expired
+   */
+  record Change<K, V>(K key, @Nullable V before, @Nullable V after) {}
+}

@@ -1,0 +1,557 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.OverlayMemory;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Rights;
+import dev.starling.core.api.Role;
+import dev.starling.core.api.TopologyConfig;
+import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.RightsInFile;
+import dev.starling.swarm.internal.SwarmNode;
+import dev.starling.swarm.internal.SwarmSettings;
+import dev.starling.swarm.internal.SwarmSettings.NamedStrategy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Configures and starts a {@link Swarm}. Every setting is optional.
+ *
+ * <pre>{@code
+ * Swarm swarm =
+ *     Swarm.builder()
+ *         .name("app@10.0.0.5")
+ *         .cookieFile(Path.of("/etc/starling/cookie"))
+ *         .discovery(Dns.query("app.internal"))
+ *         .dataDirectory(Path.of("/var/lib/starling"))
+ *         .start();
+ * }</pre>
+ *
+ * <p>Methods throw an {@link IllegalArgumentException} that names the accepted values if a value is
+ * not usable. Durations must be above zero. Not safe for use by multiple threads.
+ */
+public final class SwarmBuilder {
+  private static final long MIN_BUFFER_BYTES = 24 << 20;
+  private static final long MIN_STORE_BYTES = 1 << 20;
+  private static final int MAX_SWARM_NAME_BYTES = 64;
+  private static final Duration MIN_LEASE = Duration.ofMillis(100);
+  private static final Duration LONGEST_WAIT = Duration.ofHours(1);
+
+  private @Nullable String name;
+  private @Nullable String cookie;
+  private @Nullable Path cookieFile;
+  private @Nullable String formerCookie;
+  private SwarmSettings.@Nullable Tls tls;
+  private boolean hidden;
+  private boolean busyPolling;
+  private Mesh mesh = Mesh.AUTO;
+  private @Nullable String listen;
+  private int distPort;
+  private EpmdMode epmd = EpmdMode.AUTO;
+  private int epmdPort;
+  private final List<DiscoveryStrategy> strategies = new ArrayList<>();
+  private final List<NamedStrategy> namedStrategies = new ArrayList<>();
+  private Duration pingInterval = HealthConfig.DEFAULT.pingInterval();
+  private Duration suspectAfter = HealthConfig.DEFAULT.suspectAfter();
+  private Duration downAfter = HealthConfig.DEFAULT.downAfter();
+  private Duration forgetAfter = HealthConfig.DEFAULT.forgetAfter();
+  private Duration syncInterval = OverlayConfig.DEFAULT.syncInterval();
+  private Duration antiEntropyInterval = OverlayConfig.DEFAULT.antiEntropyInterval();
+  private Duration criticalDeadline = CommsConfig.DEFAULT.criticalDeadline();
+  private Quorum quorum = TopologyConfig.DEFAULT.quorum();
+  private @Nullable Duration lease;
+  private @Nullable LeaseStore leases;
+  private boolean joinOnly;
+  private String swarmName = "";
+  private Duration leaveTimeout = Duration.ofSeconds(25);
+  private boolean handOverOnShutdown = true;
+  private Role role = TopologyConfig.DEFAULT.role();
+  private Duration discoveryGrace = TopologyConfig.DEFAULT.discoveryGrace();
+  private Duration replicaRetention = OverlayConfig.DEFAULT.replicaRetention();
+  private Rights rights = Rights.ALL;
+  private @Nullable RightsInFile rightsFile;
+  private @Nullable Path dataDirectory;
+  private Fsync fsync = Fsync.ALWAYS;
+  private @Nullable Executor listenerExecutor;
+  private long bufferMemory;
+  private long storeMemory = Runtime.getRuntime().maxMemory() / 4;
+
+  SwarmBuilder() {}
+
+  /**
+   * The node name, {@code name@host}. Other nodes must be able to reach the host part. Without
+   * {@code @}, the name of this host is added. Default: {@code starling}.
+   */
+  public SwarmBuilder name(String name) {
+    this.name = Objects.requireNonNull(name);
+    return this;
+  }
+
+  /**
+   * The name of the swarm, such as {@code shop-prod}. Nodes with different names stay apart, even
+   * if they have the same cookie and one gets the address of the other. Default: none; the node
+   * takes the first name that it meets.
+   *
+   * @param name 1 to 64 bytes of UTF-8 without control characters, and without blanks at its ends
+   */
+  public SwarmBuilder swarmName(String name) {
+    int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes == 0
+        || bytes > MAX_SWARM_NAME_BYTES
+        || !name.equals(name.strip())
+        || name.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException(
+          "swarm: the name is not usable; accepted: 1 to 64 bytes without control characters, and"
+              + " without blanks at the ends");
+    }
+    this.swarmName = name;
+    return this;
+  }
+
+  /** The secret that all nodes of the swarm share. Default: read from {@link #cookieFile}. */
+  public SwarmBuilder cookie(String cookie) {
+    this.cookie = Objects.requireNonNull(cookie);
+    return this;
+  }
+
+  /**
+   * The file that contains the cookie. Only its owner may have access to it. Default: {@code
+   * ~/.erlang.cookie}, which is created if absent. If the file changes, the new cookie is used
+   * within 15 s, and the former one remains valid for an hour.
+   */
+  public SwarmBuilder cookieFile(Path cookieFile) {
+    this.cookieFile = Objects.requireNonNull(cookieFile);
+    return this;
+  }
+
+  /**
+   * Another cookie that is valid, too, as long as some nodes of the swarm still use it. Default:
+   * none.
+   */
+  public SwarmBuilder formerCookie(String cookie) {
+    this.formerCookie = Objects.requireNonNull(cookie);
+    return this;
+  }
+
+  /**
+   * Connects to other nodes over TLS, as Erlang nodes do with {@code -proto_dist inet_tls}. Both
+   * sides verify each other's certificate and that it is valid for the node's name. Changed files
+   * are used for new connections within 15 s. Default: no TLS.
+   *
+   * @param certificate PEM file with the certificate of this node. One of its alternative names is
+   *     the host in the node's name. If its common name is a node name, it is valid for that node
+   *     only
+   * @param key PEM file with the unencrypted key of the certificate
+   * @param authorities PEM file with the certificate authorities that issue certificates to nodes
+   */
+  public SwarmBuilder tls(Path certificate, Path key, Path authorities) {
+    return tls(certificate, key, authorities, TlsMode.REQUIRE);
+  }
+
+  /** Same as {@link #tls(Path, Path, Path)}, with the mode {@link TlsMode#REQUIRE} or another. */
+  public SwarmBuilder tls(Path certificate, Path key, Path authorities, TlsMode mode) {
+    this.tls = new SwarmSettings.Tls(certificate, key, authorities, mode);
+    return this;
+  }
+
+  /**
+   * What each node may do, this one included. Must be the same on all nodes. Without {@link #tls},
+   * nodes can use any name, so rights only prevent mistakes. Default: {@link Rights#ALL}.
+   */
+  public SwarmBuilder rights(Rights rights) {
+    this.rights = Objects.requireNonNull(rights);
+    this.rightsFile = null;
+    return this;
+  }
+
+  /**
+   * Same as {@link #rights}, with a file in the format of {@link Rights#parse}. Changes of the file
+   * take effect within 15 s, except that this node itself gains or loses the right to lead only by
+   * a restart.
+   *
+   * @throws IllegalArgumentException if the file cannot be read, or has a wrong line
+   */
+  public SwarmBuilder rightsFile(Path file) {
+    this.rightsFile = new RightsInFile(file);
+    this.rights = rightsFile.rights();
+    return this;
+  }
+
+  /**
+   * Whether to hide this node from {@code nodes()} on other nodes. A hidden node does not ask its
+   * neighbors for further nodes to connect to. Default: false.
+   */
+  public SwarmBuilder hidden(boolean hidden) {
+    this.hidden = hidden;
+    return this;
+  }
+
+  /**
+   * Whether the node polls its sockets for up to 200 µs before it sleeps. This shortens round trips
+   * on one host or a fast network, and keeps a core busy while messages follow each other closely.
+   * Has no effect on one processor. Default: false.
+   */
+  public SwarmBuilder busyPolling(boolean busyPolling) {
+    this.busyPolling = busyPolling;
+    return this;
+  }
+
+  /**
+   * Which nodes connect to each other. {@link Mesh#PARTIAL} must be set on all nodes or on none.
+   * Default: {@link Mesh#AUTO}.
+   */
+  public SwarmBuilder mesh(Mesh mesh) {
+    this.mesh = Objects.requireNonNull(mesh);
+    return this;
+  }
+
+  /**
+   * The IP address or host name to listen on. Default: the address in the node name, or all
+   * addresses if the name contains a host name or an address that this host does not have.
+   */
+  public SwarmBuilder listen(String address) {
+    this.listen = Objects.requireNonNull(address);
+    return this;
+  }
+
+  /** The TCP port for connections of other nodes. Default: 0, any free port. */
+  public SwarmBuilder distPort(int port) {
+    if (port < 0 || port > 65_535) {
+      throw new IllegalArgumentException(
+          "dist-port: " + port + " is not usable; accepted: 0 to 65535");
+    }
+    this.distPort = port;
+    return this;
+  }
+
+  /** How nodes look up each other's ports. Default: {@link EpmdMode#AUTO}. */
+  public SwarmBuilder epmd(EpmdMode mode) {
+    this.epmd = Objects.requireNonNull(mode);
+    return this;
+  }
+
+  /**
+   * The TCP port of EPMD, the same on all hosts. Default: 0, the value of the environment variable
+   * {@code ERL_EPMD_PORT}, or 4369.
+   */
+  public SwarmBuilder epmdPort(int port) {
+    if (port < 0 || port > 65_535) {
+      throw new IllegalArgumentException(
+          "epmd-port: " + port + " is not usable; accepted: 0 to 65535");
+    }
+    this.epmdPort = port;
+    return this;
+  }
+
+  /**
+   * Adds a discovery strategy, which finds other nodes. Default: none; use {@link Swarm#connect}.
+   */
+  public SwarmBuilder discovery(DiscoveryStrategy strategy) {
+    strategies.add(Objects.requireNonNull(strategy));
+    return this;
+  }
+
+  /**
+   * Adds several discovery strategies. They may be of the same type with different settings, and
+   * may find the same nodes.
+   */
+  public SwarmBuilder discovery(Collection<? extends DiscoveryStrategy> strategies) {
+    this.strategies.addAll(List.copyOf(strategies));
+    return this;
+  }
+
+  /**
+   * Adds a discovery strategy by name. If no discovery module is on the class path or module path,
+   * the swarm starts without the strategy and logs a warning.
+   *
+   * @param strategy one of {@link Discovery#strategies}; {@link #start} rejects other names
+   * @param options by their names on the command line without leading dashes, such as {@code
+   *     gossip-port}. Options of other strategies are ignored; {@link #start} rejects options that
+   *     no strategy has
+   */
+  public SwarmBuilder discovery(String strategy, Map<String, String> options) {
+    namedStrategies.add(new NamedStrategy(strategy, new TreeMap<>(options)));
+    return this;
+  }
+
+  /** How often to ping each node. Default: 1 s. */
+  public SwarmBuilder pingInterval(Duration interval) {
+    this.pingInterval = positive("ping-interval", interval);
+    return this;
+  }
+
+  /**
+   * How long a node may be silent before it is suspected. At least {@link #pingInterval}. Default:
+   * 5 s.
+   */
+  public SwarmBuilder suspectAfter(Duration silence) {
+    this.suspectAfter = positive("suspect-after", silence);
+    return this;
+  }
+
+  /**
+   * How long a node may be silent before it is considered down. Longer than {@link #suspectAfter}.
+   * Default: 30 s.
+   */
+  public SwarmBuilder downAfter(Duration silence) {
+    this.downAfter = positive("down-after", silence);
+    return this;
+  }
+
+  /** How long to list a node that is down and to try to reconnect to it. Default: 1 h. */
+  public SwarmBuilder forgetAfter(Duration duration) {
+    this.forgetAfter = positive("forget-after", duration);
+    return this;
+  }
+
+  /**
+   * How often nodes compare their replicated state while it changes. Also the longest time that new
+   * changes wait until earlier ones are acknowledged. Default: 500 ms.
+   */
+  public SwarmBuilder syncInterval(Duration interval) {
+    this.syncInterval = positive("sync-interval", interval);
+    return this;
+  }
+
+  /** How often nodes compare their replicated state while it does not change. Default: 60 s. */
+  public SwarmBuilder antiEntropyInterval(Duration interval) {
+    this.antiEntropyInterval = positive("anti-entropy-interval", interval);
+    return this;
+  }
+
+  /** How long to retry a critical message before it is dropped. Default: 60 s. */
+  public SwarmBuilder criticalDeadline(Duration deadline) {
+    this.criticalDeadline = positive("critical-deadline", deadline);
+    return this;
+  }
+
+  /**
+   * How many votes a commander needs, including its own. Default: 1, there is no vote and each
+   * partition has its own commander.
+   *
+   * <p>Above 1, the size must be the same on all nodes and more than half of their number;
+   * otherwise two partitions can each have a commander.
+   */
+  public SwarmBuilder quorumSize(int size) {
+    return quorum(Quorum.ofSize(size));
+  }
+
+  /**
+   * Same as {@link #quorumSize}, with a {@link Quorum}. {@link Quorum#majorityOf} keeps a single
+   * commander while nodes join, leave and are replaced.
+   */
+  public SwarmBuilder quorum(Quorum quorum) {
+    this.quorum = Objects.requireNonNull(quorum);
+    return this;
+  }
+
+  /**
+   * How long a commander counts on a vote, or on a lease in the {@linkplain #leases store}: 100 ms
+   * to 1 h. After a crash nobody commands for about 1.1 times as long; a commander that stands
+   * still for longer loses its term. Nodes may have different values. Has no effect without a
+   * quorum or a store. Default: {@link #suspectAfter}.
+   */
+  public SwarmBuilder lease(Duration lease) {
+    if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(LONGEST_WAIT) > 0) {
+      throw new IllegalArgumentException(
+          "lease: " + lease + " is not usable; accepted: 100ms to 1h");
+    }
+    this.lease = lease;
+    return this;
+  }
+
+  /**
+   * Keeps the commander's lease in a store, such as the Kubernetes API, instead of electing by
+   * vote. That works with any number of nodes, also one or two. Default: none.
+   */
+  public SwarmBuilder leases(LeaseStore store) {
+    this.leases = Objects.requireNonNull(store);
+    return this;
+  }
+
+  /**
+   * Whether this node only joins a swarm that exists, and never helps to found one. Set it once the
+   * swarm runs, so that new nodes that are cut off cannot elect a second commander. Default: false.
+   */
+  public SwarmBuilder joinOnly(boolean joinOnly) {
+    this.joinOnly = joinOnly;
+    return this;
+  }
+
+  /**
+   * How long {@link Swarm#close} may take to hand over the command, the vote and the data; at most
+   * 1 h. Keep it below the time after which the process is killed. Default: 25 s.
+   */
+  public SwarmBuilder leaveTimeout(Duration timeout) {
+    if (positive("leave-timeout", timeout).compareTo(LONGEST_WAIT) > 0) {
+      throw new IllegalArgumentException(
+          "leave-timeout: " + timeout + " is not usable; accepted: at most 1h");
+    }
+    this.leaveTimeout = timeout;
+    return this;
+  }
+
+  /**
+   * Whether a shutdown hook hands over the command, the vote and the data when the JVM ends, for
+   * example after SIGTERM. The node stays usable for other hooks. Default: true.
+   */
+  public SwarmBuilder handOverOnShutdown(boolean handOver) {
+    this.handOverOnShutdown = handOver;
+    return this;
+  }
+
+  /** The initial role: {@code AUTO}, {@code OBSERVER} or {@code RELAY}. Default: {@code AUTO}. */
+  public SwarmBuilder role(Role role) {
+    this.role = TopologyConfig.DEFAULT.withRole(role).role();
+    return this;
+  }
+
+  /**
+   * How long a node that finds no swarm waits after its start before it is ready, commands by
+   * itself, or helps to found a swarm. If it is shorter than the interval of the discovery
+   * strategy, new nodes may overlook a swarm that exists. Default: 6 s.
+   */
+  public SwarmBuilder discoveryGrace(Duration grace) {
+    this.discoveryGrace = positive("discovery-grace", grace);
+    return this;
+  }
+
+  /**
+   * The directory that stores the replicated state, so that it survives a restart. It is created if
+   * absent, and only one node can use it at a time. Writes complete when they are stored, see
+   * {@link #fsync}. Default: none, the state is only in memory.
+   */
+  public SwarmBuilder dataDirectory(Path directory) {
+    this.dataDirectory = Objects.requireNonNull(directory);
+    return this;
+  }
+
+  /**
+   * How long version vectors keep a separate entry for each earlier incarnation of a node after all
+   * nodes have received its changes. Then these entries are merged into one. This setting never
+   * discards data, and does not limit the age of a data directory. Must be the same on all nodes.
+   * Default: 24 h.
+   */
+  public SwarmBuilder replicaRetention(Duration retention) {
+    this.replicaRetention = positive("replica-retention", retention);
+    return this;
+  }
+
+  /** When a write to the data directory is complete. Default: {@link Fsync#ALWAYS}. */
+  public SwarmBuilder fsync(Fsync fsync) {
+    this.fsync = Objects.requireNonNull(fsync);
+    return this;
+  }
+
+  /**
+   * Runs listeners, message handlers, exposed functions, and functions that depend on completion
+   * stages. Default: daemon threads of the swarm, as many as are busy: at most 64 for listeners and
+   * handlers, 64 for exposed functions, and 64 for stages. Further tasks wait, so provide an
+   * executor if more tasks of one kind can block at the same time.
+   */
+  public SwarmBuilder listenerExecutor(Executor executor) {
+    this.listenerExecutor = Objects.requireNonNull(executor);
+    return this;
+  }
+
+  /**
+   * The memory for all queues and buffers, in bytes; at least 24 MiB. A message of another node may
+   * have a twelfth of it, at most 128 MiB. {@code docs/reference/limits.md} lists what happens when
+   * a queue is full. Default: half of the maximum heap size.
+   */
+  public SwarmBuilder bufferMemory(long bytes) {
+    if (bytes < MIN_BUFFER_BYTES) {
+      throw new IllegalArgumentException(
+          "buffer-memory: " + bytes + " bytes are not usable; accepted: 24m or more");
+    }
+    this.bufferMemory = bytes;
+    return this;
+  }
+
+  /**
+   * The memory for shared data, in bytes; at least 1 MiB. At the limit, writes that need more fail
+   * with an {@link dev.starling.core.api.OverlayException}. Changes of other nodes may use as much
+   * again, so all nodes should have the same limit. {@code docs/reference/limits.md} says what an
+   * entry takes. Default: a quarter of the maximum heap size.
+   */
+  public SwarmBuilder storeMemory(long bytes) {
+    if (bytes < MIN_STORE_BYTES) {
+      throw new IllegalArgumentException(
+          "store-memory: " + bytes + " bytes are not usable; accepted: 1m or more");
+    }
+    this.storeMemory = bytes;
+    return this;
+  }
+
+  /**
+   * Starts the node. When this method returns, the node accepts connections, is registered with
+   * EPMD, and discovery is running. Blocks until then.
+   *
+   * @throws SwarmException if the node cannot start; nothing is left running
+   * @throws IllegalArgumentException if settings contradict each other
+   */
+  public Swarm start() {
+    if (leases != null && quorum.size() > 1) {
+      throw new IllegalArgumentException(
+          "leases: a store for leases replaces the voters; set either it or a quorum");
+    }
+    return SwarmNode.start(
+        new SwarmSettings(
+            name,
+            cookie,
+            cookieFile,
+            formerCookie,
+            tls,
+            hidden,
+            busyPolling,
+            mesh,
+            listen,
+            distPort,
+            epmd,
+            epmdPort,
+            List.copyOf(strategies),
+            List.copyOf(namedStrategies),
+            new HealthConfig(
+                pingInterval,
+                suspectAfter,
+                downAfter,
+                forgetAfter,
+                HealthConfig.DEFAULT.maxMembers()),
+            OverlayConfig.DEFAULT
+                .withMemory(OverlayMemory.of(storeMemory))
+                .withIntervals(syncInterval, antiEntropyInterval)
+                .withReplicaRetention(replicaRetention),
+            CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
+            new TopologyConfig(quorum, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
+            rights,
+            rightsFile,
+            dataDirectory,
+            fsync,
+            listenerExecutor,
+            bufferMemory,
+            new SwarmSettings.Deployment(
+                swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown)));
+  }
+
+  private static Duration positive(String option, Duration value) {
+    if (value.isNegative() || value.isZero()) {
+      throw new IllegalArgumentException(
+          option
+              + ": "
+              + value
+              + " is not usable; accepted: a duration above zero, such as 500ms or 5s");
+    }
+    return value;
+  }
+}

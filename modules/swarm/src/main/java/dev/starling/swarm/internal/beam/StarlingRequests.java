@@ -1,0 +1,241 @@
+package dev.starling.swarm.internal.beam;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Token;
+import dev.starling.core.api.Value;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.Terms;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.Overlay;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.internal.ValueCodec;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of BEAM nodes to the registered process {@code starling}, which are also functions
+ * of the module {@code starling}. {@code docs/reference/beam-api.md} describes them.
+ */
+final class StarlingRequests {
+  private static final Atom ERROR = Atom.of("error");
+  private static final Atom STARLING = Atom.of("starling");
+
+  private final LocalSwarm swarm;
+  private final Subscribers subscribers;
+  private final Executor reads;
+  private final MapRequests maps;
+  private final CollectionRequests collections;
+
+  StarlingRequests(LocalSwarm swarm, Subscribers subscribers, Executor reads) {
+    this.swarm = swarm;
+    this.subscribers = subscribers;
+    this.reads = reads;
+    this.maps = new MapRequests(swarm.shared());
+    this.collections = new CollectionRequests(swarm.shared(), reads);
+  }
+
+  /** Adds all requests to {@code requests}. */
+  void addTo(Requests requests) {
+    requests
+        .query("get", 2, this::get)
+        .queryAsync("all", 1, this::all)
+        .command(Right.WRITE, "put", 3, this::put)
+        .command(
+            Right.WRITE, "put", 4, args -> maps.putWithLifeTime(args).thenApply(done -> Atom.OK))
+        .command(Right.WRITE, "delete", 2, this::delete)
+        .acknowledgedWrites()
+        .query("commander", 0, args -> commander(swarm.topology().commander().orElse(null)))
+        .command(Right.SEND, "send", 3, this::send)
+        .query("subscribe", 2, this::subscribe)
+        .query("unsubscribe", 2, this::unsubscribe);
+    collections.addTo(requests);
+  }
+
+  private Term get(RequestArguments args) {
+    if (maps.isMap(args)) {
+      return maps.get(args);
+    }
+    Value.Dictionary value =
+        swarm.overlay().snapshot().get(args.constant(0, OverlayKind.class), args.name(1));
+    return value == null ? ERROR : TupleTerm.of(Atom.OK, ValueCodec.toTerm(value));
+  }
+
+  private CompletionStage<Term> all(RequestArguments args) {
+    if (maps.isMap(args)) {
+      return CompletableFuture.supplyAsync(() -> MapRequests.toTerm(maps.all(args)), reads);
+    }
+    OverlayKind kind = args.constant(0, OverlayKind.class);
+    OverlaySnapshot snapshot = swarm.overlay().snapshot();
+    return CompletableFuture.supplyAsync(() -> all(snapshot, kind), reads);
+  }
+
+  private static Term all(OverlaySnapshot snapshot, OverlayKind kind) {
+    Map<Term, Term> entries = new TreeMap<>(Terms.KEY_ORDER);
+    snapshot.forEach(
+        (key, value) -> {
+          if (key.kind() == kind) {
+            entries.put(BinaryTerm.utf8(key.id()), ValueCodec.toTerm(value));
+          }
+        });
+    return new MapTerm(entries);
+  }
+
+  private CompletionStage<Term> put(RequestArguments args) {
+    if (maps.isMap(args)) {
+      return maps.put(args).thenApply(done -> Atom.OK);
+    }
+    Overlay overlay = swarm.overlay().withAck(args.ack(), args.timeout());
+    String id = args.name(1);
+    Value.Dictionary value = args.map(2);
+    CompletionStage<?> written =
+        switch (args.constant(0, OverlayKind.class)) {
+          case ENTITY -> overlay.updateEntity(id, value);
+          case WAYPOINT -> overlay.addWaypoint(RaxolRecords.withId(id, value));
+          case ANNOTATION -> overlay.addAnnotation(id, value);
+        };
+    return written.thenApply(done -> Atom.OK);
+  }
+
+  private CompletionStage<Term> delete(RequestArguments args) {
+    if (maps.isMap(args)) {
+      return maps.delete(args).thenApply(done -> Atom.OK);
+    }
+    Overlay overlay = swarm.overlay().withAck(args.ack(), args.timeout());
+    String id = args.name(1);
+    CompletionStage<Boolean> removed =
+        switch (args.constant(0, OverlayKind.class)) {
+          case ENTITY -> overlay.removeEntity(id);
+          case WAYPOINT -> overlay.removeWaypoint(id);
+          case ANNOTATION -> overlay.removeAnnotation(id);
+        };
+    return removed.thenApply(done -> Atom.OK);
+  }
+
+  private static Term commander(@Nullable Commander commander) {
+    return commander == null
+        ? Atom.NIL
+        : MapTerm.of(
+            Atom.of("node"), Atom.of(commander.node()), Atom.of("token"), token(commander.token()));
+  }
+
+  /** Erlang orders these tuples in the same way as Java orders tokens. */
+  private static Term token(Token token) {
+    return TupleTerm.of(
+        IntegerTerm.of(token.term()), IntegerTerm.of(token.birth()), Atom.of(token.node()));
+  }
+
+  private CompletionStage<Term> send(RequestArguments args) {
+    return swarm
+        .comms()
+        .send(args.name(0), args.value(1), args.constant(2, Priority.class))
+        .outcome()
+        .thenApply(StarlingRequests::outcome);
+  }
+
+  private static Term outcome(SendOutcome outcome) {
+    return outcome.reason() == null
+        ? Atom.OK
+        : TupleTerm.of(ERROR, RequestArguments.lowerCase(outcome.reason()));
+  }
+
+  /** What a process can subscribe to. */
+  private enum Topic {
+    DATA,
+    COMMANDER,
+    NODES,
+    MESSAGES
+  }
+
+  private Term subscribe(RequestArguments args) {
+    Topic topic = args.constant(0, Topic.class);
+    if (topic == Topic.MESSAGES) {
+      String refusal = swarm.permissions().refusal(args.node(), Right.SEND);
+      if (refusal != null) {
+        throw new IllegalArgumentException(refusal);
+      }
+    }
+    subscribers.add(topic.name(), args.pid(1), listener -> source(topic, listener), this::message);
+    return Atom.OK;
+  }
+
+  private Term unsubscribe(RequestArguments args) {
+    subscribers.remove(args.constant(0, Topic.class).name(), args.pid(1));
+    return Atom.OK;
+  }
+
+  private Subscription source(Topic topic, Consumer<SwarmEvent> listener) {
+    return switch (topic) {
+      case DATA ->
+          swarm
+              .events()
+              .subscribe(
+                  event ->
+                      event instanceof SwarmEvent.OverlayChanged
+                          || event instanceof SwarmEvent.SharedChanged,
+                  listener);
+      case COMMANDER -> swarm.topology().subscribe(listener);
+      case NODES -> swarm.monitor().subscribe(listener);
+      case MESSAGES -> messages(listener);
+    };
+  }
+
+  /** Critical messages count as handled when they wait for the subscriber. */
+  private Subscription messages(Consumer<SwarmEvent> listener) {
+    Subscription events =
+        swarm.events().subscribe(event -> event instanceof SwarmEvent.MessageReceived, listener);
+    Subscription handler = swarm.comms().onMessage(message -> {});
+    return () -> {
+      handler.close();
+      events.close();
+    };
+  }
+
+  private @Nullable Term message(SwarmEvent event) {
+    Term content = content(event);
+    return content == null ? null : TupleTerm.of(STARLING, content);
+  }
+
+  private @Nullable Term content(SwarmEvent event) {
+    if (event instanceof SwarmEvent.OverlayChanged change) {
+      Term kind = RequestArguments.lowerCase(change.kind());
+      Term id = BinaryTerm.utf8(change.id());
+      Value.Dictionary value = change.after();
+      return value == null
+          ? TupleTerm.of(Atom.of("delete"), kind, id)
+          : TupleTerm.of(Atom.of("put"), kind, id, ValueCodec.toTerm(value));
+    } else if (event instanceof SwarmEvent.SharedChanged change) {
+      return collections.message(change);
+    } else if (event instanceof SwarmEvent.CommanderChanged change) {
+      return TupleTerm.of(Atom.of("commander"), commander(change.to()));
+    } else if (event instanceof SwarmEvent.NodeUp up) {
+      return TupleTerm.of(Atom.of("up"), Atom.of(up.node()));
+    } else if (event instanceof SwarmEvent.NodeDown down) {
+      return TupleTerm.of(Atom.of("down"), Atom.of(down.node()));
+    } else if (event instanceof SwarmEvent.MessageReceived message) {
+      Priority priority = message.priority();
+      return TupleTerm.of(
+          Atom.of("message"),
+          Atom.of(message.from()),
+          priority == null ? Atom.NIL : RequestArguments.lowerCase(priority),
+          ValueCodec.toTerm(message.body()));
+    } else if (event instanceof SwarmEvent.EventsMissed missed) {
+      return TupleTerm.of(Atom.of("missed"), IntegerTerm.of(missed.count()));
+    }
+    return null;
+  }
+}

@@ -1,0 +1,44 @@
+package dev.starling.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles and runs the example in {@code docs/guides/testkit.md}. */
+class TestkitPageTest {
+  private static final Pattern PRINTED = Pattern.compile("System\\.out\\.println\\(.*\\); // (.*)");
+
+  /** Other tests run beside this one, so the example prints into a list. */
+  private static final String LIST =
+      "$0 public static final java.util.List<Object> OUT = new java.util.ArrayList<>();";
+
+  @Test
+  void printsTheDocumentedOutput(@TempDir Path folder) throws Exception {
+    String page = Files.readString(Path.of("..", "..", "docs", "guides", "testkit.md"));
+    String source = page.split("```java\n", -1)[1].split("```", -1)[0];
+    List<String> expected = PRINTED.matcher(source).results().map(line -> line.group(1)).toList();
+    Path file = folder.resolve("PartitionExample.java");
+    Files.writeString(
+        file,
+        source.replace("System.out.println", "OUT.add").replaceFirst("public class .*", LIST));
+    String[] options = {"-proc:none", "-cp", System.getProperty("java.class.path"), "" + file};
+    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
+
+    URL[] path = {folder.toUri().toURL()};
+    try (URLClassLoader loader = new URLClassLoader(path, getClass().getClassLoader())) {
+      Class<?> example = loader.loadClass("PartitionExample");
+      example.getMethod("main", String[].class).invoke(null, (Object) new String[0]);
+      assertFalse(expected.isEmpty());
+      assertEquals(expected.toString(), example.getField("OUT").get(null).toString());
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Converts values to JSON and back. {@code docs/http.md} defines the mapping. */
-@NullMarked
-package dev.starling.server.json;
-
-import org.jspecify.annotations.NullMarked;

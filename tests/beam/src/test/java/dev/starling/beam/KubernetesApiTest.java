@@ -1,0 +1,51 @@
+package dev.starling.beam;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Leases and the manifests of {@code deploy/kubernetes}, with a real API server and etcd. */
+@EnabledIfSystemProperty(
+    named = "starling.long",
+    matches = "true",
+    disabledReason = "it installs a Kubernetes API server and takes minutes; ./test --long runs it")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class KubernetesApiTest {
+  private static String programs = "";
+
+  @TempDir private Path directory;
+
+  @BeforeAll
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  static void findPrograms() throws InterruptedException {
+    Lan.assumePossible();
+    Command.Result script =
+        Command.result(
+            new ProcessBuilder("../../scripts/kube-apiserver.sh"), Duration.ofMinutes(20));
+    String lastLine = script.output().lines().reduce("", (earlier, later) -> later);
+    assumeTrue(script.exitCode() == 0, lastLine);
+    programs = lastLine;
+  }
+
+  @Test
+  void apiServerAcceptsTheManifestsAndKeepsTheLease() throws Exception {
+    Lan.runScenario(LeaseStoreScenario.class, programs, directory.toString());
+  }
+
+  @Test
+  void podsNeverHaveTwoCurrentTerms() throws Exception {
+    Lan.runScenario(LeaseElectionScenario.class, programs, directory.toString());
+  }
+
+  @Test
+  void commandLineRunsWithTheSettingsOfTheDeployment() throws Exception {
+    Lan.runScenario(LeaseDeploymentScenario.class, programs, directory.toString());
+  }
+}

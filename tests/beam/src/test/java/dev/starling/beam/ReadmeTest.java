@@ -1,0 +1,105 @@
+package dev.starling.beam;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles and runs the first program of the README. */
+class ReadmeTest {
+  private static final Pattern JAVA = Pattern.compile("```java\n(import .*?)```", Pattern.DOTALL);
+  private static final Pattern LEADER =
+      Pattern.compile("CommanderChanged\\[.* to=Commander\\[.*token=\\d+\\.\\d+\\.(.+@[0-9.]+)");
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  @TempDir Path folder;
+
+  @Test
+  void firstProgramFormsASwarmOfTwo() throws Exception {
+    Matcher program = JAVA.matcher(Files.readString(Path.of("..", "..", "README.md")));
+    assertTrue(program.find(), "the README has a program");
+    DocumentedProgram hello = DocumentedProgram.compile("Hello", program.group(1), folder);
+
+    int epmdPort = Epmd.freePort();
+    try (Program a = new Program(hello, "a@127.0.0.1", epmdPort);
+        Program b = new Program(hello, "b@127.0.0.1", epmdPort)) {
+      a.awaitLine("NodeUp\\[.*node=b@127.0.0.1, kind=STARLING\\]");
+      b.awaitLine("NodeUp\\[.*node=a@127.0.0.1, kind=STARLING\\]");
+
+      Await.until(
+          "both report the same leader",
+          SOON,
+          () -> a.leader().isPresent() && a.leader().equals(b.leader()));
+      a.type("hello");
+      a.awaitLine("Leader: " + a.leader().orElseThrow());
+      b.awaitLine("SharedChanged\\[.*hello.*");
+
+      assertEquals(0, b.pressEnter());
+      a.awaitLine("NodeDown\\[.*node=b@127.0.0.1, reason=LEFT\\]");
+      assertEquals(0, a.pressEnter());
+    }
+  }
+
+  /** The program in one of two terminals. */
+  private static final class Program implements AutoCloseable {
+    private final String name;
+    private final Process process;
+    private final ProcessOutput output;
+
+    Program(DocumentedProgram program, String name, int epmdPort) throws IOException {
+      this.name = name;
+      this.process = program.start(epmdPort, name);
+      this.output = ProcessOutput.of(process);
+    }
+
+    void awaitLine(String regex) {
+      Pattern pattern = Pattern.compile(regex);
+      try {
+        Await.until(
+            name + " prints " + regex,
+            SOON,
+            () -> output.text().lines().anyMatch(line -> pattern.matcher(line).find()));
+      } catch (AssertionError e) {
+        throw new AssertionError(e.getMessage() + "; it printed:\n" + output.text(), e);
+      }
+    }
+
+    /** Returns the leader according to the last event about it. */
+    Optional<String> leader() {
+      return LEADER
+          .matcher(output.text())
+          .results()
+          .map(event -> event.group(1))
+          .reduce((earlier, later) -> later);
+    }
+
+    void type(String text) throws IOException {
+      process.getOutputStream().write((text + "\n").getBytes(StandardCharsets.UTF_8));
+      process.getOutputStream().flush();
+    }
+
+    int pressEnter() throws IOException, InterruptedException {
+      type("");
+      assertTrue(process.waitFor(20, TimeUnit.SECONDS), name + " ends");
+      assertFalse(output.text().contains("SEVERE"), output.text());
+      return process.exitValue();
+    }
+
+    @Override
+    public void close() {
+      process.destroyForcibly();
+      process.onExit().join();
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package dev.starling.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.testkit.scenario.RandomFaults;
+import dev.starling.testkit.world.World;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Under all faults, the health monitor of each node follows the rules. Afterwards all nodes see
+ * each other.
+ */
+class RandomFaultsTest {
+  private static final int SEEDS =
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 30);
+
+  @Test
+  void allNodesAreConnectedAfterFaults() {
+    Long one = Long.getLong("starling.seed");
+    if (one != null) {
+      run(one, true);
+      return;
+    }
+    for (long seed = 0; seed < SEEDS; seed++) {
+      try {
+        run(seed, false);
+      } catch (AssertionError | RuntimeException failed) {
+        throw new AssertionError(
+            "seed "
+                + seed
+                + "; to print its steps: mvn -pl tests/simulator -am test -Dtest=RandomFaultsTest"
+                + " -Dsurefire.failIfNoSpecifiedTests=false -Dstarling.seed="
+                + seed,
+            failed);
+      }
+    }
+  }
+
+  /** In this history, a refusal arrives after the restarted node has joined through a relay. */
+  @Test
+  void lateRefusalOfAnEarlierProcessIsIgnored() {
+    run(124, false);
+  }
+
+  @Test
+  void sameSeedGivesSameRun() {
+    for (long seed = 0; seed < 5; seed++) {
+      assertEquals(fingerprint(seed), fingerprint(seed), "seed " + seed);
+    }
+    assertNotEquals(fingerprint(1), fingerprint(2));
+  }
+
+  private static String fingerprint(long seed) {
+    RandomFaults faults = new RandomFaults(seed, false);
+    faults.run();
+    return faults.world().trace().fingerprint();
+  }
+
+  private static void run(long seed, boolean printed) {
+    RandomFaults faults = new RandomFaults(seed, printed);
+    faults.run();
+    World world = faults.world();
+    assertTrue(
+        world.advanceUntil(world::isFullyConnected, RandomFaults.HEALED_WITHIN),
+        () -> "not all nodes are connected: " + world.missingLinks());
+  }
+}
