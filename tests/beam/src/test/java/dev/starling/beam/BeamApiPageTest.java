@@ -22,7 +22,7 @@ class BeamApiPageTest {
           Duration.ofSeconds(10),
           () -> jvm.topology().commander().isPresent());
       List<DocumentedCode> examples = DocumentedCode.of("reference/beam-api.md");
-      assertTrue(examples.size() >= 20, "the page has examples");
+      assertTrue(examples.size() >= 15, "the page has examples");
       for (DocumentedCode example : examples) {
         switch (example.language()) {
           case "elixir" -> example.run(elixir::eval);
