@@ -23,7 +23,11 @@ module dev.starling.server {
   exports dev.starling.server.json;
   exports dev.starling.server.metrics;
 
-  // Records of this package are converted to values.
-  opens dev.starling.server.http to
+  // Records of these packages are converted to values.
+  opens dev.starling.server.http.endpoint to
+      dev.starling.core;
+  opens dev.starling.server.http.transport to
+      dev.starling.core;
+  opens dev.starling.server.http.view to
       dev.starling.core;
 }

@@ -13,9 +13,19 @@ module dev.starling.swarm {
   exports dev.starling.swarm;
   exports dev.starling.swarm.discovery;
   exports dev.starling.swarm.jackson;
-  exports dev.starling.swarm.internal to
-      dev.starling.testkit;
   exports dev.starling.swarm.internal.disk to
+      dev.starling.testkit;
+  exports dev.starling.swarm.internal.events to
+      dev.starling.testkit;
+  exports dev.starling.swarm.internal.leader to
+      dev.starling.testkit;
+  exports dev.starling.swarm.internal.loop to
+      dev.starling.testkit;
+  exports dev.starling.swarm.internal.messaging to
+      dev.starling.testkit;
+  exports dev.starling.swarm.internal.state to
+      dev.starling.testkit;
+  exports dev.starling.swarm.internal.wire to
       dev.starling.testkit;
 
   uses dev.starling.swarm.discovery.DiscoveryProvider;

@@ -1,7 +1,7 @@
 package dev.starling.app;
 
 import dev.starling.app.cli.Cli;
-import dev.starling.app.cli.LastingLogManager;
+import dev.starling.app.cli.log.LastingLogManager;
 import dev.starling.erldist.connection.NettyDefaults;
 import java.io.PrintWriter;
 

@@ -1,5 +1,6 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.options.Secret;
 import dev.starling.erldist.connection.NodeName;
 import java.util.List;
 import picocli.CommandLine;

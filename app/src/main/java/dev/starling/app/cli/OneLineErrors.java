@@ -1,5 +1,8 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.log.JsonLine;
+import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.text.Printable;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OutcomeUnknownException;

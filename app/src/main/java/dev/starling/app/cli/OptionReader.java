@@ -1,5 +1,10 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.admin.DoctorCommand;
+import dev.starling.app.cli.log.JsonLine;
+import dev.starling.app.cli.log.LogOptions;
+import dev.starling.app.cli.options.Secret;
+import dev.starling.app.cli.text.Printable;
 import dev.starling.erldist.connection.NodeName;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -117,7 +122,7 @@ final class OptionReader {
         && Stream.concat(given.stream(), fromEnvironment(command).stream())
             .filter(setting -> setting.option().equals(format))
             .findFirst()
-            .filter(setting -> withoutLineEnd(setting.value()).equals("json"))
+            .filter(setting -> Secret.withoutLineEnd(setting.value()).equals("json"))
             .isPresent();
   }
 
@@ -218,7 +223,7 @@ final class OptionReader {
       boolean isSetting = !option.usageHelp() && !option.versionHelp();
       if (isSetting
           && value != null
-          && !withoutLineEnd(value).isEmpty()
+          && !Secret.withoutLineEnd(value).isEmpty()
           && !UnknownVariables.isOfService(variable, value)) {
         settings.add(new Setting(option, value, variable));
       }
@@ -249,7 +254,7 @@ final class OptionReader {
         throw new ParameterException(
             command, option.longestName() + " is given twice; once is accepted");
       }
-      String value = withoutLineEnd(setting.value());
+      String value = Secret.withoutLineEnd(setting.value());
       if (value.contains("secret=")) {
         withSecret.add(option.longestName());
       }
@@ -281,13 +286,5 @@ final class OptionReader {
       CommandLine command, OptionSpec option, String value, String accepted) {
     return new ParameterException(
         command, accepted, new TypeConversionException(accepted), option, value);
-  }
-
-  static String withoutLineEnd(String value) {
-    int end = value.length();
-    while (end > 0 && (value.charAt(end - 1) == '\n' || value.charAt(end - 1) == '\r')) {
-      end--;
-    }
-    return value.substring(0, end);
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.crdt.VersionVector;

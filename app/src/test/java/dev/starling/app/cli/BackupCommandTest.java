@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.app.cli.text.ProgressLine;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.server.SwarmServer;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.app.cli.node.RawTopology;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,12 +7,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
 /** Result of one run of the command line. */
-record Run(int exitCode, String out, String err) {
-  static Run of(String... arguments) {
+public record Run(int exitCode, String out, String err) {
+  public static Run of(String... arguments) {
     return with(Map.of(), arguments);
   }
 
-  static Run with(Map<String, String> environment, String... arguments) {
+  public static Run with(Map<String, String> environment, String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     CommandLine commandLine =

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.FakeNode;
+import dev.starling.app.cli.options.ExitCode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.Main;
+import dev.starling.app.cli.node.NodeProcess;
+import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.core.api.Quorum;

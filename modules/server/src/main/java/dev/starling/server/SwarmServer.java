@@ -1,8 +1,8 @@
 package dev.starling.server;
 
 import dev.starling.server.http.ApiServer;
-import dev.starling.server.http.HttpSocket;
-import dev.starling.server.http.NodeHandle;
+import dev.starling.server.http.endpoint.NodeHandle;
+import dev.starling.server.http.transport.HttpSocket;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Swarm;
 import java.net.URI;

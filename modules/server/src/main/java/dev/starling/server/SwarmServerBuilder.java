@@ -1,10 +1,10 @@
 package dev.starling.server;
 
 import dev.starling.server.http.ApiServer;
-import dev.starling.server.http.HttpSocket;
-import dev.starling.server.http.HttpsFiles;
-import dev.starling.server.http.NodeHandle;
-import dev.starling.server.http.Tokens;
+import dev.starling.server.http.endpoint.NodeHandle;
+import dev.starling.server.http.transport.HttpSocket;
+import dev.starling.server.http.transport.HttpsFiles;
+import dev.starling.server.http.transport.Tokens;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Token;
-import dev.starling.swarm.internal.FileFence;
-import dev.starling.swarm.internal.MemoryFence;
+import dev.starling.swarm.internal.leader.FileFence;
+import dev.starling.swarm.internal.leader.MemoryFence;
 import java.nio.file.Path;
 
 /**

@@ -1,7 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Ack;
-import dev.starling.swarm.internal.SharedData;
+import dev.starling.swarm.internal.state.SharedData;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;

@@ -2,11 +2,11 @@ package dev.starling.testkit;
 
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.SwarmException;
-import dev.starling.swarm.internal.CommanderTasks;
-import dev.starling.swarm.internal.EventHub;
-import dev.starling.swarm.internal.MessageInbox;
-import dev.starling.swarm.internal.PendingCalls;
-import dev.starling.swarm.internal.SharedIndex;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.leader.CommanderTasks;
+import dev.starling.swarm.internal.loop.PendingCalls;
+import dev.starling.swarm.internal.loop.SharedIndex;
+import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import java.util.Optional;
  * because its constants are objects of its subclasses: with default methods, two threads that
  * initialize the interface and a subclass at the same time would wait for each other for ever.
  */
-sealed interface ValueReader permits Value {
+public sealed interface ValueReader permits Value {
   /**
    * Converts this value to one of the types in the table of {@link Value}.
    *

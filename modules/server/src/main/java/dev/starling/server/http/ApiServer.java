@@ -1,5 +1,20 @@
 package dev.starling.server.http;
 
+import dev.starling.server.http.endpoint.Endpoints;
+import dev.starling.server.http.endpoint.EventsEndpoint;
+import dev.starling.server.http.endpoint.NodeHandle;
+import dev.starling.server.http.transport.Access;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpListener;
+import dev.starling.server.http.transport.HttpSocket;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.http.transport.HttpsFiles;
+import dev.starling.server.http.transport.LimitCounters;
+import dev.starling.server.http.transport.MediaTypes;
+import dev.starling.server.http.transport.RequestWorkers;
+import dev.starling.server.http.transport.Tokens;
 import io.netty.channel.ChannelFuture;
 import java.io.IOException;
 import java.time.Duration;

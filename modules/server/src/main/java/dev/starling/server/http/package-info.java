@@ -1,4 +1,4 @@
-/** The HTTP interface of a node, one class per endpoint; see {@code docs/reference/http.md}. */
+/** The HTTP interface of a node; see {@code docs/reference/http.md}. */
 @NullMarked
 package dev.starling.server.http;
 

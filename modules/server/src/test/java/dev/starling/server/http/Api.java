@@ -1,5 +1,11 @@
 package dev.starling.server.http;
 
+import dev.starling.server.http.endpoint.Endpoints;
+import dev.starling.server.http.endpoint.EventsEndpoint;
+import dev.starling.server.http.endpoint.NodeHandle;
+import dev.starling.server.http.transport.HttpSocket;
+import dev.starling.server.http.transport.LimitCounters;
+import dev.starling.server.http.transport.Tokens;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /** An HTTP server with a {@link FakeSwarm} on a free port, and methods to query it. */
-final class Api implements AutoCloseable {
+public final class Api implements AutoCloseable {
   /** Allows reading if there is another token. */
   static final String READ_TOKEN = "r3ad-token";
 
@@ -40,7 +46,7 @@ final class Api implements AutoCloseable {
             socket, new ApiServer.Settings(tokens, readTokens, null, idleTimeout), handle);
   }
 
-  static Api started() throws IOException {
+  public static Api started() throws IOException {
     return started(null);
   }
 
@@ -48,7 +54,7 @@ final class Api implements AutoCloseable {
     return started(token, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
   }
 
-  static Api started(@Nullable String token, Duration idleTimeout) throws IOException {
+  public static Api started(@Nullable String token, Duration idleTimeout) throws IOException {
     Api api = new Api(new NodeHandle(true), token, idleTimeout);
     api.handle.started(api.swarm);
     return api;
@@ -59,7 +65,7 @@ final class Api implements AutoCloseable {
     return new Api(new NodeHandle(true, patience), null, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
   }
 
-  URI url() {
+  public URI url() {
     return URI.create(server.url());
   }
 
@@ -89,7 +95,7 @@ final class Api implements AutoCloseable {
   }
 
   /** Sends these lines, and returns the response until the server closes the connection. */
-  String raw(String... lines) throws IOException {
+  public String raw(String... lines) throws IOException {
     try (Socket connection = connect()) {
       String request = String.join("\r\n", lines) + "\r\nConnection: close\r\n\r\n";
       connection.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
@@ -108,7 +114,7 @@ final class Api implements AutoCloseable {
   }
 
   /** Returns how often a limit was exceeded, according to {@code /metrics}. */
-  double timesExceeded(String limit) throws IOException, InterruptedException {
+  public double timesExceeded(String limit) throws IOException, InterruptedException {
     String name = "starling_http_limit_exceeded_total{limit=\"" + limit + "\"} ";
     String line =
         get("/metrics")
@@ -120,7 +126,7 @@ final class Api implements AutoCloseable {
     return Double.parseDouble(line.substring(name.length()));
   }
 
-  int openStreams() {
+  public int openStreams() {
     return server.openStreams();
   }
 

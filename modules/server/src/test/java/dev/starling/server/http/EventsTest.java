@@ -11,6 +11,8 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
+import dev.starling.server.http.endpoint.EventLog;
+import dev.starling.server.http.endpoint.EventsEndpoint;
 import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.BufferedReader;

@@ -14,6 +14,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.Value;
+import dev.starling.server.http.endpoint.NodeHandle;
 import dev.starling.server.json.EventJson;
 import dev.starling.server.json.JsonNames;
 import java.nio.file.Files;

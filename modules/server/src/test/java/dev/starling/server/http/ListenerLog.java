@@ -1,5 +1,6 @@
 package dev.starling.server.http;
 
+import dev.starling.server.http.transport.HttpListener;
 import dev.starling.testkit.support.Await;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -8,15 +9,15 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /** Collects the log lines of all HTTP listeners until it is closed. */
-final class ListenerLog extends Handler implements AutoCloseable {
+public final class ListenerLog extends Handler implements AutoCloseable {
   private final Logger logger = Logger.getLogger(HttpListener.class.getName());
   private final List<String> lines = new CopyOnWriteArrayList<>();
 
-  ListenerLog() {
+  public ListenerLog() {
     logger.addHandler(this);
   }
 
-  void await(String line) throws Exception {
+  public void await(String line) throws Exception {
     Await.until("the log contains \"" + line + "\"", () -> lines.contains(line));
   }
 

@@ -3,6 +3,8 @@ package dev.starling.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;

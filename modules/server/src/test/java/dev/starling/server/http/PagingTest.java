@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Value;
+import dev.starling.server.http.endpoint.Listing;
 import dev.starling.swarm.SharedSet;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.server.SwarmServer;
+import dev.starling.server.http.endpoint.NodeHandle;
+import dev.starling.server.http.transport.HttpSocket;
+import dev.starling.server.http.transport.HttpsFiles;
 import dev.starling.testkit.support.FakeSwarm;
 import dev.starling.testkit.support.TestKey;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.loop.CoreLoop;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collections;

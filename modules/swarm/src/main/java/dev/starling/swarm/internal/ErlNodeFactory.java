@@ -10,6 +10,7 @@ import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TlsMode;
+import dev.starling.swarm.internal.security.CookieInFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -2,6 +2,12 @@ package dev.starling.swarm.internal;
 
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.NodeStats;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.leader.CommanderTasks;
+import dev.starling.swarm.internal.loop.CoreLoop;
+import dev.starling.swarm.internal.messaging.MessageInbox;
+import dev.starling.swarm.internal.messaging.PlainMessageServer;
+import dev.starling.swarm.internal.messaging.StarlingServer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -11,6 +11,7 @@ import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.security.RightsInFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

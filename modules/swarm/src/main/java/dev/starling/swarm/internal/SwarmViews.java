@@ -5,6 +5,17 @@ import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.beam.LocalSwarm;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.events.HealthView;
+import dev.starling.swarm.internal.leader.CommanderTasks;
+import dev.starling.swarm.internal.leader.TopologyView;
+import dev.starling.swarm.internal.loop.CoreLoop;
+import dev.starling.swarm.internal.loop.PendingCalls;
+import dev.starling.swarm.internal.messaging.CommsView;
+import dev.starling.swarm.internal.messaging.MessageInbox;
+import dev.starling.swarm.internal.security.Permissions;
+import dev.starling.swarm.internal.state.OverlayView;
+import dev.starling.swarm.internal.state.SharedData;
 import java.util.concurrent.Executor;
 
 /**

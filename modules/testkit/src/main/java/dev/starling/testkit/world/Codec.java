@@ -5,7 +5,7 @@ import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermEncoder;
 import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;
-import dev.starling.swarm.internal.MessageCodec;
+import dev.starling.swarm.internal.wire.MessageCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;

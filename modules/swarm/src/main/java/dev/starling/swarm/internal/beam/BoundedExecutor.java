@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a limited number of tasks at the same time, in the order in which they were submitted. */
-final class BoundedExecutor implements Executor {
+public final class BoundedExecutor implements Executor {
   static final int MAX_WAITING = 1_000;
 
   private final Executor executor;
@@ -15,7 +15,7 @@ final class BoundedExecutor implements Executor {
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int running;
 
-  BoundedExecutor(Executor executor, int maxRunning) {
+  public BoundedExecutor(Executor executor, int maxRunning) {
     this.executor = executor;
     this.maxRunning = maxRunning;
   }

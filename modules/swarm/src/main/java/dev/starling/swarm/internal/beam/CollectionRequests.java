@@ -11,7 +11,7 @@ import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedSet;
-import dev.starling.swarm.internal.SharedData;
+import dev.starling.swarm.internal.state.SharedData;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -4,9 +4,9 @@ import dev.starling.swarm.Comms;
 import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Topology;
-import dev.starling.swarm.internal.EventHub;
-import dev.starling.swarm.internal.Permissions;
-import dev.starling.swarm.internal.SharedData;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.security.Permissions;
+import dev.starling.swarm.internal.state.SharedData;
 import java.util.concurrent.Executor;
 
 /**

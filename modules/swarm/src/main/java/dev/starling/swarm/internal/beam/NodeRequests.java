@@ -16,10 +16,10 @@ import java.util.function.Supplier;
  * The requests {@code node}, {@code nodes} and {@code voters}, which describe this node and the
  * others.
  */
-final class NodeRequests {
+public final class NodeRequests {
   private NodeRequests() {}
 
-  static void addTo(Requests requests, Supplier<Self> self, LocalSwarm swarm) {
+  public static void addTo(Requests requests, Supplier<Self> self, LocalSwarm swarm) {
     requests
         .query("node", 0, args -> node(self.get()))
         .query("voters", 0, args -> voters(swarm.topology().voters()))

@@ -10,7 +10,7 @@ import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.swarm.internal.ValueCodec;
+import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * and so are the keys of its records. Ids of the shared state are text; the field {@code id} of an
  * entry keeps the original.
  */
-final class RaxolRecords {
+public final class RaxolRecords {
   private static final Value ID = Value.atom("id");
   private static final Value POSITION = Value.of("position");
 
@@ -45,7 +45,7 @@ final class RaxolRecords {
   private RaxolRecords() {}
 
   /** Returns the id in the shared state for an id of Raxol. */
-  static String text(Term id) {
+  public static String text(Term id) {
     if (id instanceof Atom atom) {
       return atom.name();
     }
@@ -54,7 +54,7 @@ final class RaxolRecords {
   }
 
   /** Returns Raxol's id of an entry. */
-  static Term id(String id, Value.Dictionary value) {
+  public static Term id(String id, Value.Dictionary value) {
     Value given = value.entries().get(ID);
     if (given != null) {
       Term original = ValueCodec.toTerm(given);
@@ -66,14 +66,14 @@ final class RaxolRecords {
   }
 
   /** Returns Raxol's record of an entity or waypoint, which always has the field {@code id}. */
-  static MapTerm record(String id, Value.Dictionary value) {
+  public static MapTerm record(String id, Value.Dictionary value) {
     Map<Term, Term> fields = fields(value);
     fields.put(Atom.of("id"), id(id, value));
     return new MapTerm(fields);
   }
 
   /** Returns the data of an annotation. */
-  static MapTerm data(Value.Dictionary value) {
+  public static MapTerm data(Value.Dictionary value) {
     return new MapTerm(fields(value));
   }
 
@@ -105,12 +105,12 @@ final class RaxolRecords {
   }
 
   /** Returns what Raxol's overlay stores for an entry. */
-  static MapTerm of(OverlayKey key, Value.Dictionary value) {
+  public static MapTerm of(OverlayKey key, Value.Dictionary value) {
     return key.kind() == OverlayKind.ANNOTATION ? data(value) : record(key.id(), value);
   }
 
   /** Returns a record without the time of its last update, which has a meaning on one node only. */
-  static Term shared(Term record) {
+  public static Term shared(Term record) {
     if (!(record instanceof MapTerm map) || map.get("last_updated") == null) {
       return record;
     }
@@ -126,7 +126,7 @@ final class RaxolRecords {
   }
 
   /** Returns what Raxol nodes get in place of an entry that was removed. */
-  static MapTerm removed(OverlayKind kind, MapTerm record, Atom self) {
+  public static MapTerm removed(OverlayKind kind, MapTerm record, Atom self) {
     Map<Term, Term> fields = copy(record);
     fields.put(REMOVED_BY, self);
     if (kind == OverlayKind.ENTITY) {
@@ -135,12 +135,12 @@ final class RaxolRecords {
     return new MapTerm(fields);
   }
 
-  static boolean isRemoved(Term record) {
+  public static boolean isRemoved(Term record) {
     return record instanceof MapTerm map && map.entries().containsKey(REMOVED_BY);
   }
 
   /** Returns the entry for a record that a client of Raxol writes, with the fields it adds. */
-  static Value.Dictionary entity(Term id, Value.Dictionary data, String self) {
+  public static Value.Dictionary entity(Term id, Value.Dictionary data, String self) {
     Map<Value, Value> fields = new LinkedHashMap<>(data.entries());
     fields.put(ID, ValueCodec.fromTerm(id));
     fields.put(Value.atom("node"), Value.atom(self));

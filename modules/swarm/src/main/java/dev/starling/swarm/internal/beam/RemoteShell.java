@@ -13,7 +13,7 @@ import java.util.Set;
  * Answers {@code erl -remsh} and {@code iex --remsh}. A JVM node has no Erlang shell; without an
  * answer, {@code erl} says only that the shell process has terminated.
  */
-final class RemoteShell {
+public final class RemoteShell {
   /** The modules of Erlang's and Elixir's shell. */
   private static final Set<String> SHELLS = Set.of("shell", "iex");
 
@@ -22,7 +22,7 @@ final class RemoteShell {
 
   private RemoteShell() {}
 
-  static void register(ErlNode node) {
+  public static void register(ErlNode node) {
     node.registerFunction("shell", "start", call -> start(node, call));
     node.registerFunction("code", "ensure_loaded", 1, RemoteShell::ensureLoaded);
   }

@@ -7,7 +7,7 @@ import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
-import dev.starling.swarm.internal.ValueCodec;
+import dev.starling.swarm.internal.wire.ValueCodec;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
  * @param ack how many nodes must have a write before it is answered
  * @param timeout how long a write waits for them
  */
-record RequestArguments(String node, Pid caller, List<Term> terms, Ack ack, Duration timeout) {
+public record RequestArguments(
+    String node, Pid caller, List<Term> terms, Ack ack, Duration timeout) {
   /** Shorter than the 5 s after which {@code GenServer.call} gives up. */
   static final Duration ACK_TIMEOUT = Duration.ofSeconds(4);
 
@@ -31,12 +32,12 @@ record RequestArguments(String node, Pid caller, List<Term> terms, Ack ack, Dura
     this(node, caller, terms, Ack.LOCAL, ACK_TIMEOUT);
   }
 
-  Term term(int index) {
+  public Term term(int index) {
     return terms.get(index);
   }
 
   /** Returns a name: of a node, for example. Erlang writes it as an atom, other clients as text. */
-  String name(int index) {
+  public String name(int index) {
     if (term(index) instanceof Atom atom) {
       return atom.name();
     } else if (term(index) instanceof BinaryTerm binary && binary.text() != null) {
@@ -55,15 +56,15 @@ record RequestArguments(String node, Pid caller, List<Term> terms, Ack ack, Dura
   /**
    * Returns the process that subscribes: the given one, or the caller if the argument is a server.
    */
-  Pid subscriber() {
+  public Pid subscriber() {
     return term(0) instanceof Pid pid ? pid : caller;
   }
 
-  Value value(int index) {
+  public Value value(int index) {
     return ValueCodec.fromTerm(term(index));
   }
 
-  Value.Dictionary map(int index) {
+  public Value.Dictionary map(int index) {
     if (value(index) instanceof Value.Dictionary map) {
       return map;
     }
@@ -71,7 +72,7 @@ record RequestArguments(String node, Pid caller, List<Term> terms, Ack ack, Dura
   }
 
   /** Returns the constant of an enum that is written as an atom in lower case. */
-  <E extends Enum<E>> E constant(int index, Class<E> type) {
+  public <E extends Enum<E>> E constant(int index, Class<E> type) {
     for (E constant : type.getEnumConstants()) {
       if (lowerCase(constant).equals(term(index))) {
         return constant;
@@ -85,7 +86,7 @@ record RequestArguments(String node, Pid caller, List<Term> terms, Ack ack, Dura
                 .collect(Collectors.joining(", ")));
   }
 
-  static Atom lowerCase(Enum<?> constant) {
+  public static Atom lowerCase(Enum<?> constant) {
     return Atom.of(constant.name().toLowerCase(Locale.ROOT));
   }
 

@@ -15,7 +15,7 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.swarm.internal.Permissions;
+import dev.starling.swarm.internal.security.Permissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -46,28 +46,28 @@ public final class Requests {
   private record Entry(@Nullable Right right, Handler handler) {}
 
   /** Handles one kind of request. */
-  interface Handler {
+  public interface Handler {
     CompletionStage<Term> handle(RequestArguments arguments);
   }
 
-  Requests(Permissions permissions) {
+  public Requests(Permissions permissions) {
     this.permissions = permissions;
   }
 
   /** Adds a request that changes nothing, and is answered at once. Every node may send it. */
-  Requests query(String name, int arity, Function<RequestArguments, Term> handler) {
+  public Requests query(String name, int arity, Function<RequestArguments, Term> handler) {
     return queryAsync(
         name, arity, arguments -> CompletableFuture.completedFuture(handler.apply(arguments)));
   }
 
   /** Same as {@link #query}, for a request that is answered later. */
-  Requests queryAsync(String name, int arity, Handler handler) {
+  public Requests queryAsync(String name, int arity, Handler handler) {
     entries.put(new Signature(name, arity), new Entry(null, handler));
     return this;
   }
 
   /** Adds a request for which the caller needs a right. */
-  Requests command(Right right, String name, int arity, Handler handler) {
+  public Requests command(Right right, String name, int arity, Handler handler) {
     entries.put(new Signature(name, arity), new Entry(right, handler));
     return this;
   }
@@ -91,7 +91,7 @@ public final class Requests {
    *
    * @param node the node that sent it
    */
-  CompletionStage<Term> handle(String node, Pid caller, Term request) {
+  public CompletionStage<Term> handle(String node, Pid caller, Term request) {
     Entry entry = entryOf(request);
     return entry == null
         ? CompletableFuture.completedFuture(
@@ -171,7 +171,7 @@ public final class Requests {
    * Same as {@link #registerFunctions}. Registers each function a second time, with the server as
    * an additional first argument, which is ignored.
    */
-  void registerClientFunctions(ErlNode node, String module) {
+  public void registerClientFunctions(ErlNode node, String module) {
     registerFunctions(node, module);
     entries.forEach(
         (signature, entry) -> {

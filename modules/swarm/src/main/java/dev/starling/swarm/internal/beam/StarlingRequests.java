@@ -18,7 +18,7 @@ import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Subscription;
-import dev.starling.swarm.internal.ValueCodec;
+import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The requests of BEAM nodes to the registered process {@code starling}, which are also functions
  * of the module {@code starling}. {@code docs/reference/beam-api.md} describes them.
  */
-final class StarlingRequests {
+public final class StarlingRequests {
   private static final Atom ERROR = Atom.of("error");
   private static final Atom STARLING = Atom.of("starling");
 
@@ -41,7 +41,7 @@ final class StarlingRequests {
   private final MapRequests maps;
   private final CollectionRequests collections;
 
-  StarlingRequests(LocalSwarm swarm, Subscribers subscribers, Executor reads) {
+  public StarlingRequests(LocalSwarm swarm, Subscribers subscribers, Executor reads) {
     this.swarm = swarm;
     this.subscribers = subscribers;
     this.reads = reads;
@@ -50,7 +50,7 @@ final class StarlingRequests {
   }
 
   /** Adds all requests to {@code requests}. */
-  void addTo(Requests requests) {
+  public void addTo(Requests requests) {
     requests
         .query("get", 2, this::get)
         .queryAsync("all", 1, this::all)

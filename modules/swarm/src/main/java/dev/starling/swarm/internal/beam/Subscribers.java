@@ -44,7 +44,7 @@ public final class Subscribers implements ProcessHandler {
    * @param format returns the message for an event, or null to ignore it
    * @throws IllegalStateException if there are too many subscribers
    */
-  void add(
+  public void add(
       String topic,
       Pid pid,
       Function<Consumer<SwarmEvent>, Subscription> source,
@@ -70,7 +70,7 @@ public final class Subscribers implements ProcessHandler {
   }
 
   /** Ends a subscription, if there is one. */
-  void remove(String topic, Pid pid) {
+  public void remove(String topic, Pid pid) {
     Subscriber subscriber = byKey.remove(new Key(topic, pid));
     if (subscriber != null) {
       byMonitor.remove(subscriber.monitor);

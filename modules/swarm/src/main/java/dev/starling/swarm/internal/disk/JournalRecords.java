@@ -22,7 +22,7 @@ import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.swarm.internal.MessageCodec;
+import dev.starling.swarm.internal.wire.MessageCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;

@@ -7,7 +7,7 @@ import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.swarm.internal.VotersCodec;
+import dev.starling.swarm.internal.wire.VotersCodec;
 import java.util.List;
 
 /**

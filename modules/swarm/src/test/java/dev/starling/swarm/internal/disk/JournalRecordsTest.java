@@ -18,7 +18,7 @@ import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.journal.Journal;
-import dev.starling.swarm.internal.MessageCodec;
+import dev.starling.swarm.internal.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,0 +1,114 @@
+package dev.starling.app.cli.admin;
+
+import dev.starling.app.cli.node.DiscoveryOptions;
+import dev.starling.app.cli.node.IdentityOptions;
+import dev.starling.app.cli.node.TlsOptions;
+import dev.starling.app.cli.options.AppCommand;
+import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.text.Printable;
+import dev.starling.app.doctor.CheckResult;
+import dev.starling.app.doctor.Doctor;
+import dev.starling.core.api.Role;
+import dev.starling.erldist.connection.NodeName;
+import dev.starling.swarm.Mesh;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.SwarmException;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(
+    name = "doctor",
+    description = {
+      "Finds out why this machine and another node do not meet, and says what to change. Without"
+          + " NODE, lists the nodes that discovery finds.",
+      "Checks the names, address, EPMD, port, cookie, TLS, discovery, clock and voters. Give it the same"
+          + " options, @FILE or environment variables as the node on this machine, which may be"
+          + " running, except with --epmd none. For up to 30 s, it joins the swarm as a hidden"
+          + " observer named doctor-….",
+      "Exits with 1 if something is wrong."
+    })
+public final class DoctorCommand extends AppCommand {
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "0..1",
+      converter = FullName.class,
+      description = "Full name of the other node, such as app@host.")
+  private @Nullable NodeName node;
+
+  @Mixin(name = "Identity")
+  private final IdentityOptions identity = new IdentityOptions();
+
+  @Mixin(name = "TLS between nodes")
+  private final TlsOptions tls = new TlsOptions();
+
+  @Mixin(name = "Discovery")
+  private final DiscoveryOptions discovery = new DiscoveryOptions();
+
+  private boolean good = true;
+
+  static final class FullName implements ITypeConverter<NodeName> {
+    @Override
+    public NodeName convert(String text) {
+      try {
+        return NodeName.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException("a full node name such as app@host");
+      }
+    }
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try (Swarm swarm = builder().start()) {
+      Doctor doctor = new Doctor(swarm, this::print);
+      if (node == null) {
+        doctor.examineDiscovery();
+      } else {
+        doctor.examine(node);
+      }
+    } catch (SwarmException e) {
+      print(new CheckResult(false, "this node", String.valueOf(e.getMessage())));
+    } catch (IllegalArgumentException e) {
+      throw usageError(e);
+    }
+    return good ? ExitCode.DONE : ExitCode.FAILED;
+  }
+
+  private SwarmBuilder builder() {
+    SwarmBuilder builder = Swarm.builder();
+    identity.applyTo(builder);
+    tls.applyTo(builder);
+    discovery.applyTo(builder);
+    if (!identity.hasCommonPort()) {
+      // The port in the settings belongs to the node on this machine.
+      builder.distPort(0);
+    }
+    return builder
+        .name(uniqueName() + identity.hostPart())
+        .hidden(true)
+        .mesh(Mesh.PARTIAL)
+        .role(Role.OBSERVER);
+  }
+
+  /** Not with the process id, which containers on one host may have in common. */
+  private static String uniqueName() {
+    return "doctor-" + Integer.toHexString(ThreadLocalRandom.current().nextInt(1 << 24, 1 << 28));
+  }
+
+  private void print(CheckResult finding) {
+    good &= finding.good();
+    String mark = finding.good() ? "@|green ok    |@" : "@|red WRONG |@";
+    out()
+        .println(
+            ansi().string(mark)
+                + " %-11s ".formatted(finding.subject())
+                + Printable.of(finding.text()));
+    out().flush();
+  }
+}

@@ -1,0 +1,120 @@
+package dev.starling.app.cli.data;
+
+import dev.starling.app.cli.options.AckOptions;
+import dev.starling.app.cli.options.CommandGroup;
+import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.options.JsonArgument;
+import dev.starling.app.cli.options.JsonOption;
+import dev.starling.app.cli.options.PageOptions;
+import dev.starling.app.client.ApiException;
+import dev.starling.app.client.NotReachableException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "map",
+    description = "Reads and changes the named maps that programs share.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      MapCommand.List.class,
+      MapCommand.Get.class,
+      MapCommand.Put.class,
+      MapCommand.Remove.class
+    })
+public final class MapCommand extends CommandGroup {
+  private static final String MAPS = "maps";
+  private static final String NAME = "Name of the map.";
+
+  @Command(name = "ls", description = "Lists the names of all maps that have an entry.")
+  static final class List extends SharedCommand {
+    @Mixin private final PageOptions pages = new PageOptions();
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      printLines(path(MAPS), pages);
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(
+      name = "get",
+      description = {
+        "Prints all entries of a map, or the value of a key as JSON.",
+        "The table truncates long values, --json does not."
+      })
+  static final class Get extends SharedCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = NAME)
+    private String name = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "KEY",
+        arity = "0..1",
+        description = "Print only this value.")
+    private @Nullable String key;
+
+    @Mixin private final JsonOption json = new JsonOption();
+
+    @Mixin private final PageOptions pages = new PageOptions();
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      if (key == null) {
+        printEntries(path(MAPS, name), pages, "KEY", json.isSet());
+      } else {
+        out().println(get(path(MAPS, name, key)));
+        out().flush();
+      }
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(name = "put", description = "Writes an entry. Replaces the value of this key.")
+  static final class Put extends SharedCommand {
+    @Parameters(paramLabel = "NAME", description = NAME)
+    private String name = "";
+
+    @Parameters(paramLabel = "KEY", description = "Key, up to 188 bytes in UTF-8.")
+    private String key = "";
+
+    @Parameters(
+        paramLabel = "JSON",
+        description = "Any JSON value, such as {\"cents\":5}; - reads it from standard input.")
+    private String value = "";
+
+    @Mixin private final TtlOption ttl = new TtlOption();
+
+    @Mixin private final AckOptions ack = new AckOptions();
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      byte[] json;
+      try {
+        json = JsonArgument.readAny(value);
+      } catch (IllegalArgumentException e) {
+        throw usageError(e);
+      }
+      send(ack, "PUT", path(MAPS, name, key) + ttl.query(), json);
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(name = "rm", description = "Removes an entry.")
+  static final class Remove extends SharedCommand {
+    @Parameters(paramLabel = "NAME", description = NAME)
+    private String name = "";
+
+    @Parameters(paramLabel = "KEY", description = "Key of the entry.")
+    private String key = "";
+
+    @Mixin private final AckOptions ack = new AckOptions();
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      send(ack, "DELETE", path(MAPS, name, key), new byte[0]);
+      return ExitCode.DONE;
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package dev.starling.app.cli.data;
+
+import dev.starling.app.cli.options.AppCommand;
+import dev.starling.app.cli.options.ClientOptions;
+import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.options.JsonOption;
+import dev.starling.app.cli.text.Printable;
+import dev.starling.app.cli.text.TextTable;
+import dev.starling.app.client.ApiException;
+import dev.starling.app.client.NotReachableException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.server.json.JsonValueWriter;
+import dev.starling.swarm.SetAside;
+import dev.starling.swarm.SwarmException;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
+
+@Command(
+    name = "recover",
+    description = {
+      "Lists or restores shared state that a node has set aside in its data directory.",
+      "Such state is in files whose names end in superseded-N (the other nodes continued without"
+          + " it), damaged-N or torn-N (only partly readable), or stale-N (set aside by an earlier"
+          + " release because it was too old). The files are never changed or deleted."
+    })
+public final class RecoverCommand extends AppCommand {
+  private static final int MAX_VALUE_CHARS = 80;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIRECTORY",
+      required = true,
+      description = "Data directory of the node. The node may be running.")
+  private Path directory = Path.of("");
+
+  @Option(
+      names = "--restore",
+      description =
+          "Writes the values through the running node at --url. Skips ids that already have a value"
+              + " there.")
+  private boolean restore;
+
+  @Option(names = "--overwrite", description = "With --restore: also replaces existing values.")
+  private boolean overwrite;
+
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..*",
+      description = "Only these files, named as in the list (default: all).")
+  private List<String> files = List.of();
+
+  @Mixin private final ClientOptions client = new ClientOptions();
+
+  @Mixin private final JsonOption json = new JsonOption();
+
+  @Override
+  public Integer call() throws NotReachableException, ApiException {
+    List<SetAside> found;
+    try {
+      found = SetAside.in(directory);
+    } catch (SwarmException e) {
+      err().println("starling recover: " + e.getMessage());
+      return ExitCode.FAILED;
+    }
+    if (!files.isEmpty()) {
+      Set<String> unknown = new HashSet<>(files);
+      found.forEach(each -> each.files().forEach(unknown::remove));
+      if (!unknown.isEmpty()) {
+        err().println("starling recover: nothing was set aside as " + String.join(", ", unknown));
+        return ExitCode.FAILED;
+      }
+      found =
+          found.stream().filter(each -> each.files().stream().anyMatch(files::contains)).toList();
+    }
+    boolean done = true;
+    if (restore) {
+      done = restore(found);
+    } else if (json.isSet()) {
+      printJson(found);
+    } else {
+      print(found);
+    }
+    out().flush();
+    return done ? ExitCode.DONE : ExitCode.FAILED;
+  }
+
+  private void print(List<SetAside> found) {
+    if (found.isEmpty()) {
+      out().println("nothing was set aside in " + directory);
+      return;
+    }
+    TextTable table = new TextTable(ansi(), "FILE", "KIND", "ID", "VALUE");
+    for (SetAside each : found) {
+      String file = each.files().get(0);
+      Restoration.sorted(each.values())
+          .forEach(
+              (key, value) ->
+                  table.row(
+                      file,
+                      Restoration.kind(key),
+                      Restoration.id(key),
+                      Printable.shorten(JsonValueWriter.write(value), MAX_VALUE_CHARS)));
+    }
+    if (!table.isEmpty()) {
+      table.print(out());
+    }
+    for (SetAside each : found) {
+      String state =
+          each.isComplete() ? "complete" : each.values().isEmpty() ? "nothing readable" : "damaged";
+      out()
+          .println(
+              String.join(", ", each.files()) + ": " + each.values().size() + " values, " + state);
+    }
+  }
+
+  private void printJson(List<SetAside> found) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (JsonGenerator generator = JsonValueWriter.generator(bytes)) {
+      generator.writeStartArray();
+      for (SetAside each : found) {
+        for (Map.Entry<OverlayKey, Value.Dictionary> entry :
+            Restoration.sorted(each.values()).entrySet()) {
+          generator.writeStartObject();
+          generator.writeStringProperty("file", each.files().get(0));
+          generator.writeStringProperty("kind", Restoration.kind(entry.getKey()));
+          generator.writeStringProperty("id", Restoration.id(entry.getKey()));
+          generator.writeName("value");
+          JsonValueWriter.write(entry.getValue(), generator);
+          generator.writeEndObject();
+        }
+      }
+      generator.writeEndArray();
+    }
+    out().println(bytes.toString(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Restores all values that the node accepts. If several files have a value for the same id, the
+   * value in the latest file is restored.
+   *
+   * @return whether the node accepted all values
+   */
+  private boolean restore(List<SetAside> found) throws NotReachableException, ApiException {
+    Map<OverlayKey, Value.Dictionary> values = new HashMap<>();
+    found.forEach(each -> values.putAll(each.values()));
+    boolean hasCounters = values.keySet().removeIf(key -> Restoration.kind(key).equals("counter"));
+    boolean done = new Restoration(this, client, overwrite).write(values);
+    if (hasCounters) {
+      err()
+          .println(
+              "starling recover: counters are not restored, because the nodes have counted on;"
+                  + " add what is missing with \"starling counter add\"");
+    }
+    if (!done) {
+      return false;
+    }
+    try {
+      found.forEach(each -> each.markRestored(directory));
+    } catch (SwarmException e) {
+      err().println("starling recover: the node goes on reporting them: " + e.getMessage());
+    }
+    return true;
+  }
+}

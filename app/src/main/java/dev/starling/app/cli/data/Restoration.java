@@ -1,0 +1,168 @@
+package dev.starling.app.cli.data;
+
+import dev.starling.app.cli.options.AppCommand;
+import dev.starling.app.cli.options.ClientOptions;
+import dev.starling.app.cli.text.Printable;
+import dev.starling.app.client.ApiException;
+import dev.starling.app.client.NotReachableException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.Value;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Writes saved values through a running node. */
+final class Restoration {
+  private static final int MAX_ID_CHARS = 80;
+  private static final int MAX_REFUSALS_SHOWN = 10;
+
+  /**
+   * The node stores concurrent writes with one sync of its disk. It accepts 88 requests at once.
+   */
+  private static final int PARALLEL_REQUESTS = 16;
+
+  private final AppCommand command;
+  private final ClientOptions client;
+  private final boolean overwrite;
+
+  /**
+   * Creates a restoration.
+   *
+   * @param overwrite whether to replace values that the node has
+   */
+  Restoration(AppCommand command, ClientOptions client, boolean overwrite) {
+    this.command = command;
+    this.client = client;
+    this.overwrite = overwrite;
+  }
+
+  /**
+   * Writes the values, and prints how many were written.
+   *
+   * @return whether the node accepted all of them
+   */
+  boolean write(Map<OverlayKey, Value.Dictionary> saved)
+      throws NotReachableException, ApiException {
+    Map<OverlayKey, Value.Dictionary> values = sorted(saved);
+    if (!overwrite) {
+      values.keySet().removeAll(present(saved.keySet()));
+    }
+    int refused = writeAll(values.entrySet().iterator());
+    command
+        .out()
+        .println(
+            "restored %d values; %d were there already"
+                .formatted(values.size() - refused, saved.size() - values.size()));
+    if (refused > 0) {
+      complain("the node refused " + refused + " values");
+    }
+    return refused == 0;
+  }
+
+  /** Writes all entries, and returns how many the node refused. */
+  private int writeAll(Iterator<Map.Entry<OverlayKey, Value.Dictionary>> entries)
+      throws NotReachableException, ApiException {
+    AtomicInteger refused = new AtomicInteger();
+    Callable<Void> worker =
+        () -> {
+          for (Map.Entry<OverlayKey, Value.Dictionary> entry = next(entries);
+              entry != null;
+              entry = next(entries)) {
+            try {
+              OverlayChanges.write(client, entry.getKey(), entry.getValue());
+            } catch (ApiException e) {
+              if (refused.incrementAndGet() <= MAX_REFUSALS_SHOWN) {
+                complain("cannot restore " + describe(entry.getKey()) + ": " + e.getMessage());
+              }
+            }
+          }
+          return null;
+        };
+    ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_REQUESTS);
+    try {
+      for (Future<Void> each : threads.invokeAll(Collections.nCopies(PARALLEL_REQUESTS, worker))) {
+        each.get();
+      }
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof NotReachableException notReachable) {
+        throw notReachable;
+      }
+      throw new IllegalStateException(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException("interrupted");
+    } finally {
+      threads.shutdownNow();
+    }
+    return refused.get();
+  }
+
+  private static <T> @Nullable T next(Iterator<T> entries) {
+    synchronized (entries) {
+      return entries.hasNext() ? entries.next() : null;
+    }
+  }
+
+  private static String describe(OverlayKey key) {
+    return kind(key) + " " + Printable.of(Printable.shorten(id(key), MAX_ID_CHARS));
+  }
+
+  private void complain(String text) {
+    command.err().println("starling " + command.commandLine().getCommandName() + ": " + text);
+  }
+
+  private Set<OverlayKey> present(Set<OverlayKey> wanted)
+      throws NotReachableException, ApiException {
+    JsonNode overlay = client.client().get("/api/v1/overlay");
+    Set<OverlayKey> keys = new HashSet<>();
+    overlay
+        .path("entities")
+        .forEachEntry((id, value) -> keys.add(new OverlayKey(OverlayKind.ENTITY, id)));
+    for (JsonNode waypoint : overlay.path("waypoints")) {
+      keys.add(new OverlayKey(OverlayKind.WAYPOINT, waypoint.path("id").asString("")));
+    }
+    overlay
+        .path("annotations")
+        .forEachEntry((id, value) -> keys.add(new OverlayKey(OverlayKind.ANNOTATION, id)));
+    Set<String> collections = new HashSet<>();
+    for (OverlayKey key : wanted) {
+      SharedKey place = SharedKey.of(key);
+      if (place != null && collections.add(place.kind() + place.collection())) {
+        keys.addAll(OverlayChanges.entries(client, place.kind(), place.collection()));
+      }
+    }
+    return keys;
+  }
+
+  static Map<OverlayKey, Value.Dictionary> sorted(Map<OverlayKey, Value.Dictionary> values) {
+    Map<OverlayKey, Value.Dictionary> sorted =
+        new TreeMap<>(Comparator.comparing(OverlayKey::kind).thenComparing(OverlayKey::id));
+    sorted.putAll(values);
+    return sorted;
+  }
+
+  static String kind(OverlayKey key) {
+    SharedKey place = SharedKey.of(key);
+    return (place == null ? key.kind() : place.kind()).name().toLowerCase(Locale.ROOT);
+  }
+
+  static String id(OverlayKey key) {
+    SharedKey place = SharedKey.of(key);
+    return place == null ? key.id() : place.collection() + ", " + place.key();
+  }
+}

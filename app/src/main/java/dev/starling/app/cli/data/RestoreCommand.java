@@ -1,0 +1,226 @@
+package dev.starling.app.cli.data;
+
+import dev.starling.app.cli.options.AppCommand;
+import dev.starling.app.cli.options.ClientOptions;
+import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.text.Printable;
+import dev.starling.app.cli.text.ProgressLine;
+import dev.starling.app.client.ApiClient;
+import dev.starling.app.client.ApiException;
+import dev.starling.app.client.NotReachableException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.erldist.connection.Causes;
+import dev.starling.server.backup.BackupException;
+import dev.starling.server.backup.BackupReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+@Command(
+    name = "restore",
+    description = {
+      "Writes the data that \"starling backup\" has saved through a running node, which sends it to"
+          + " the others.",
+      "Values that exist are kept, unless you add --overwrite. Restoring twice has the same result"
+          + " as restoring once, and nothing is counted twice if a node returns with its old disk."
+          + " A damaged file changes nothing."
+    })
+public final class RestoreCommand extends AppCommand {
+  private static final String PATH = "/api/v1/restore";
+  private static final int NOT_FOUND = 404;
+  private static final int CONTENT_TOO_LARGE = 413;
+
+  @Parameters(paramLabel = "FILE", description = "File that \"starling backup\" has written.")
+  private Path file = Path.of("");
+
+  @Option(names = "--overwrite", description = "Also replaces existing values and counters.")
+  private boolean overwrite;
+
+  @Option(
+      names = "--keep-removals",
+      description = "Does not bring back what the swarm has removed since the backup.")
+  private boolean keepRemovals;
+
+  @Mixin private final ClientOptions client = new ClientOptions();
+
+  @Override
+  public Integer call() throws NotReachableException, ApiException {
+    if (overwrite && keepRemovals) {
+      throw new ParameterException(
+          commandLine(), "--overwrite and --keep-removals exclude each other");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return restore(in) ? ExitCode.DONE : ExitCode.FAILED;
+    } catch (BackupException e) {
+      complain(file + " " + e.getMessage());
+    } catch (IOException | UncheckedIOException e) {
+      complain(Causes.describe(e));
+    } finally {
+      out().flush();
+    }
+    return ExitCode.FAILED;
+  }
+
+  private boolean restore(InputStream in) throws IOException, NotReachableException, ApiException {
+    ApiClient api = client.client();
+    try {
+      // Finds a missing route or token before the upload.
+      api.requirePath(PATH);
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return restoreValues(in);
+    }
+    try {
+      return upload(api, in);
+    } catch (ApiException e) {
+      throw e.status() != CONTENT_TOO_LARGE
+          ? e
+          : new ApiException(
+              "a proxy in front of the node refuses a file of this size; raise its limit, or give"
+                  + " the address of the node itself with --url");
+    }
+  }
+
+  private boolean upload(ApiClient api, InputStream in)
+      throws IOException, NotReachableException, ApiException {
+    String mode = overwrite ? "overwrite" : keepRemovals ? "merge" : "fill";
+    long size = Files.size(file);
+    String ofAll = size > 0 ? " of " + ProgressLine.mebibytes(size) : "";
+    ProgressLine progress = new ProgressLine(err(), System::nanoTime);
+    AtomicReference<@Nullable JsonNode> result = new AtomicReference<>();
+    api.upload(
+        PATH + "?mode=" + mode,
+        in,
+        bytes -> progress.report(() -> "sent " + ProgressLine.mebibytes(bytes) + ofAll),
+        line -> {
+          if (line.has("done")) {
+            progress.report(
+                () -> "restoring: %s of %s entries".formatted(line.get("done"), line.get("total")));
+          } else {
+            result.set(line);
+          }
+        });
+    JsonNode summary = result.get();
+    if (summary == null || !summary.has("values")) {
+      String why = summary == null ? "" : ": " + summary.path("error").asString("");
+      throw new ApiException("the restore was not completed" + why + "; it is safe to repeat it");
+    }
+    return print(summary);
+  }
+
+  private boolean print(JsonNode summary) {
+    JsonNode values = summary.path("values");
+    JsonNode counters = summary.path("counters");
+    printCounts(values, "values");
+    if (counters.valueStream().anyMatch(count -> count.asLong(0) > 0)) {
+      printCounts(counters, "counters");
+    }
+    long removed = summary.path("removed").asLong(0);
+    if (removed > 0) {
+      out().println("removed " + removed + " values that were removed before the backup was made");
+    }
+    if (summary.path("noHistory").isString()) {
+      warnWithoutHistory(summary.path("noHistory").asString(), counters.path("restored").asLong(0));
+    }
+    summary.path("reasons").forEach(reason -> complain("cannot restore " + reason.asString("")));
+    long refused = values.path("refused").asLong(0) + counters.path("refused").asLong(0);
+    if (refused > 0) {
+      complain("the node refused " + refused + " values");
+    }
+    return summary.path("reasons").isEmpty();
+  }
+
+  private void printCounts(JsonNode counts, String what) {
+    long leftOut = counts.path("leftOut").asLong(0);
+    out()
+        .println(
+            "restored %s %s; %s were there already%s"
+                .formatted(
+                    counts.get("restored"),
+                    what,
+                    counts.get("present"),
+                    leftOut > 0 ? "; " + leftOut + " stay removed" : ""));
+  }
+
+  /** Sends a request for each value, as nodes without {@link #PATH} need it. */
+  private boolean restoreValues(InputStream in)
+      throws IOException, NotReachableException, ApiException {
+    String why = "the node runs an earlier release";
+    if (keepRemovals) {
+      throw new ApiException("--keep-removals is not possible, because " + why);
+    }
+    Map<OverlayKey, Value.Dictionary> values = new HashMap<>();
+    Map<String, Long> counters = new TreeMap<>();
+    new BackupReader(in)
+        .read(
+            new BackupReader.Content() {
+              @Override
+              public void value(OverlayKey key, Value.Dictionary value) {
+                values.put(key, value);
+              }
+
+              @Override
+              public void counter(String name, long value) {
+                counters.put(name, value);
+              }
+            });
+    boolean done = new Restoration(this, client, overwrite).write(values);
+    if (!counters.isEmpty()) {
+      int restored = restoreCounters(counters);
+      out()
+          .println(
+              "restored "
+                  + restored
+                  + " counters; "
+                  + (counters.size() - restored)
+                  + " were there already");
+      warnWithoutHistory(why, restored);
+    }
+    return done;
+  }
+
+  private int restoreCounters(Map<String, Long> counters)
+      throws NotReachableException, ApiException {
+    JsonNode present = client.client().get("/api/v1/counters");
+    int restored = 0;
+    for (Map.Entry<String, Long> saved : counters.entrySet()) {
+      long missing = saved.getValue() - present.path(saved.getKey()).asLong(0);
+      if (!present.has(saved.getKey()) || (overwrite && missing != 0)) {
+        byte[] json = ("{\"add\":" + missing + "}").getBytes(StandardCharsets.UTF_8);
+        client.client().send("POST", SharedCommand.path("counters", saved.getKey()), json);
+        restored++;
+      }
+    }
+    return restored;
+  }
+
+  private void warnWithoutHistory(String why, long counters) {
+    if (counters > 0) {
+      complain(
+          "restored without history, because %s: do not start a node with an old data directory, or counters count twice"
+              .formatted(why));
+    }
+  }
+
+  private void complain(String text) {
+    err().println("starling restore: " + Printable.of(text));
+    err().flush();
+  }
+}

@@ -1,0 +1,87 @@
+package dev.starling.app.cli.data;
+
+import dev.starling.app.cli.options.AppCommand;
+import dev.starling.app.cli.options.ClientOptions;
+import dev.starling.app.cli.options.EnumNames;
+import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.options.JsonArgument;
+import dev.starling.app.cli.text.Printable;
+import dev.starling.app.client.ApiException;
+import dev.starling.app.client.NotReachableException;
+import dev.starling.core.api.Priority;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
+
+@Command(
+    name = "send",
+    description = {
+      "Sends a message from a running node to another node, and prints the immediate outcome.",
+      "Exits with 1 if the message was dropped or rejected."
+    })
+public final class SendCommand extends AppCommand {
+  @Mixin private final ClientOptions client = new ClientOptions();
+
+  @Parameters(paramLabel = "NODE", description = "Full name of the receiver, such as app@host.")
+  private String node = "";
+
+  @Parameters(
+      paramLabel = "JSON",
+      description = "Any JSON value, such as {\"text\":\"hello\"}; - reads it from standard input.")
+  private String body = "";
+
+  @Option(
+      names = "--priority",
+      paramLabel = "critical|high|normal|low",
+      converter = PriorityConverter.class,
+      defaultValue = "normal",
+      description =
+          "critical: retried until acknowledged or past its deadline; high: sent over any link;"
+              + " normal, low: dropped if the link is too poor (default: ${DEFAULT-VALUE}).")
+  private Priority priority = Priority.NORMAL;
+
+  static final class PriorityConverter extends EnumNames<Priority> {
+    PriorityConverter() {
+      super(Priority.class);
+    }
+  }
+
+  @Override
+  public Integer call() throws NotReachableException, ApiException {
+    ObjectNode message =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("to", node)
+            .put("priority", priority.name().toLowerCase(Locale.ROOT))
+            .putRawValue("body", new RawValue(new String(json(), StandardCharsets.UTF_8)));
+    JsonNode answer =
+        client
+            .client()
+            .send("POST", "/api/v1/messages", message.toString().getBytes(StandardCharsets.UTF_8));
+    String outcome = answer.path("outcome").asString("");
+    String reason = answer.path("reason").asString("");
+    PrintWriter out = out();
+    out.println(
+        Printable.of(reason.isEmpty() ? outcome : outcome + ": " + reason.replace('_', ' ')));
+    out.flush();
+    return outcome.equals("dropped") || outcome.equals("rejected")
+        ? ExitCode.FAILED
+        : ExitCode.DONE;
+  }
+
+  private byte[] json() {
+    try {
+      return JsonArgument.readAny(body);
+    } catch (IllegalArgumentException e) {
+      throw usageError(e);
+    }
+  }
+}

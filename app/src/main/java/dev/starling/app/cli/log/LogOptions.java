@@ -1,0 +1,73 @@
+package dev.starling.app.cli.log;
+
+import dev.starling.app.cli.options.EnumNames;
+import java.util.logging.Level;
+import picocli.CommandLine.Option;
+
+/** Options for the log. */
+public final class LogOptions {
+  /** The option that selects the format. */
+  public static final String FORMAT = "--log-format";
+
+  @Option(
+      names = "--log-level",
+      paramLabel = "LEVEL",
+      converter = LevelConverter.class,
+      defaultValue = "info",
+      description = "error, warn, info, debug or trace (default: ${DEFAULT-VALUE}).")
+  private Verbosity verbosity = Verbosity.INFO;
+
+  @Option(
+      names = FORMAT,
+      paramLabel = "FORMAT",
+      converter = FormatConverter.class,
+      defaultValue = "text",
+      description =
+          "text, or json: one object per line, for programs that collect logs"
+              + " (default: ${DEFAULT-VALUE}).")
+  private Format format = Format.TEXT;
+
+  /** Levels from the highest to the lowest. */
+  enum Verbosity {
+    ERROR("SEVERE"),
+    WARN("WARNING"),
+    INFO("INFO"),
+    DEBUG("FINE"),
+    TRACE("FINER");
+
+    private final String level;
+
+    Verbosity(String level) {
+      this.level = level;
+    }
+
+    Level level() {
+      return Level.parse(level);
+    }
+  }
+
+  enum Format {
+    TEXT,
+    JSON
+  }
+
+  static final class LevelConverter extends EnumNames<Verbosity> {
+    LevelConverter() {
+      super(Verbosity.class);
+    }
+  }
+
+  static final class FormatConverter extends EnumNames<Format> {
+    FormatConverter() {
+      super(Format.class);
+    }
+  }
+
+  public void apply() {
+    Logging.configure(verbosity.level(), isJson() ? new JsonLine(null) : new Logging.OneLine());
+  }
+
+  public boolean isJson() {
+    return format == Format.JSON;
+  }
+}

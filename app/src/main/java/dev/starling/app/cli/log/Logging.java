@@ -1,0 +1,98 @@
+package dev.starling.app.cli.log;
+
+import dev.starling.app.cli.text.Printable;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogManager;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.stream.Collectors;
+
+/** Writes the log of the process to standard error. */
+public final class Logging {
+  private static final System.Logger LOG = System.getLogger("dev.starling.app");
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSxxx").withZone(ZoneId.systemDefault());
+
+  /**
+   * Limited to warnings unless debugging. Referenced here, because a logger that is garbage
+   * collected loses its level.
+   */
+  private static final Logger NETTY = Logger.getLogger("io.netty");
+
+  private Logging() {}
+
+  static void configure(Level level, Formatter formatter) {
+    LogManager.getLogManager().reset();
+    Handler handler = new BackgroundHandler(System.err, formatter);
+    Logger root = Logger.getLogger("");
+    root.addHandler(handler);
+    root.setLevel(level);
+    NETTY.setLevel(level.intValue() < Level.INFO.intValue() ? null : Level.WARNING);
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, error) ->
+            LOG.log(
+                System.Logger.Level.ERROR,
+                "the thread " + thread.getName() + " ended with an exception",
+                error));
+  }
+
+  /** Adds the name of this node to all further entries, if the log is JSON. */
+  public static void setNode(String name) {
+    for (Handler handler : Logger.getLogger("").getHandlers()) {
+      if (handler.getFormatter() instanceof JsonLine) {
+        handler.setFormatter(new JsonLine(name));
+      }
+    }
+  }
+
+  /** Waits until all entries are written, for one second at most. */
+  public static void flush() {
+    for (Handler handler : Logger.getLogger("").getHandlers()) {
+      handler.flush();
+    }
+  }
+
+  static String time(LogRecord entry) {
+    return TIME.format(Instant.ofEpochMilli(entry.getMillis()));
+  }
+
+  /** Returns the stack trace without control characters. */
+  static String trace(Throwable thrown) {
+    StringWriter trace = new StringWriter();
+    thrown.printStackTrace(new PrintWriter(trace, true));
+    return trace.toString().lines().map(Logging::traceLine).collect(Collectors.joining());
+  }
+
+  /** Keeps the tab before the name of a method. */
+  private static String traceLine(String line) {
+    String start = line.startsWith("\t") ? "\t" : "";
+    return start + Printable.of(line.substring(start.length())) + "\n";
+  }
+
+  /** Writes one line per entry, and the stack trace below it. */
+  static final class OneLine extends Formatter {
+    @Override
+    public String format(LogRecord entry) {
+      String logger = String.valueOf(entry.getLoggerName());
+      StringBuilder line = new StringBuilder();
+      line.append(time(entry))
+          .append(String.format(" %-7s ", entry.getLevel().getName()))
+          .append(logger.substring(logger.lastIndexOf('.') + 1))
+          .append(": ")
+          .append(Printable.of(formatMessage(entry)))
+          .append('\n');
+      if (entry.getThrown() != null) {
+        line.append(trace(entry.getThrown()));
+      }
+      return line.toString();
+    }
+  }
+}

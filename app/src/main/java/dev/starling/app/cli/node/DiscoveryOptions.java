@@ -1,0 +1,264 @@
+package dev.starling.app.cli.node;
+
+import dev.starling.app.cli.options.DurationText;
+import dev.starling.app.cli.options.Secret;
+import dev.starling.swarm.Discovery;
+import dev.starling.swarm.SwarmBuilder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Options for discovery. Each strategy validates the values of its own options. */
+public final class DiscoveryOptions {
+  private static final String NONE = "none";
+  private static final String DEFAULT = "gossip";
+
+  @Option(
+      names = "--strategy",
+      paramLabel = "STRATEGY",
+      converter = StrategyName.class,
+      split = ",",
+      description =
+          "How to find other nodes. gossip: by UDP multicast, compatible with libcluster; epmd: the"
+              + " nodes in --hosts; local-epmd: the nodes on this host; dns: the addresses that"
+              + " --query resolves to; kubernetes: the pods that --query selects; tailscale: the"
+              + " machines of the Tailscale network; none: no discovery. May be repeated (default:"
+              + " gossip, or none if --raw-topology is given; also epmd if --hosts is given, and"
+              + " dns if --query is given).")
+  private List<String> strategies = List.of();
+
+  @Option(
+      names = "--raw-topology",
+      paramLabel = "STRATEGY [OPTION=VALUE...]",
+      converter = RawTopology.Text.class,
+      split = ";",
+      description =
+          "A strategy with its own options, such as 'dns query=app.internal poll-interval=2s'. May"
+              + " be repeated.")
+  private List<RawTopology> rawTopologies = List.of();
+
+  @Option(
+      names = "--gossip-port",
+      paramLabel = "PORT",
+      description = "gossip: UDP port (default: 45892).")
+  private @Nullable String gossipPort;
+
+  @Option(
+      names = "--multicast-addr",
+      paramLabel = "IPv4",
+      description = "gossip: multicast group (default: 233.252.1.32).")
+  private @Nullable String multicastAddr;
+
+  @Option(
+      names = "--multicast-if",
+      paramLabel = "NAME|IPv4",
+      description = "gossip: network interface (default: the interface of the listen address).")
+  private @Nullable String multicastIf;
+
+  @Option(
+      names = "--multicast-ttl",
+      paramLabel = "HOPS",
+      description = "gossip: time to live of multicast packets (default: 1).")
+  private @Nullable String multicastTtl;
+
+  @Option(
+      names = "--broadcast-only",
+      fallbackValue = "true",
+      description = "gossip: use broadcast, for networks without multicast.")
+  private boolean broadcastOnly;
+
+  @Option(
+      names = "--gossip-secret",
+      paramLabel = "SECRET",
+      converter = Secret.class,
+      description =
+          "gossip: encryption secret, the same on all nodes (default: no encryption). Other users"
+              + " of this machine can read the command line: prefer --gossip-secret-file or"
+              + " STARLING_GOSSIP_SECRET.")
+  private @Nullable String gossipSecret;
+
+  @Option(
+      names = "--gossip-secret-file",
+      paramLabel = "FILE",
+      converter = Secret.TextFile.class,
+      description = "gossip: file with the encryption secret.")
+  private @Nullable String gossipSecretInFile;
+
+  @Option(
+      names = "--hosts",
+      paramLabel = "NODE",
+      split = ",",
+      description = "epmd: full names of nodes, such as a@h1,b@h2. May include this node.")
+  private List<String> hosts = List.of();
+
+  @Option(
+      names = "--query",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "dns: NAME for IPv4 and IPv6 addresses, a:NAME or aaaa:NAME for only one of them,"
+              + " srv:NAME for the targets of SRV records. kubernetes: the same, or, from the"
+              + " Kubernetes API, service:NAME for the ready pods of a service, pods:LABEL=VALUE"
+              + " for running pods (+LABEL=VALUE for more labels). May be repeated.")
+  private List<String> queries = List.of();
+
+  @Option(
+      names = "--node-basename",
+      paramLabel = "APP",
+      description =
+          "dns, kubernetes, tailscale: part before the @ in the names of the nodes (default: as in"
+              + " --name).")
+  private @Nullable String nodeBasename;
+
+  @Option(
+      names = "--resolver",
+      paramLabel = "HOST:PORT",
+      description = "dns, kubernetes: name server (default: the name servers in /etc/resolv.conf).")
+  private @Nullable String resolver;
+
+  @Option(
+      names = "--tag-filter",
+      paramLabel = "TAG",
+      split = ",",
+      description =
+          "tailscale: only machines with at least one of these tags (default: all machines).")
+  private List<String> tagFilter = List.of();
+
+  @Option(
+      names = "--use-dns-names",
+      fallbackValue = "true",
+      description =
+          "tailscale, kubernetes: node names contain DNS names instead of addresses: MagicDNS"
+              + " names, or the names of the pods of a StatefulSet.")
+  private boolean useDnsNames;
+
+  @Option(
+      names = "--tailscale-cli",
+      paramLabel = "PATH",
+      description =
+          "tailscale: path of the tailscale executable (default: use"
+              + " /var/run/tailscale/tailscaled.sock, or tailscale on the PATH if there is no such"
+              + " socket).")
+  private @Nullable String tailscaleCli;
+
+  @Option(
+      names = "--poll-interval",
+      paramLabel = "DURATION",
+      description =
+          "local-epmd, dns, kubernetes, tailscale: time between two lookups, 100ms to 24h"
+              + " (default: 5s).")
+  private @Nullable String pollInterval;
+
+  @Option(
+      names = "--discovery-grace",
+      paramLabel = "DURATION",
+      converter = DurationText.class,
+      defaultValue = "6s",
+      description =
+          "How long a node that finds no other node waits before it becomes commander (default:"
+              + " ${DEFAULT-VALUE}).")
+  private Duration discoveryGrace = Duration.ofSeconds(6);
+
+  @Option(
+      names = "--forget-after",
+      paramLabel = "DURATION",
+      converter = DurationText.class,
+      defaultValue = "1h",
+      description =
+          "How long a node that is down is listed and redialed (default:" + " ${DEFAULT-VALUE}).")
+  private Duration forgetAfter = Duration.ofHours(1);
+
+  /** Accepts the names of the available strategies, and {@code none}. */
+  static final class StrategyName implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      Set<String> available = new TreeSet<>(Discovery.strategies());
+      available.add(NONE);
+      String name = text.strip().toLowerCase(Locale.ROOT);
+      if (!available.contains(name)) {
+        throw new TypeConversionException(String.join(", ", available));
+      }
+      return name;
+    }
+  }
+
+  /**
+   * Applies the options.
+   *
+   * @throws IllegalArgumentException if {@code none} is combined with other strategies
+   */
+  public void applyTo(SwarmBuilder builder) {
+    builder.forgetAfter(forgetAfter).discoveryGrace(discoveryGrace);
+    for (RawTopology raw : rawTopologies) {
+      builder.discovery(raw.strategy(), raw.options());
+    }
+    if (strategies.equals(List.of(NONE))) {
+      return;
+    }
+    if (strategies.contains(NONE)) {
+      throw new IllegalArgumentException(
+          "--strategy: 'none' is not usable beside others; accepted: either none or strategies");
+    }
+    for (String strategy : strategies.isEmpty() ? defaultStrategies() : strategies) {
+      builder.discovery(strategy, given());
+    }
+  }
+
+  private List<String> defaultStrategies() {
+    List<String> implied = new ArrayList<>();
+    if (rawTopologies.isEmpty()) {
+      implied.add(DEFAULT);
+    }
+    if (!hosts.isEmpty()) {
+      implied.add("epmd");
+    }
+    if (!queries.isEmpty()) {
+      implied.add("dns");
+    }
+    return implied;
+  }
+
+  private Map<String, String> given() {
+    Map<String, String> options = new LinkedHashMap<>();
+    put(options, "gossip-port", gossipPort);
+    put(options, "multicast-addr", multicastAddr);
+    put(options, "multicast-if", multicastIf);
+    put(options, "multicast-ttl", multicastTtl);
+    put(options, "gossip-secret", gossipSecret == null ? gossipSecretInFile : gossipSecret);
+    put(options, "hosts", hosts);
+    put(options, "query", queries);
+    put(options, "node-basename", nodeBasename);
+    put(options, "resolver", resolver);
+    put(options, "tag-filter", tagFilter);
+    put(options, "tailscale-cli", tailscaleCli);
+    put(options, "poll-interval", pollInterval);
+    if (useDnsNames) {
+      options.put("use-dns-names", "true");
+    }
+    if (broadcastOnly) {
+      options.put("broadcast-only", "true");
+    }
+    return options;
+  }
+
+  private static void put(Map<String, String> options, String name, List<String> values) {
+    if (!values.isEmpty()) {
+      options.put(name, String.join(",", values));
+    }
+  }
+
+  private static void put(Map<String, String> options, String name, @Nullable String value) {
+    if (value != null) {
+      options.put(name, value);
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package dev.starling.app.cli.node;
+
+import dev.starling.app.cli.options.DurationText;
+import dev.starling.app.cli.options.SizeText;
+import dev.starling.swarm.SwarmBuilder;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options for messages between nodes. */
+final class MessageOptions {
+  @Option(
+      names = "--critical-deadline",
+      paramLabel = "DURATION",
+      converter = DurationText.class,
+      defaultValue = "60s",
+      description =
+          "How long a critical message is retried before it is dropped (default:"
+              + " ${DEFAULT-VALUE}).")
+  private Duration criticalDeadline = Duration.ofSeconds(60);
+
+  @Option(
+      names = "--buffer-memory",
+      paramLabel = "SIZE",
+      converter = SizeText.class,
+      description =
+          "Memory for messages that wait to be read, handled or sent, such as 64m. A single message"
+              + " from another node may take at most a twelfth of it (default: half of the heap).")
+  private @Nullable Long bufferMemory;
+
+  @Option(
+      names = "--busy-polling",
+      fallbackValue = "true",
+      description =
+          "Poll the sockets for up to 0.2 ms before sleeping: shorter round trips for more"
+              + " processor time.")
+  private boolean busyPolling;
+
+  void applyTo(SwarmBuilder builder) {
+    builder.criticalDeadline(criticalDeadline).busyPolling(busyPolling);
+    if (bufferMemory != null) {
+      builder.bufferMemory(bufferMemory);
+    }
+  }
+}

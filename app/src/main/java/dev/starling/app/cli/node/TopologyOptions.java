@@ -1,0 +1,183 @@
+package dev.starling.app.cli.node;
+
+import dev.starling.app.cli.options.DurationText;
+import dev.starling.app.cli.options.EnumNames;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Role;
+import dev.starling.core.api.TopologyConfig;
+import dev.starling.discovery.kubernetes.KubernetesLeases;
+import dev.starling.swarm.LeaseStore;
+import dev.starling.swarm.SwarmBuilder;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Options for the election of a commander. */
+public final class TopologyOptions {
+  private static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofSeconds(25);
+
+  @Option(
+      names = "--voters",
+      paramLabel = "NUMBER",
+      converter = VoterCount.class,
+      description =
+          "Elect the commander by a majority of this many voters, such as 3. The swarm chooses"
+              + " them, and replaces those that leave or die (default: no vote, each partition has"
+              + " its own commander).")
+  private @Nullable Integer voters;
+
+  @Option(
+      names = "--leases",
+      paramLabel = "STORE",
+      converter = StoreConverter.class,
+      description =
+          "kubernetes: keep the commander's lease in the Kubernetes API instead of voting. Works"
+              + " with any number of nodes.")
+  private @Nullable Store store;
+
+  @Option(
+      names = "--lease-name",
+      paramLabel = "NAME",
+      description =
+          "Name of the Lease object, which no other swarm in the namespace may use (default: the"
+              + " value of --swarm, or starling).")
+  private @Nullable String leaseName;
+
+  @Option(
+      names = "--lease",
+      paramLabel = "DURATION",
+      converter = DurationText.class,
+      description =
+          "How long a commander counts on a vote or lease, 100ms to 1h. After a crash, nobody"
+              + " commands for a little longer than this (default: --suspect-after).")
+  private @Nullable Duration lease;
+
+  @Option(
+      names = "--join-only",
+      fallbackValue = "true",
+      description =
+          "Never help to found a swarm. Set it once the swarm runs, so that new nodes that are cut"
+              + " off cannot elect a second commander.")
+  private boolean joinOnly;
+
+  @Option(
+      names = "--leave-timeout",
+      paramLabel = "DURATION",
+      converter = DurationText.class,
+      description =
+          "How long a node that is stopped may take to hand over its command, vote and data. Keep"
+              + " it below the time after which the process is killed (default: 25s).")
+  private Duration leaveTimeout = DEFAULT_LEAVE_TIMEOUT;
+
+  @Option(
+      names = "--quorum-size",
+      paramLabel = "VOTERS",
+      converter = QuorumSize.class,
+      defaultValue = "1",
+      description =
+          "For a fixed set of nodes, in place of --voters: number of votes that a commander needs,"
+              + " including its own. Must be the same on all"
+              + " nodes, and more than half of the voters. 1: no vote, each partition has its own"
+              + " commander (default: ${DEFAULT-VALUE}).")
+  private int quorumSize = 1;
+
+  @Option(
+      names = "--role",
+      paramLabel = "ROLE",
+      converter = StartRole.class,
+      defaultValue = "auto",
+      description =
+          "auto; observer: neither votes nor becomes commander; relay: preferred to forward"
+              + " messages for others (default: ${DEFAULT-VALUE}).")
+  private Role role = Role.AUTO;
+
+  static final class QuorumSize implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      try {
+        int size = Integer.parseInt(text);
+        if (size >= 1) {
+          return size;
+        }
+      } catch (NumberFormatException e) {
+        // Rejected below, like a number that is too small.
+      }
+      throw new TypeConversionException("a number of voters, 1 or more");
+    }
+  }
+
+  static final class StartRole implements ITypeConverter<Role> {
+    @Override
+    public Role convert(String text) {
+      try {
+        return TopologyConfig.DEFAULT.withRole(Role.of(text.toLowerCase(Locale.ROOT))).role();
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException("auto, observer or relay");
+      }
+    }
+  }
+
+  public static final class VoterCount implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      int count = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
+      if (count < 1 || count > Quorum.MAX_SEATS) {
+        throw new TypeConversionException("a number of voters from 1 to " + Quorum.MAX_SEATS);
+      }
+      return count;
+    }
+  }
+
+  private enum Store {
+    KUBERNETES
+  }
+
+  private static final class StoreConverter extends EnumNames<Store> {
+    StoreConverter() {
+      super(Store.class);
+    }
+  }
+
+  Duration leaveTimeout() {
+    return leaveTimeout;
+  }
+
+  /**
+   * Applies the options.
+   *
+   * @throws IllegalArgumentException if they contradict each other
+   */
+  void applyTo(SwarmBuilder builder, @Nullable String swarmName) {
+    if ((voters == null ? 0 : 1) + (store == null ? 0 : 1) + (quorumSize == 1 ? 0 : 1) > 1) {
+      throw new IllegalArgumentException(
+          "--voters, --leases and --quorum-size each decide how the commander is chosen; give only one");
+    }
+    if (leaseName != null && store == null) {
+      throw new IllegalArgumentException("--lease-name needs --leases kubernetes");
+    }
+    builder.quorumSize(quorumSize).role(role).joinOnly(joinOnly).leaveTimeout(leaveTimeout);
+    if (voters != null) {
+      builder.quorum(Quorum.majorityOf(voters));
+    }
+    if (lease != null) {
+      builder.lease(lease);
+    }
+    if (store != null) {
+      String name = leaseName != null ? leaseName : swarmName != null ? swarmName : "starling";
+      builder.leases(kubernetes(name));
+    }
+  }
+
+  private static LeaseStore kubernetes(String name) {
+    try {
+      return KubernetesLeases.inCluster(name);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("--lease-name: " + e.getMessage(), e);
+    } catch (IllegalStateException e) {
+      throw new IllegalArgumentException("--leases: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package dev.starling.app.cli.options;
+
+import dev.starling.app.cli.text.Printable;
+import dev.starling.app.client.ApiClient;
+import dev.starling.app.client.ApiException;
+import dev.starling.app.client.NotReachableException;
+import dev.starling.server.json.PathId;
+import java.io.PrintWriter;
+import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** Options that select a part of a list. The node filters, and sends the list in pages. */
+public final class PageOptions {
+  private static final int PAGE_SIZE = 10_000;
+  private static final Pattern NEXT = Pattern.compile("[?&]after=([^&>]*)>; rel=\"next\"");
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Only keys, ids or names that begin with this text.")
+  private String prefix = "";
+
+  @Option(
+      names = "--search",
+      paramLabel = "TEXT",
+      description = "Only entries whose key or value contains this text, in any case.")
+  private String search = "";
+
+  @Option(
+      names = "--limit",
+      paramLabel = "COUNT",
+      converter = Count.class,
+      description = "Print at most this many, and how to continue (default: all).")
+  private @Nullable Integer limit;
+
+  @Option(
+      names = "--after",
+      paramLabel = "KEY",
+      description = "Continue after this key, as a run with --limit has printed it.")
+  private @Nullable String after;
+
+  /** Returns whether the user has asked for less than the whole list. */
+  public boolean selectsAPart() {
+    return !prefix.isEmpty() || !search.isEmpty() || limit != null || after != null;
+  }
+
+  /**
+   * Reads the list at {@code path} one page at a time.
+   *
+   * @param pages prints a page, and returns the number of its entries
+   */
+  public void read(ApiClient api, String path, PrintWriter err, ToIntFunction<JsonNode> pages)
+      throws NotReachableException, ApiException {
+    int left = limit == null ? Integer.MAX_VALUE : limit;
+    String position = after;
+    do {
+      ApiClient.Response page = api.request("GET", path + query(left, position), new byte[0]);
+      String links = page.header("Link");
+      if (links.isEmpty() && selectsAPart()) {
+        throw new ApiException(
+            "the node runs an earlier release, which lacks --prefix, --search, --limit and --after");
+      }
+      left -= pages.applyAsInt(page.body());
+      Matcher next = NEXT.matcher(links);
+      String former = position;
+      position = next.find() ? PathId.decode(next.group(1)) : null;
+      if (position != null && position.equals(former)) {
+        throw new ApiException("the server sends the same page again; is a cache in between?");
+      }
+    } while (position != null && left > 0);
+    if (position != null) {
+      err.println(
+          "there may be more; continue with --after='"
+              + Printable.of(position).replace("'", "'\\''")
+              + "'");
+      err.flush();
+    }
+  }
+
+  private String query(int left, @Nullable String position) {
+    return "?limit="
+        + Math.min(left, PAGE_SIZE)
+        + (prefix.isEmpty() ? "" : "&prefix=" + PathId.encode(prefix))
+        + (search.isEmpty() ? "" : "&search=" + PathId.encode(search))
+        + (position == null ? "" : "&after=" + PathId.encode(position));
+  }
+}

@@ -1,0 +1,63 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.OverlayKind;
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.Query;
+import dev.starling.server.json.JsonNames;
+import dev.starling.swarm.Overlay;
+import dev.starling.swarm.Swarm;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Returns one page of all shared data, or of one kind. */
+record EntriesEndpoint(NodeHandle node) implements Endpoint {
+
+  @Override
+  public String path() {
+    return "/api/v1/entries";
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    Swarm swarm = node.swarm();
+    Paging paging = Paging.of(exchange);
+    Listing.Kind kind = new Query(exchange).choice("kind", Listing.Kind.class);
+    Listing page =
+        Listing.ofKinds(
+            swarm, paging, kind == null ? EnumSet.allOf(Listing.Kind.class) : EnumSet.of(kind));
+    Listing.Position position = page.next();
+    String next = position == null ? null : position.text();
+    paging.link(exchange, next);
+    Overlay overlay = swarm.overlay();
+    exchange.json(
+        new Entries(
+            page.items().stream().map(EntriesEndpoint::fields).toList(),
+            next,
+            new Counts(
+                overlay.size(OverlayKind.ENTITY),
+                overlay.size(OverlayKind.WAYPOINT),
+                overlay.size(OverlayKind.ANNOTATION),
+                overlay.snapshot().size())));
+  }
+
+  private record Entries(List<Map<String, Object>> entries, @Nullable String next, Counts counts) {}
+
+  private record Counts(int entities, int waypoints, int annotations, int all) {}
+
+  private static Map<String, Object> fields(Listing.Item item) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("kind", JsonNames.of(item.kind()));
+    if (item.kind().isNamed()) {
+      fields.put("name", item.name());
+      fields.put("key", item.key());
+    } else {
+      fields.put(item.kind() == Listing.Kind.COUNTER ? "name" : "id", item.key());
+    }
+    fields.put("value", item.value());
+    return fields;
+  }
+}

@@ -1,0 +1,155 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.http.transport.LimitCounters;
+import dev.starling.server.http.transport.LimitCounters.Limit;
+import dev.starling.server.json.EventJson;
+import dev.starling.server.json.Json;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams events as server-sent events (HTML standard). Each reader occupies a server thread, which
+ * copies new events from the {@link EventLog} to the connection. The connection of a reader that
+ * stops reading is closed after the idle timeout; the reader can resume with the last id that it
+ * received. A reader that missed events receives a {@code reset} event instead.
+ */
+public final class EventsEndpoint implements Endpoint {
+  public static final int MAX_READERS = 64;
+
+  private static final String DATA = "data: ";
+
+  private static final System.Logger LOG = System.getLogger(EventsEndpoint.class.getName());
+
+  private final NodeHandle node;
+  private final Duration keepAlive;
+  private final LimitCounters limits;
+  private final Semaphore places = new Semaphore(MAX_READERS);
+
+  /**
+   * Creates the endpoint.
+   *
+   * @param keepAlive interval of comments sent while there are no events
+   */
+  public EventsEndpoint(NodeHandle node, Duration keepAlive, LimitCounters limits) {
+    this.node = node;
+    this.keepAlive = keepAlive;
+    this.limits = limits;
+  }
+
+  @Override
+  public String path() {
+    return "/api/v1/events";
+  }
+
+  @Override
+  public String produces() {
+    return "text/event-stream";
+  }
+
+  @Override
+  public void handle(Exchange exchange) throws InterruptedException {
+    if (exchange.method().equals("HEAD")) {
+      exchange.contentType(produces());
+      return;
+    }
+    EventLog log = node.events();
+    Start start = start(log, exchange.header("Last-Event-ID"));
+    if (!places.tryAcquire()) {
+      limits.increment(Limit.EVENT_STREAMS);
+      throw new ApiError(
+          HttpStatus.SERVICE_UNAVAILABLE,
+          "All %d places for readers of events are taken; close one, or poll /api/v1/nodes."
+              .formatted(MAX_READERS));
+    }
+    try {
+      stream(log, start, exchange);
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.DEBUG, "an event stream was closed by the client", e);
+    } finally {
+      places.release();
+    }
+  }
+
+  public int readers() {
+    return MAX_READERS - places.availablePermits();
+  }
+
+  private void stream(EventLog log, Start start, Exchange exchange)
+      throws IOException, InterruptedException {
+    exchange
+        .contentType(produces())
+        .header("Cache-Control", "no-store")
+        // Disables buffering in nginx, which would delay events.
+        .header("X-Accel-Buffering", "no");
+    OutputStream out = exchange.output();
+    long position = start.position();
+    write(out, start.reset() ? reset(log, position) : beginning(log, position));
+    while (true) {
+      EventLog.Batch batch = log.after(position, keepAlive);
+      if (batch instanceof EventLog.Batch.Events events) {
+        write(out, events.json().isEmpty() ? ":\n\n" : frames(log, events));
+        position += events.json().size();
+      } else if (batch instanceof EventLog.Batch.FellBehind) {
+        position = log.last();
+        write(out, reset(log, position));
+      } else {
+        return;
+      }
+    }
+  }
+
+  private record Start(long position, boolean reset) {}
+
+  private static Start start(EventLog log, @Nullable String lastEventId) {
+    if (lastEventId == null) {
+      return new Start(log.last(), false);
+    }
+    Long known = log.position(lastEventId);
+    return known == null ? new Start(log.last(), true) : new Start(known, false);
+  }
+
+  /** Sends only an id, so that a reader can resume even if it has received no event yet. */
+  private static String beginning(EventLog log, long position) {
+    return "id: " + log.id(position) + "\n\n";
+  }
+
+  private static String reset(EventLog log, long position) {
+    return frame(log.id(position), fields(new EventsMissed(System.currentTimeMillis(), 0)));
+  }
+
+  private static String frames(EventLog log, EventLog.Batch.Events events) {
+    StringBuilder text = new StringBuilder();
+    long number = events.first();
+    for (String fields : events.json()) {
+      text.append(frame(log.id(number++), fields));
+    }
+    return text.toString();
+  }
+
+  /** Returns the text of a server-sent event without its id. */
+  static String fields(SwarmEvent event) {
+    return (event instanceof EventsMissed ? "event: reset\n" : "")
+        + DATA
+        + Json.text(EventJson.of(event));
+  }
+
+  private static String frame(String id, String fields) {
+    int data = fields.indexOf(DATA);
+    return fields.substring(0, data) + "id: " + id + "\n" + fields.substring(data) + "\n\n";
+  }
+
+  private static void write(OutputStream out, String text) throws IOException {
+    out.write(text.getBytes(StandardCharsets.UTF_8));
+    out.flush();
+  }
+}

@@ -1,0 +1,69 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.LimitCounters;
+import dev.starling.server.http.transport.LimitCounters.Limit;
+import dev.starling.server.metrics.PrometheusText;
+import dev.starling.swarm.Swarm;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Locale;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** Serves metrics for Prometheus. They are collected on each request. */
+final class MetricsEndpoint implements Endpoint {
+  private final NodeHandle node;
+  private final LimitCounters limits;
+
+  /**
+   * Guards {@link #metrics}, which is created on the first request to keep the start of the node
+   * fast.
+   */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private @Nullable PrometheusText metrics;
+
+  MetricsEndpoint(NodeHandle node, LimitCounters limits) {
+    this.node = node;
+    this.limits = limits;
+  }
+
+  @Override
+  public String path() {
+    return "/metrics";
+  }
+
+  @Override
+  public String produces() {
+    return "text/plain";
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    exchange.contentType(PrometheusText.CONTENT_TYPE).result(metrics(node.swarm()).read());
+  }
+
+  private PrometheusText metrics(Swarm swarm) {
+    lock.lock();
+    try {
+      PrometheusText current =
+          metrics == null ? new PrometheusText(swarm, this::addLimits) : metrics;
+      metrics = current;
+      return current;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void addLimits(MeterRegistry registry) {
+    for (Limit limit : Limit.values()) {
+      FunctionCounter.builder("starling.http.limit.exceeded", limits, counts -> counts.get(limit))
+          .description(
+              "HTTP connections that were closed and requests that were refused at a limit")
+          .tag("limit", limit.name().toLowerCase(Locale.ROOT))
+          .register(registry);
+    }
+  }
+}

@@ -1,0 +1,187 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.Readiness;
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.http.view.PeerProcesses;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.Swarm;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Gives the HTTP interface access to the node. HTTP is also served while the node starts and
+ * leaves. Requests that need the swarm wait for the start, so that early clients need no retry.
+ */
+public final class NodeHandle {
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** By default, other nodes suspect a node after this time. */
+  static final Duration MAX_STALL = Duration.ofSeconds(5);
+
+  /** Memory for received messages that clients can read. */
+  private static final long KEPT_MESSAGE_BYTES =
+      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 32);
+
+  private final Duration timeout;
+  private final CompletableFuture<Running> running = new CompletableFuture<>();
+  private final boolean handlesMessages;
+  private volatile boolean leaving;
+
+  /** Measures from the first health check on, because the JVM's beans would delay the start. */
+  private static final class Collectors {
+    static final CollectorLoad LOAD = new CollectorLoad();
+  }
+
+  record Running(
+      Swarm swarm,
+      EventLog events,
+      ReceivedMessages messages,
+      PeerProcesses processes,
+      List<Subscription> subscriptions) {
+    void end() {
+      subscriptions.forEach(Subscription::close);
+      events.close();
+    }
+  }
+
+  /**
+   * Creates a handle for a node that is about to start.
+   *
+   * @param handlesMessages whether to acknowledge critical messages; otherwise only records them
+   */
+  public NodeHandle(boolean handlesMessages) {
+    this(handlesMessages, DEFAULT_TIMEOUT);
+  }
+
+  /**
+   * Creates a handle for a node that is about to start.
+   *
+   * @param timeout how long requests wait for the start
+   */
+  public NodeHandle(boolean handlesMessages, Duration timeout) {
+    this.handlesMessages = handlesMessages;
+    this.timeout = timeout;
+  }
+
+  /** Called when the node has started. Starts to record events and messages. */
+  public void started(Swarm swarm) {
+    EventLog events = new EventLog(swarm.self().incarnation());
+    ReceivedMessages messages = new ReceivedMessages(KEPT_MESSAGE_BYTES);
+    List<Subscription> subscriptions = new ArrayList<>();
+    subscriptions.add(
+        swarm.subscribe(
+            event -> {
+              events.append(EventsEndpoint.fields(event));
+              if (event instanceof MessageReceived message && !handlesMessages) {
+                messages.add(message);
+              }
+            }));
+    if (handlesMessages) {
+      subscriptions.add(swarm.comms().onMessage(messages::add));
+    }
+    PeerProcesses processes = new PeerProcesses(swarm);
+    subscriptions.add(processes.serve());
+    running.complete(new Running(swarm, events, messages, processes, subscriptions));
+  }
+
+  /** Called when the node or the server ends. Ends all event streams. */
+  public void leaving() {
+    leaving = true;
+    if (running.isDone()) {
+      running.join().end();
+    }
+  }
+
+  /**
+   * Checks that the node makes progress. Succeeds while it starts or leaves. Does not block.
+   *
+   * @throws ApiError if the event loop is stalled or garbage collection takes most of the time
+   */
+  void requireLive() {
+    Collectors.LOAD.check();
+    Duration stalled =
+        running.isDone() && !leaving ? running.join().swarm().stalledFor() : Duration.ZERO;
+    if (stalled.compareTo(MAX_STALL) >= 0) {
+      throw new ApiError(
+          HttpStatus.SERVICE_UNAVAILABLE,
+          "The event loop of this node has been stalled for %d s; restart the node."
+              .formatted(stalled.toSeconds()));
+    }
+  }
+
+  /**
+   * Checks that the node has started, is not leaving, and {@linkplain Swarm#readiness is ready}.
+   * Does not block.
+   *
+   * @throws ApiError if the node is not ready
+   */
+  void requireReady() {
+    requireLive();
+    Readiness readiness = running(Duration.ZERO).swarm().readiness();
+    if (!readiness.isReady()) {
+      throw new ApiError(
+          HttpStatus.SERVICE_UNAVAILABLE,
+          "This node is not ready: " + String.join("; ", readiness.waitingFor()) + ".");
+    }
+  }
+
+  /**
+   * Returns the swarm. Waits for the start of the node.
+   *
+   * @throws ApiError if the node does not start in time or is leaving
+   */
+  Swarm swarm() {
+    return running(timeout).swarm();
+  }
+
+  /**
+   * Returns the events of the node.
+   *
+   * @throws ApiError as for {@link #swarm}
+   */
+  EventLog events() {
+    return running(timeout).events();
+  }
+
+  /**
+   * Returns the messages that the node received.
+   *
+   * @throws ApiError as for {@link #swarm}
+   */
+  ReceivedMessages messages() {
+    return running(timeout).messages();
+  }
+
+  /**
+   * Returns what is known of the processes of other nodes.
+   *
+   * @throws ApiError as for {@link #swarm}
+   */
+  PeerProcesses processes() {
+    return running(timeout).processes();
+  }
+
+  private Running running(Duration wait) {
+    if (leaving) {
+      throw new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is leaving its swarm.");
+    }
+    try {
+      return running.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw new ApiError(
+          HttpStatus.SERVICE_UNAVAILABLE, "This node is still starting; try again in a second.");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is ending.");
+    } catch (ExecutionException e) {
+      throw new AssertionError("the start is never completed with a failure", e);
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.Value;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpMethod;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.json.JsonNames;
+import dev.starling.server.json.JsonValueReader;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a message. Responds with the immediate outcome. */
+record SendEndpoint(NodeHandle node) implements Endpoint {
+  private static final JsonValueReader READER = JsonValueReader.ofMessages();
+
+  @Override
+  public HttpMethod method() {
+    return HttpMethod.POST;
+  }
+
+  @Override
+  public String path() {
+    return MessagesEndpoint.PATH;
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    Map<Value, Value> body = WriteRequests.body(exchange, READER).entries();
+    String to = text(body, "to");
+    Priority priority = priority(text(body, "priority"));
+    Value content = body.get(Value.of("body"));
+    if (content == null) {
+      throw new ApiError(
+          HttpStatus.UNPROCESSABLE_CONTENT, "\"body\" is missing; any JSON value is accepted.");
+    }
+    SendOutcome outcome =
+        WriteRequests.await(node.swarm().comms().send(to, content, priority).outcome());
+    SendOutcome.Reason reason = outcome.reason();
+    if (outcome.kind() == SendOutcome.Kind.REJECTED && reason != null) {
+      refuse(to, reason);
+    }
+    Map<String, @Nullable String> answer = new LinkedHashMap<>();
+    answer.put("outcome", JsonNames.of(outcome.kind()));
+    answer.put("reason", JsonNames.ofNullable(reason));
+    exchange.json(answer);
+  }
+
+  /**
+   * Reports mistakes of the client as HTTP errors. Others, such as a full queue, are regular
+   * outcomes.
+   */
+  private static void refuse(String to, SendOutcome.Reason reason) {
+    switch (reason) {
+      case UNKNOWN_NODE ->
+          throw new ApiError(
+              HttpStatus.NOT_FOUND,
+              "There is no node \"%s\"; GET /api/v1/nodes lists all known nodes.".formatted(to));
+      case TOO_LARGE ->
+          throw new ApiError(
+              HttpStatus.CONTENT_TOO_LARGE,
+              "A message has at most 1 MiB in Erlang's external format, nested 32 deep.");
+      case BAD_VALUE ->
+          throw new ApiError(
+              HttpStatus.UNPROCESSABLE_CONTENT,
+              "The body contains text that is not valid Unicode.");
+      case CLOSED ->
+          throw new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is leaving its swarm.");
+      default -> {}
+    }
+  }
+
+  private static String text(Map<Value, Value> body, String key) {
+    if (body.get(Value.of(key)) instanceof Value.Text text) {
+      return text.value();
+    }
+    throw new ApiError(
+        HttpStatus.UNPROCESSABLE_CONTENT,
+        "\"%s\" is not a string; expected {\"to\": NODE, \"priority\": %s, \"body\": …}."
+            .formatted(key, priorities()));
+  }
+
+  private static Priority priority(String word) {
+    return Arrays.stream(Priority.values())
+        .filter(priority -> JsonNames.of(priority).equals(word))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ApiError(
+                    HttpStatus.UNPROCESSABLE_CONTENT,
+                    "\"%s\" is not a priority; accepted: %s.".formatted(word, priorities())));
+  }
+
+  private static String priorities() {
+    return String.join(
+        ", ", Arrays.stream(Priority.values()).map(JsonNames::of).toArray(String[]::new));
+  }
+}

@@ -1,0 +1,198 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.Value;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpMethod;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.json.JsonValueWriter;
+import dev.starling.server.json.PathId;
+import dev.starling.swarm.SharedCounter;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.SharedSet;
+import dev.starling.swarm.Swarm;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and changes named maps, sets and counters. */
+record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action action)
+    implements Endpoint {
+  private static final String MAPS = "/api/v1/maps";
+  private static final String SETS = "/api/v1/sets";
+  private static final String COUNTERS = "/api/v1/counters";
+  private static final String NAME = "/{name}";
+  private static final String ENTRY = "/{name}/{key}";
+  private static final String TTL = "ttlMs";
+
+  /** The position of the name in the path, when it is split at slashes. The key follows. */
+  private static final int NAME_SEGMENT = 4;
+
+  private static final Value ADD = Value.of("add");
+
+  /** Performs a request and sets the response. */
+  private interface Action {
+    void run(Exchange exchange, Swarm swarm) throws IOException;
+  }
+
+  /** Returns all endpoints for named maps, sets and counters. */
+  static List<Endpoint> all(NodeHandle node) {
+    return List.of(
+        new SharedEndpoint(HttpMethod.GET, MAPS, node, names(SharedKind.MAP)),
+        new SharedEndpoint(HttpMethod.GET, MAPS + NAME, node, SharedEndpoint::entries),
+        new SharedEndpoint(HttpMethod.GET, MAPS + ENTRY, node, SharedEndpoint::value),
+        new SharedEndpoint(HttpMethod.PUT, MAPS + ENTRY, node, SharedEndpoint::put),
+        new SharedEndpoint(HttpMethod.DELETE, MAPS + ENTRY, node, SharedEndpoint::removeEntry),
+        new SharedEndpoint(HttpMethod.GET, SETS, node, names(SharedKind.SET)),
+        new SharedEndpoint(
+            HttpMethod.GET,
+            SETS + NAME,
+            node,
+            (exchange, swarm) ->
+                CollectionLists.entries(
+                    exchange, swarm, Listing.Kind.SET, set(exchange, swarm).name())),
+        new SharedEndpoint(HttpMethod.PUT, SETS + ENTRY, node, SharedEndpoint::add),
+        new SharedEndpoint(HttpMethod.DELETE, SETS + ENTRY, node, SharedEndpoint::removeElement),
+        new SharedEndpoint(HttpMethod.GET, COUNTERS, node, SharedEndpoint::counters),
+        new SharedEndpoint(
+            HttpMethod.GET,
+            COUNTERS + NAME,
+            node,
+            (exchange, swarm) -> exchange.json(counter(exchange, swarm).value())),
+        new SharedEndpoint(HttpMethod.POST, COUNTERS + NAME, node, SharedEndpoint::count),
+        new SharedEndpoint(
+            HttpMethod.DELETE, COUNTERS + NAME, node, SharedEndpoint::removeCounter));
+  }
+
+  @Override
+  public void handle(Exchange exchange) throws IOException {
+    action.run(exchange, node.swarm());
+  }
+
+  private static Action names(SharedKind kind) {
+    return (exchange, swarm) -> CollectionLists.names(exchange, swarm, kind);
+  }
+
+  private static SharedMap<String, Value> map(Exchange exchange, Swarm swarm) {
+    return WriteRequests.checked(
+        () -> swarm.map(segment(exchange, NAME_SEGMENT), String.class, Value.class));
+  }
+
+  private static SharedSet<String> set(Exchange exchange, Swarm swarm) {
+    return WriteRequests.checked(() -> swarm.set(segment(exchange, NAME_SEGMENT), String.class));
+  }
+
+  private static SharedCounter counter(Exchange exchange, Swarm swarm) {
+    return WriteRequests.checked(() -> swarm.counter(segment(exchange, NAME_SEGMENT)));
+  }
+
+  private static String key(Exchange exchange) {
+    return segment(exchange, NAME_SEGMENT + 1);
+  }
+
+  private static String segment(Exchange exchange, int index) {
+    return PathId.decode(exchange.path().split("/", -1)[index]);
+  }
+
+  private static void entries(Exchange exchange, Swarm swarm) {
+    CollectionLists.entries(exchange, swarm, Listing.Kind.MAP, map(exchange, swarm).name());
+  }
+
+  private static void value(Exchange exchange, Swarm swarm) {
+    SharedMap<String, Value> map = map(exchange, swarm);
+    String key = WriteRequests.checked(() -> key(exchange));
+    Value value = map.get(key).orElseThrow(() -> absent(map.name(), key, MAPS));
+    exchange.contentType(JSON).result(JsonValueWriter.write(value));
+  }
+
+  private static void put(Exchange exchange, Swarm swarm) {
+    SharedMap<String, Value> map = map(exchange, swarm);
+    Value value = WriteRequests.value(exchange);
+    Duration ttl = ttl(exchange);
+    WriteAck.of(exchange)
+        .write(
+            map,
+            map::withAck,
+            it -> ttl == null ? it.put(key(exchange), value) : it.put(key(exchange), value, ttl));
+    exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private static void removeEntry(Exchange exchange, Swarm swarm) {
+    SharedMap<String, Value> map = map(exchange, swarm);
+    String key = WriteRequests.checked(() -> key(exchange));
+    if (!WriteAck.of(exchange).write(map, map::withAck, it -> it.remove(key))) {
+      throw absent(map.name(), key, MAPS);
+    }
+    exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private static void add(Exchange exchange, Swarm swarm) {
+    SharedSet<String> set = set(exchange, swarm);
+    Duration ttl = ttl(exchange);
+    WriteAck.of(exchange)
+        .write(
+            set,
+            set::withAck,
+            it -> ttl == null ? it.add(key(exchange)) : it.add(key(exchange), ttl));
+    exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private static void removeElement(Exchange exchange, Swarm swarm) {
+    SharedSet<String> set = set(exchange, swarm);
+    String element = WriteRequests.checked(() -> key(exchange));
+    if (!WriteAck.of(exchange).write(set, set::withAck, it -> it.remove(element))) {
+      throw absent(set.name(), element, SETS);
+    }
+    exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private static ApiError absent(String name, String key, String path) {
+    return new ApiError(
+        HttpStatus.NOT_FOUND,
+        "There is no \"%s\" in \"%s\"; GET %s/%s lists what there is."
+            .formatted(key, name, path, PathId.encode(name)));
+  }
+
+  private static void counters(Exchange exchange, Swarm swarm) {
+    CollectionLists.entries(exchange, swarm, Listing.Kind.COUNTER, "");
+  }
+
+  private static void count(Exchange exchange, Swarm swarm) {
+    SharedCounter counter = counter(exchange, swarm);
+    if (!(WriteRequests.body(exchange).entries().get(ADD) instanceof Value.Int amount)
+        || amount.value().bitLength() >= Long.SIZE) {
+      throw new ApiError(
+          HttpStatus.UNPROCESSABLE_CONTENT,
+          "The body needs a 64-bit integer \"add\"; a negative one is subtracted.");
+    }
+    WriteAck.of(exchange)
+        .write(counter, counter::withAck, it -> it.add(amount.value().longValue()));
+    exchange.json(counter.value());
+  }
+
+  private static void removeCounter(Exchange exchange, Swarm swarm) {
+    SharedCounter counter = counter(exchange, swarm);
+    if (!WriteAck.of(exchange).write(counter, counter::withAck, SharedCounter::remove)) {
+      throw new ApiError(
+          HttpStatus.NOT_FOUND,
+          "There is no counter \"%s\"; GET %s lists all.".formatted(counter.name(), COUNTERS));
+    }
+    exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private static @Nullable Duration ttl(Exchange exchange) {
+    String millis = exchange.queryParam(TTL);
+    if (millis == null) {
+      return null;
+    }
+    try {
+      return Duration.ofMillis(Long.parseLong(millis));
+    } catch (NumberFormatException e) {
+      throw new ApiError(
+          HttpStatus.UNPROCESSABLE_CONTENT, "%s is a number of milliseconds.".formatted(TTL));
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.http.transport.Query;
+import dev.starling.server.json.JsonNames;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** How many nodes must have the write of a request, and how long the request waits for them. */
+record WriteAck(Exchange exchange, Ack ack, Duration timeout) {
+  /** Tells the client that the parameter was understood; earlier releases ignore it. */
+  private static final String HEADER = "Starling-Ack";
+
+  private static final String TIMEOUT = "ackTimeoutMs";
+  private static final int DEFAULT_MILLIS = 10_000;
+
+  /** Shorter than the time that commands wait for an answer. */
+  private static final int MAX_MILLIS = 15_000;
+
+  /** The node reports the deadline itself, with what was missing, unless it is stalled. */
+  private static final Duration LEEWAY = Duration.ofMillis(500);
+
+  /**
+   * Reads the parameters.
+   *
+   * @throws ApiError if they are not usable
+   */
+  static WriteAck of(Exchange exchange) {
+    Query query = new Query(exchange);
+    Ack ack = query.choice("ack", Ack.LOCAL);
+    if (ack == Ack.LOCAL && exchange.queryParam(TIMEOUT) != null) {
+      throw Query.unusable(TIMEOUT, "only for ack=one, majority or all");
+    }
+    return new WriteAck(
+        exchange, ack, Duration.ofMillis(query.number(TIMEOUT, MAX_MILLIS, DEFAULT_MILLIS)));
+  }
+
+  /**
+   * Writes through a view that waits for other nodes, and returns the result.
+   *
+   * @param withAck creates that view of {@code target}
+   * @throws ApiError if the write is refused, or its outcome is unknown
+   */
+  <S, T extends @Nullable Object> T write(
+      S target, BiFunction<Ack, Duration, S> withAck, Function<S, CompletionStage<T>> write) {
+    S view = ack == Ack.LOCAL ? target : withAck.apply(ack, timeout);
+    CompletionStage<T> written = WriteRequests.checked(() -> write.apply(view));
+    if (ack == Ack.LOCAL) {
+      return WriteRequests.await(written);
+    }
+    try {
+      T result =
+          written.toCompletableFuture().get(timeout.plus(LEEWAY).toNanos(), TimeUnit.NANOSECONDS);
+      exchange.header(HEADER, JsonNames.of(ack));
+      return result;
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof OutcomeUnknownException why
+          ? unknown(why.getMessage())
+          : WriteRequests.refusal(e.getCause());
+    } catch (TimeoutException e) {
+      throw unknown("this node has not confirmed the write within " + timeout.toMillis() + " ms");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unknown("this node is ending");
+    }
+  }
+
+  private static ApiError unknown(@Nullable String why) {
+    return new ApiError(
+        HttpStatus.GATEWAY_TIMEOUT,
+        "Outcome unknown: "
+            + why
+            + ". The write was not undone. Repeating it is harmless, unless it adds to a counter or"
+            + " adds a waypoint without an id.");
+  }
+}

@@ -1,0 +1,206 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Value;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.json.JsonValueReader;
+import dev.starling.server.json.ValueJsonException;
+import dev.starling.swarm.SwarmException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads request bodies, and maps errors of overlay writes to HTTP errors. */
+final class WriteRequests {
+  private static final JsonValueReader READER = new JsonValueReader(OverlayLimits.DEFAULT);
+
+  /** Bounds the time that a slow client can occupy a thread. */
+  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Writes take milliseconds, unless the disk hangs. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+  /**
+   * Maximum number of bytes to read and discard from a body that is too large: clients read the
+   * response only after sending the body.
+   */
+  private static final int MAX_IGNORED_BYTES = 16 * JsonValueReader.MAX_BYTES;
+
+  private static final int PIECE = 1 << 16;
+
+  private WriteRequests() {}
+
+  /**
+   * Reads the body as an object.
+   *
+   * @throws ApiError if the body is not a valid object
+   */
+  static Value.Dictionary body(Exchange exchange) {
+    return body(exchange, READER);
+  }
+
+  /**
+   * Reads the body as an object with the limits of {@code reader}.
+   *
+   * @throws ApiError if the body is not a valid object
+   */
+  static Value.Dictionary body(Exchange exchange, JsonValueReader reader) {
+    return read(exchange, reader, reader::readMap);
+  }
+
+  /**
+   * Reads the body as any value.
+   *
+   * @throws ApiError if the body is not a valid value
+   */
+  static Value value(Exchange exchange) {
+    return read(exchange, READER, READER::read);
+  }
+
+  private static <V extends Value> V read(
+      Exchange exchange, JsonValueReader reader, Function<byte[], V> read) {
+    String encoding = exchange.header("Content-Encoding");
+    if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
+      throw new ApiError(
+          HttpStatus.UNSUPPORTED_MEDIA_TYPE,
+          "Compressed bodies are not supported; send the body without Content-Encoding.");
+    }
+    try {
+      return read.apply(bytes(exchange, reader.maxBytes()));
+    } catch (ValueJsonException e) {
+      throw new ApiError(
+          switch (e.kind()) {
+            case MALFORMED -> HttpStatus.BAD_REQUEST;
+            case NOT_ACCEPTED -> HttpStatus.UNPROCESSABLE_CONTENT;
+            case TOO_LARGE -> HttpStatus.CONTENT_TOO_LARGE;
+          },
+          sentence(e));
+    }
+  }
+
+  /**
+   * Returns the string under a key of the body.
+   *
+   * @throws ApiError if the value is missing or not a string
+   */
+  static String text(Value.Dictionary body, String key) {
+    if (body.entries().get(Value.of(key)) instanceof Value.Text text) {
+      return text.value();
+    }
+    throw new ApiError(
+        HttpStatus.UNPROCESSABLE_CONTENT, "The body needs a string \"%s\".".formatted(key));
+  }
+
+  private static byte[] bytes(Exchange exchange, int maxBytes) {
+    long end = System.nanoTime() + BODY_TIMEOUT.toNanos();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    int ignored = 0;
+    byte[] piece = new byte[PIECE];
+    try {
+      InputStream in = exchange.body();
+      for (int read = in.read(piece);
+          read >= 0 && ignored < MAX_IGNORED_BYTES;
+          read = in.read(piece)) {
+        if (System.nanoTime() > end) {
+          throw new ApiError(
+              HttpStatus.REQUEST_TIMEOUT,
+              "The body took longer than %d s.".formatted(BODY_TIMEOUT.toSeconds()));
+        }
+        if (bytes.size() > maxBytes) {
+          ignored += read;
+        } else {
+          bytes.write(piece, 0, read);
+        }
+      }
+      return bytes.toByteArray();
+    } catch (IOException e) {
+      throw new ApiError(HttpStatus.BAD_REQUEST, "The body is incomplete.");
+    }
+  }
+
+  /**
+   * Waits for a write and returns its result.
+   *
+   * @throws ApiError if the write is refused or takes too long
+   */
+  static <T extends @Nullable Object> T await(CompletionStage<T> write) {
+    try {
+      return write.toCompletableFuture().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw refusal(e.getCause());
+    } catch (TimeoutException e) {
+      throw new ApiError(
+          HttpStatus.SERVICE_UNAVAILABLE,
+          "The write was not acknowledged within %d s, but may still succeed; read the value before you try again."
+              .formatted(TIMEOUT.toSeconds()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is ending.");
+    }
+  }
+
+  /**
+   * Runs a check that may throw {@link OverlayException}.
+   *
+   * @throws ApiError if the check fails
+   */
+  static void check(Runnable check) {
+    var unused =
+        checked(
+            () -> {
+              check.run();
+              return true;
+            });
+  }
+
+  /**
+   * Returns the result of an action that throws an {@link IllegalArgumentException} if its
+   * arguments are not accepted.
+   *
+   * @throws ApiError if they are not accepted
+   */
+  static <T> T checked(Supplier<T> action) {
+    try {
+      return action.get();
+    } catch (OverlayException e) {
+      throw refusal(e);
+    } catch (IllegalArgumentException e) {
+      throw new ApiError(HttpStatus.UNPROCESSABLE_CONTENT, sentence(e));
+    }
+  }
+
+  /** Returns the error for a write that has failed. */
+  static RuntimeException refusal(@Nullable Throwable cause) {
+    if (cause instanceof OverlayException refused) {
+      return new ApiError(
+          switch (refused.reason()) {
+            case BAD_ID, BAD_VALUE -> HttpStatus.UNPROCESSABLE_CONTENT;
+            case TOO_LARGE -> HttpStatus.CONTENT_TOO_LARGE;
+            case NOT_ALLOWED -> HttpStatus.FORBIDDEN;
+            case FULL, NOT_KEPT -> HttpStatus.INSUFFICIENT_STORAGE;
+          },
+          sentence(refused));
+    }
+    if (cause instanceof SwarmException ended) {
+      return new ApiError(HttpStatus.SERVICE_UNAVAILABLE, sentence(ended));
+    }
+    return new IllegalStateException("a write failed", cause);
+  }
+
+  private static String sentence(Exception error) {
+    String message = String.valueOf(error.getMessage());
+    String end = message.endsWith(".") ? "" : ".";
+    return Character.toUpperCase(message.charAt(0)) + message.substring(1) + end;
+  }
+}

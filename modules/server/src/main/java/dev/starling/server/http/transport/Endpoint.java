@@ -1,0 +1,29 @@
+package dev.starling.server.http.transport;
+
+import dev.starling.server.http.endpoint.Endpoints;
+
+/**
+ * Handles one HTTP method on one path. By default GET, with a JSON response, and protected by the
+ * token. To add an endpoint, write a class and add it to {@link Endpoints}.
+ */
+public interface Endpoint {
+  String JSON = "application/json";
+
+  default HttpMethod method() {
+    return HttpMethod.GET;
+  }
+
+  String path();
+
+  /** Returns the media type of the response. */
+  default String produces() {
+    return JSON;
+  }
+
+  /** Returns whether the endpoint requires no token. */
+  default boolean open() {
+    return false;
+  }
+
+  void handle(Exchange exchange) throws Exception;
+}

@@ -1,0 +1,103 @@
+package dev.starling.server.http.transport;
+
+import dev.starling.erldist.connection.Causes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ServerSocketChannel;
+
+/**
+ * The bound socket of the HTTP interface. It is bound before the node joins its swarm, so that a
+ * port conflict is detected first.
+ */
+public final class HttpSocket implements AutoCloseable {
+  private static final int BACKLOG = 128;
+
+  private final ServerSocketChannel channel;
+  private final String host;
+  private final InetSocketAddress address;
+
+  private HttpSocket(ServerSocketChannel channel, String host) throws IOException {
+    this.channel = channel;
+    this.host = host;
+    this.address = (InetSocketAddress) channel.getLocalAddress();
+  }
+
+  /**
+   * Binds to the first free port of a range.
+   *
+   * @throws IOException if none is free; the message says what to do
+   */
+  public static HttpSocket bindFirst(String host, int firstPort, int lastPort) throws IOException {
+    for (int port = firstPort; port <= lastPort; port++) {
+      try {
+        return open(host, new InetSocketAddress(host, port));
+      } catch (IOException taken) {
+        // Try the next port.
+      }
+    }
+    throw new IOException(
+        "the ports %d to %d of %s are all taken; name a free one"
+            .formatted(firstPort, lastPort, host));
+  }
+
+  /**
+   * Binds to the given address.
+   *
+   * @param port 0 for any free port
+   * @throws IOException if that fails; the message contains the reason
+   */
+  public static HttpSocket bind(String host, int port) throws IOException {
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    if (address.isUnresolved()) {
+      throw new IOException("the host " + host + " is not known here");
+    }
+    try {
+      return open(host, address);
+    } catch (IOException e) {
+      throw new IOException(
+          "%s:%d cannot be listened at (%s); name a free port"
+              .formatted(host, port, Causes.describe(e)),
+          e);
+    }
+  }
+
+  private static HttpSocket open(String host, InetSocketAddress address) throws IOException {
+    ServerSocketChannel channel = ServerSocketChannel.open();
+    try {
+      channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      channel.bind(address, BACKLOG);
+      return new HttpSocket(channel, host);
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  ServerSocketChannel channel() {
+    return channel;
+  }
+
+  public boolean isLoopback() {
+    return address.getAddress().isLoopbackAddress();
+  }
+
+  public int port() {
+    return address.getPort();
+  }
+
+  /** Returns {@code host:port}, with an IPv6 address in brackets. */
+  public String authority() {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+  }
+
+  @Override
+  public void close() {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

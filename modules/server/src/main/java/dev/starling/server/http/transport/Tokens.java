@@ -1,0 +1,89 @@
+package dev.starling.server.http.transport;
+
+import dev.starling.erldist.callback.InputFiles;
+import dev.starling.erldist.callback.RetryLog;
+import dev.starling.erldist.connection.Causes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Secrets of which each grants the same access: one that is fixed, or the lines of a file that may
+ * change. To replace a token without interruption, add the new one to the file, then change the
+ * clients, then remove the old one.
+ */
+public final class Tokens {
+  private static final System.Logger LOG = System.getLogger(Tokens.class.getName());
+  private static final int MAX_FILE_BYTES = 1 << 16;
+
+  private final @Nullable Path file;
+  private volatile List<String> valid;
+  private final RetryLog problems = new RetryLog(LOG, "the tokens stay the same");
+
+  private Tokens(@Nullable Path file, List<String> valid) {
+    this.file = file;
+    this.valid = valid;
+  }
+
+  /** Returns a single token that never changes. */
+  public static Tokens of(String token) {
+    return new Tokens(null, List.of(token));
+  }
+
+  /**
+   * Reads a file with one token per line.
+   *
+   * @throws IOException if it contains none; the message names the file and the reason
+   */
+  public static Tokens inFile(Path file) throws IOException {
+    return new Tokens(file, read(file));
+  }
+
+  private static List<String> read(Path file) throws IOException {
+    String text;
+    try (InputStream in = Files.newInputStream(file)) {
+      text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new IOException(file + " cannot be read: " + Causes.describe(e), e);
+    }
+    List<String> tokens = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+    if (tokens.isEmpty() || !tokens.stream().allMatch(token -> token.matches("[\\x21-\\x7e]+"))) {
+      throw new IOException(
+          file + " is not usable; accepted: one token per line, in visible ASCII characters");
+    }
+    return tokens;
+  }
+
+  /** Compares in constant time. */
+  public boolean contain(String given) {
+    byte[] bytes = given.getBytes(StandardCharsets.UTF_8);
+    boolean found = false;
+    for (String token : valid) {
+      found |= MessageDigest.isEqual(token.getBytes(StandardCharsets.UTF_8), bytes);
+    }
+    return found;
+  }
+
+  /** Reads the file again. If it is not usable, the tokens stay the same. */
+  public synchronized void refresh() {
+    if (file == null || InputFiles.isPipe(file)) {
+      return;
+    }
+    try {
+      List<String> read = read(file);
+      problems.succeeded();
+      if (!read.equals(valid)) {
+        valid = read;
+        LOG.log(Level.INFO, "the tokens in {0} have changed and are in use", file);
+      }
+    } catch (IOException e) {
+      problems.failed(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package dev.starling.server.http.view;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.StrategyStatus;
+import dev.starling.server.json.JsonNames;
+import dev.starling.swarm.Self;
+import dev.starling.swarm.Swarm;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Response of {@code GET /node}: this node. Times are in milliseconds, 64-bit values are decimal
+ * strings.
+ */
+public record NodeView(
+    String name,
+    String kind,
+    String version,
+    long startedAt,
+    long uptimeMs,
+    @Nullable String role,
+    String incarnation,
+    long creation,
+    boolean hidden,
+    List<ProblemView> problems,
+    List<StrategyView> discovery,
+    ProcessInfo process) {
+
+  /** A current problem of this node. */
+  record ProblemView(long since, String kind, String subject, String text) {
+    static ProblemView of(Problem problem) {
+      return new ProblemView(
+          problem.sinceMillis(), JsonNames.of(problem.kind()), problem.subject(), problem.text());
+    }
+  }
+
+  /** State of a discovery strategy. {@code failure} is null if the last lookup succeeded. */
+  record StrategyView(String strategy, long lastSuccessAt, @Nullable String failure) {
+    static StrategyView of(StrategyStatus status) {
+      return new StrategyView(status.strategy(), status.lastSuccessMillis(), status.failure());
+    }
+  }
+
+  public static NodeView of(Swarm swarm, long nowMillis) {
+    Self self = swarm.self();
+    return new NodeView(
+        self.name(),
+        "starling",
+        self.version(),
+        self.startedAtMillis(),
+        Math.max(0, nowMillis - self.startedAtMillis()),
+        swarm.topology().role().text(),
+        Long.toString(self.incarnation()),
+        self.creation(),
+        self.hidden(),
+        swarm.problems().stream().map(ProblemView::of).toList(),
+        swarm.strategies().stream().map(StrategyView::of).toList(),
+        ProcessInfo.of(swarm));
+  }
+}

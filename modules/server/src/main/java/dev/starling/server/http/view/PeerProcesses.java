@@ -1,0 +1,117 @@
+package dev.starling.server.http.view;
+
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueException;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.Swarm;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks other nodes for their {@link ProcessInfo}, and answers them. Only nodes with an HTTP
+ * interface answer. Nodes are asked only while a client reads the list of nodes. Thread-safe.
+ */
+public final class PeerProcesses {
+  private static final String MODULE = "starling_server";
+  private static final String FUNCTION = "process_info";
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A node that does not answer may be without an HTTP interface, or of an earlier version. */
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final Swarm swarm;
+  private final Map<String, Answer> answers = new ConcurrentHashMap<>();
+
+  /**
+   * The latest answer of a node.
+   *
+   * @param info null if it did not answer
+   * @param incarnation identifies the process that was asked
+   */
+  private record Answer(@Nullable ProcessInfo info, long incarnation, long nextNanos) {}
+
+  public PeerProcesses(Swarm swarm) {
+    this.swarm = swarm;
+  }
+
+  /** Starts to answer other nodes. */
+  public Subscription serve() {
+    try {
+      return swarm.expose(
+          MODULE,
+          FUNCTION,
+          (caller, arguments) ->
+              CompletableFuture.completedFuture(Value.from(ProcessInfo.of(swarm))));
+    } catch (IllegalStateException e) {
+      // Another server of the same node answers already.
+      return () -> {};
+    }
+  }
+
+  /**
+   * Returns the latest answers of these nodes, by name, without waiting. Asks again if they are
+   * old.
+   */
+  Map<String, ProcessInfo> of(List<NodeHealth> nodes) {
+    Set<String> names = nodes.stream().map(NodeHealth::node).collect(Collectors.toSet());
+    answers.keySet().retainAll(names);
+    long now = System.nanoTime();
+    Map<String, ProcessInfo> known = new ConcurrentHashMap<>();
+    for (NodeHealth node : nodes) {
+      if (node.kind() == PeerKind.STARLING
+          && node.status() == NodeStatus.HEALTHY
+          && node.connected()) {
+        long incarnation = node.incarnation().orElse(0);
+        Answer answer = answers.get(node.node());
+        if (answer == null || answer.incarnation() != incarnation) {
+          answer = new Answer(null, incarnation, now);
+        }
+        ProcessInfo info = answer.info();
+        if (answer.nextNanos() - now <= 0) {
+          answers.put(node.node(), new Answer(info, incarnation, now + RETRY_NANOS));
+          ask(node.node(), incarnation);
+        }
+        if (info != null) {
+          known.put(node.node(), info);
+        }
+      }
+    }
+    return known;
+  }
+
+  private void ask(String node, long incarnation) {
+    swarm
+        .call(node, MODULE, FUNCTION, List.of(), TIMEOUT)
+        .whenComplete(
+            (value, failure) -> {
+              ProcessInfo info = value == null ? null : read(value);
+              long wait = info == null ? RETRY_NANOS : REFRESH_NANOS;
+              answers.computeIfPresent(
+                  node,
+                  (name, asked) ->
+                      asked.incarnation() == incarnation
+                          ? new Answer(info, incarnation, System.nanoTime() + wait)
+                          : asked);
+            });
+  }
+
+  private static @Nullable ProcessInfo read(Value value) {
+    try {
+      return value.as(ProcessInfo.class);
+    } catch (ValueException e) {
+      return null;
+    }
+  }
+}

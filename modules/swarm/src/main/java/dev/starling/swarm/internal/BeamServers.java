@@ -1,0 +1,41 @@
+package dev.starling.swarm.internal;
+
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.swarm.Self;
+import dev.starling.swarm.internal.beam.BoundedExecutor;
+import dev.starling.swarm.internal.beam.LocalSwarm;
+import dev.starling.swarm.internal.beam.NodeRequests;
+import dev.starling.swarm.internal.beam.RemoteShell;
+import dev.starling.swarm.internal.beam.Requests;
+import dev.starling.swarm.internal.beam.StarlingRequests;
+import dev.starling.swarm.internal.beam.Subscribers;
+import dev.starling.swarm.internal.raxol.RaxolServers;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Starts everything that this node offers to BEAM nodes. */
+public final class BeamServers {
+  /** The registered name and the module for programs that use Starling without Raxol. */
+  public static final String STARLING = "starling";
+
+  /**
+   * How many answers with large parts of the shared state are created at the same time. Each takes
+   * memory until its receiver has read it.
+   */
+  private static final int MAX_READS = 8;
+
+  private BeamServers() {}
+
+  /** Starts the servers and returns the requests that the process {@code starling} answers. */
+  public static Requests start(ErlNode node, Supplier<Self> self, LocalSwarm swarm) {
+    Subscribers subscribers = new Subscribers(node);
+    Executor reads = new BoundedExecutor(swarm.executor(), MAX_READS);
+    RaxolServers.start(node, swarm, subscribers, reads);
+    Requests requests = new Requests(swarm.permissions());
+    NodeRequests.addTo(requests, self, swarm);
+    new StarlingRequests(swarm, subscribers, reads).addTo(requests);
+    requests.registerFunctions(node, STARLING);
+    RemoteShell.register(node);
+    return requests;
+  }
+}

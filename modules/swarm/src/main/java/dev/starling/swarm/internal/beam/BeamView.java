@@ -1,0 +1,203 @@
+package dev.starling.swarm.internal.beam;
+
+import dev.starling.core.api.Right;
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.api.Value;
+import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.callback.OffloadedFuture;
+import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.node.ProcessGroups;
+import dev.starling.erldist.node.ProcessHandler;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.Reference;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.Terms;
+import dev.starling.swarm.Beam;
+import dev.starling.swarm.PubSub;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.events.FailureLog;
+import dev.starling.swarm.internal.events.ListenerExecutor;
+import dev.starling.swarm.internal.security.Permissions;
+import dev.starling.swarm.internal.wire.ValueCodec;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Implements {@link Beam} on an Erlang node. */
+public final class BeamView implements Beam {
+  private static final String DEFAULT_SCOPE = "pg";
+
+  private final ErlNode node;
+  private final Function<String, CompletionStage<Void>> connect;
+  private final Runnable connectToAll;
+  private final ListenerExecutor executor;
+  private final Permissions permissions;
+  private final long maxWaitingBytes;
+  private final FailureLog unreadable =
+      new FailureLog(BackgroundLogger.of("dev.starling.messages"), Level.WARNING, System::nanoTime);
+  private final Map<String, PubSub> pubSubs = new ConcurrentHashMap<>();
+
+  /**
+   * @param connect connects to a node; the stage completes on the event loop
+   * @param connectToAll connects to all members, since only connected nodes learn of the processes
+   *     that join a group here
+   * @param executor runs handlers and functions that depend on the results
+   * @param permissions which nodes may send messages to registered processes and groups
+   * @param maxWaitingBytes maximum memory of the messages that wait for one handler
+   */
+  public BeamView(
+      ErlNode node,
+      Function<String, CompletionStage<Void>> connect,
+      Runnable connectToAll,
+      ListenerExecutor executor,
+      Permissions permissions,
+      long maxWaitingBytes) {
+    this.node = node;
+    this.connect = connect;
+    this.connectToAll = connectToAll;
+    this.executor = executor;
+    this.permissions = permissions;
+    this.maxWaitingBytes = maxWaitingBytes;
+  }
+
+  @Override
+  public CompletionStage<Value> call(String to, String server, Value request, Duration timeout) {
+    Term term = ValueCodec.toTerm(request);
+    return result(
+        server + " on " + to,
+        OffloadedFuture.of(
+                connect.apply(to).thenCompose(done -> node.call(server, to, term, timeout)),
+                executor::executeInternal)
+            .thenApply(ValueCodec::fromTerm));
+  }
+
+  @Override
+  public CompletionStage<Void> cast(String to, String server, Value request) {
+    Term term = ValueCodec.toTerm(request);
+    return result(
+        server + " on " + to, connect.apply(to).thenAccept(done -> node.cast(server, to, term)));
+  }
+
+  @Override
+  public CompletionStage<Void> send(String to, String process, Value message) {
+    Term term = ValueCodec.toTerm(message);
+    return result(
+        process + " on " + to, connect.apply(to).thenAccept(done -> node.send(process, to, term)));
+  }
+
+  private <T> CompletionStage<T> result(String what, CompletionStage<T> stage) {
+    return OffloadedFuture.of(
+        stage.exceptionally(
+            error -> {
+              throw new SwarmException(what + ": " + Causes.describe(error), error);
+            }),
+        executor);
+  }
+
+  @Override
+  public Subscription monitor(String to, String process, Consumer<? super Value> ended) {
+    LocalProcess watcher =
+        node.spawn(
+            new ProcessHandler() {
+              @Override
+              public void message(LocalProcess self, Term message) {}
+
+              @Override
+              public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
+                executor.execute(() -> ended.accept(value(reason)));
+                self.exit(Atom.of("normal"));
+              }
+            });
+    var unused = connect.apply(to).whenComplete((done, error) -> watcher.monitor(process, to));
+    return () -> watcher.exit(Atom.of("normal"));
+  }
+
+  /** Reasons often contain pids and stack traces. Such a reason is converted to text. */
+  private static Value value(Term reason) {
+    try {
+      return ValueCodec.fromTerm(reason);
+    } catch (IllegalArgumentException e) {
+      return Value.of(Terms.toErlang(reason));
+    }
+  }
+
+  @Override
+  public Subscription register(String name, Consumer<? super Value> handler) {
+    LocalProcess process = node.spawn(name, receiver(name, handler));
+    return () -> process.exit(Atom.of("normal"));
+  }
+
+  @Override
+  public Subscription join(String group, Consumer<? super Value> handler) {
+    connectToAll.run();
+    LocalProcess process = node.spawn(receiver(group, handler));
+    groups().join(Atom.of(group), process);
+    return () -> process.exit(Atom.of("normal"));
+  }
+
+  @Override
+  public List<String> members(String group) {
+    return groups().members(Atom.of(group)).stream().map(pid -> pid.node().name()).toList();
+  }
+
+  @Override
+  public int broadcast(String group, Value message) {
+    return groups().send(Atom.of(group), ValueCodec.toTerm(message));
+  }
+
+  @Override
+  public PubSub pubSub(String name) {
+    return pubSubs.computeIfAbsent(
+        name.startsWith("Elixir.") ? name : "Elixir." + name,
+        key ->
+            new PhoenixPubSub(
+                node,
+                key,
+                handler -> {
+                  connectToAll.run();
+                  return receiver(key, handler);
+                }));
+  }
+
+  private ProcessGroups groups() {
+    return node.groups(DEFAULT_SCOPE);
+  }
+
+  /** Passes messages to the handler in order, through a bounded queue. */
+  private ProcessHandler receiver(String name, Consumer<? super Value> handler) {
+    EventHub queue = new EventHub(executor.listeners(), maxWaitingBytes);
+    queue.subscribe(
+        event -> {
+          if (event instanceof MessageReceived message) {
+            handler.accept(message.body());
+          }
+        });
+    return new ProcessHandler() {
+      @Override
+      public void messageFrom(String from, LocalProcess self, Term message) {
+        if (permissions.refusal(from, Right.SEND) == null) {
+          message(self, message);
+        }
+      }
+
+      @Override
+      public void message(LocalProcess self, Term message) {
+        try {
+          Value body = ValueCodec.fromTerm(message);
+          queue.emit(new MessageReceived(System.currentTimeMillis(), 0, name, null, false, body));
+        } catch (IllegalArgumentException e) {
+          unreadable.record("a message to " + name + " is dropped: " + e.getMessage(), e);
+        }
+      }
+    };
+  }
+}

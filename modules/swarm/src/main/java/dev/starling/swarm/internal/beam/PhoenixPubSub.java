@@ -1,0 +1,113 @@
+package dev.starling.swarm.internal.beam;
+
+import dev.starling.core.api.Value;
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.node.ProcessGroups;
+import dev.starling.erldist.node.ProcessHandler;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.PubSub;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.internal.wire.ValueCodec;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link PubSub} as the adapter {@code Phoenix.PubSub.PG2} does: one process of each
+ * node is a member of a process group, and passes messages on to the subscribers of its node.
+ */
+final class PhoenixPubSub implements PubSub, ProcessHandler {
+  /** The scope of the groups, and the module that passes messages on. */
+  private static final String MODULE = "Elixir.Phoenix.PubSub";
+
+  private static final Atom FORWARD = Atom.of("forward_to_local");
+
+  /** A node with a pool spreads its messages over as many groups. */
+  private static final int MAX_POOL_SIZE = 32;
+
+  private final ErlNode node;
+  private final ProcessGroups groups;
+  private final String group;
+  private final Function<Consumer<? super Value>, ProcessHandler> receivers;
+  private final Map<String, List<ProcessHandler>> topics = new ConcurrentHashMap<>();
+
+  /** Null while nobody subscribes here. */
+  private @Nullable LocalProcess process;
+
+  /**
+   * @param name the name of the module in Elixir, with the prefix {@code Elixir.}
+   * @param receivers creates the queue for a handler
+   */
+  PhoenixPubSub(
+      ErlNode node, String name, Function<Consumer<? super Value>, ProcessHandler> receivers) {
+    this.node = node;
+    this.groups = node.groups(MODULE);
+    this.group = name + ".Adapter";
+    this.receivers = receivers;
+  }
+
+  @Override
+  public synchronized Subscription subscribe(String topic, Consumer<? super Value> handler) {
+    ProcessHandler receiver = receivers.apply(handler);
+    topics.computeIfAbsent(topic, key -> new CopyOnWriteArrayList<>()).add(receiver);
+    if (process == null) {
+      process = node.spawn(this);
+      listen(group, process);
+      for (int i = 2; i <= MAX_POOL_SIZE; i++) {
+        listen(group + "_" + i, process);
+      }
+    }
+    return () -> unsubscribe(topic, receiver);
+  }
+
+  /** Broadcasts go to the members of a group, direct ones to the process with its name. */
+  private void listen(String group, LocalProcess process) {
+    process.register(group);
+    groups.join(Atom.of(group), process);
+  }
+
+  private synchronized void unsubscribe(String topic, ProcessHandler receiver) {
+    topics.computeIfPresent(
+        topic,
+        (key, subscribers) -> {
+          subscribers.remove(receiver);
+          return subscribers.isEmpty() ? null : subscribers;
+        });
+    if (topics.isEmpty() && process != null) {
+      process.exit(Atom.of("normal"));
+      process = null;
+    }
+  }
+
+  @Override
+  public void messageFrom(String from, LocalProcess self, Term message) {
+    if (message instanceof TupleTerm tuple
+        && tuple.arity() == 4
+        && tuple.get(0).equals(FORWARD)
+        && tuple.get(1) instanceof BinaryTerm topic
+        && topic.text() != null) {
+      topics
+          .getOrDefault(topic.utf8(), List.of())
+          .forEach(to -> to.messageFrom(from, self, tuple.get(2)));
+    }
+  }
+
+  /** Not used, since {@link #messageFrom} handles all messages. */
+  @Override
+  public void message(LocalProcess self, Term message) {}
+
+  @Override
+  public void broadcast(String topic, Value message) {
+    groups.send(
+        Atom.of(group),
+        TupleTerm.of(FORWARD, BinaryTerm.utf8(topic), ValueCodec.toTerm(message), Atom.of(MODULE)));
+  }
+}

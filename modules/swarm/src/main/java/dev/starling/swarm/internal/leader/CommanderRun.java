@@ -1,0 +1,155 @@
+package dev.starling.swarm.internal.leader;
+
+import dev.starling.core.api.Token;
+import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.swarm.CommanderTask;
+import dev.starling.swarm.CommanderTerm;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a task, from its start until the task has returned and its resources are closed. */
+final class CommanderRun implements CommanderTerm, Runnable {
+  private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
+
+  private final CommanderTask task;
+  private final Token token;
+  private final LongSupplier leftNanos;
+  private final Executor closing;
+  private final Runnable changed;
+  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+  private @Nullable Thread thread;
+  private boolean returned;
+  private boolean ended;
+  private boolean closed;
+  private @Nullable Throwable failure;
+
+  /**
+   * Creates a run that {@link #run} starts.
+   *
+   * @param leftNanos returns how long this node still commands with {@code token}, or 0
+   * @param closing runs the code that closes resources
+   * @param changed is called when the task has returned, and when its resources are closed
+   */
+  CommanderRun(
+      CommanderTask task, Token token, LongSupplier leftNanos, Executor closing, Runnable changed) {
+    this.task = task;
+    this.token = token;
+    this.leftNanos = leftNanos;
+    this.closing = closing;
+    this.changed = changed;
+  }
+
+  @Override
+  public void run() {
+    synchronized (this) {
+      thread = Thread.currentThread();
+    }
+    Throwable thrown = null;
+    try {
+      if (isCurrent()) {
+        task.run(this);
+      }
+    } catch (Throwable t) {
+      thrown = t;
+    }
+    synchronized (this) {
+      returned = true;
+      thread = null;
+      // After the end, it is the expected result of the interrupt and of the closed resources.
+      failure = ended || !isCurrent() ? null : thrown;
+    }
+    if (thrown != null && !hasFailed()) {
+      LOG.log(Level.DEBUG, "a commander's task ended with an exception after its term", thrown);
+    }
+    changed.run();
+  }
+
+  @Override
+  public Token token() {
+    return token;
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return !remaining().isZero();
+  }
+
+  @Override
+  public Duration remaining() {
+    synchronized (this) {
+      if (ended) {
+        return Duration.ZERO;
+      }
+    }
+    return Duration.ofNanos(leftNanos.getAsLong());
+  }
+
+  @Override
+  public <T extends AutoCloseable> T closeAtEnd(T resource) {
+    synchronized (this) {
+      if (!ended) {
+        resources.push(resource);
+        return resource;
+      }
+    }
+    close(resource);
+    throw new IllegalStateException("the term of this commander has ended");
+  }
+
+  /** Interrupts the task and closes its resources, without waiting for either. */
+  void end() {
+    synchronized (this) {
+      if (ended) {
+        return;
+      }
+      ended = true;
+      if (thread != null) {
+        thread.interrupt();
+      }
+    }
+    closing.execute(this::closeResources);
+  }
+
+  private void closeResources() {
+    // Nothing is added after the end.
+    resources.forEach(CommanderRun::close);
+    synchronized (this) {
+      closed = true;
+    }
+    changed.run();
+  }
+
+  private static void close(AutoCloseable resource) {
+    try {
+      resource.close();
+    } catch (Throwable t) {
+      LOG.log(Level.WARNING, "cannot close a resource at the end of a commander's term", t);
+    }
+  }
+
+  /** Returns whether the task threw an exception while this node commanded. */
+  boolean hasFailed() {
+    return failure() != null;
+  }
+
+  synchronized @Nullable Throwable failure() {
+    return failure;
+  }
+
+  /** Returns whether the task has returned after the end, and all resources are closed. */
+  synchronized boolean isOver() {
+    return returned && closed;
+  }
+
+  /** Returns the thread that runs the task now; null if there is none. */
+  synchronized @Nullable Thread thread() {
+    return thread;
+  }
+}

@@ -1,0 +1,104 @@
+package dev.starling.swarm.internal.leader;
+
+import dev.starling.core.api.TopologySnapshot;
+import dev.starling.erldist.callback.BackgroundLogger;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Updates the commander's tasks after each change, and when a lease expires. Uses a thread of its
+ * own, so that tasks also end while the event loop is blocked. The thread starts with the first
+ * task.
+ */
+public final class CommanderWatch {
+  private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final String node;
+  private final CommanderTasks tasks;
+  private volatile @Nullable Thread thread;
+  private volatile boolean closed;
+
+  /**
+   * Creates a watch without a thread.
+   *
+   * @param closing runs the code that closes resources of tasks
+   */
+  public CommanderWatch(
+      String node, Supplier<TopologySnapshot> topology, LongSupplier nanoClock, Executor closing) {
+    this.node = node;
+    this.tasks =
+        new CommanderTasks(
+            topology, nanoClock, task -> thread(task, "task").start(), closing, this::changed);
+  }
+
+  private Thread thread(Runnable work, String purpose) {
+    Thread created = new Thread(work, "starling-commander-" + purpose + "-" + node);
+    created.setDaemon(true);
+    return created;
+  }
+
+  public CommanderTasks tasks() {
+    return tasks;
+  }
+
+  /** Updates the tasks soon. Never blocks. */
+  public void wake() {
+    LockSupport.unpark(thread);
+  }
+
+  private synchronized void changed() {
+    if (thread == null && !closed) {
+      Thread created = thread(this::run, "watch");
+      created.start();
+      thread = created;
+    }
+    notifyAll();
+    wake();
+  }
+
+  private void run() {
+    while (!closed) {
+      long waitNanos = MAX_WAIT_NANOS;
+      try {
+        long leftNanos = tasks.update();
+        waitNanos = leftNanos > 0 ? Math.min(leftNanos, waitNanos) : waitNanos;
+      } catch (Throwable t) {
+        LOG.log(Level.WARNING, "cannot start or end a commander's task; trying again", t);
+      }
+      LockSupport.parkNanos(this, waitNanos);
+    }
+  }
+
+  /** Ends the tasks, and waits for them. Returns whether they have ended in time. */
+  boolean end(long waitNanos) {
+    closed = true;
+    wake();
+    boolean interrupted = Thread.currentThread().isInterrupted();
+    tasks.end();
+    if (!interrupted) {
+      // A task that closes the node has just interrupted itself. The handover must still happen.
+      Thread.interrupted();
+    }
+    long endNanos = System.nanoTime() + waitNanos;
+    synchronized (this) {
+      try {
+        for (long left = waitNanos;
+            left > 0 && tasks.runsElsewhere();
+            left = endNanos - System.nanoTime()) {
+          TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    tasks.update();
+    return !tasks.runsElsewhere();
+  }
+}

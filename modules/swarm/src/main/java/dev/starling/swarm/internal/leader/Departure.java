@@ -1,0 +1,137 @@
+package dev.starling.swarm.internal.leader;
+
+import dev.starling.swarm.Handover;
+import dev.starling.swarm.internal.loop.CoreLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Takes a node through the steps of {@link dev.starling.core.Lifecycle} that hand over its command,
+ * vote and data. Several threads may do so at once, such as a shutdown hook and a call of {@code
+ * close}.
+ */
+public final class Departure {
+  /** Time for the event loop to report the result, even after the deadline. */
+  private static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private final CoreLoop loop;
+  private final CommanderWatch tasks;
+  private final long timeoutNanos;
+
+  /** Completes when the node has left, so that no other thread waits for its event loop. */
+  private final CompletableFuture<Handover> left = new CompletableFuture<>();
+
+  public Departure(CoreLoop loop, CommanderWatch tasks, Duration timeout) {
+    this.loop = loop;
+    this.tasks = tasks;
+    this.timeoutNanos = timeout.toNanos();
+  }
+
+  /**
+   * Hands over within the timeout. The node keeps running.
+   *
+   * @param endWrites runs once the tasks have ended, before the data is handed over
+   */
+  public Handover handOver(Runnable endWrites) {
+    long startNanos = System.nanoTime();
+    List<String> missed = new ArrayList<>();
+    loop.input((core, now) -> core.lifecycle().handleLeaving(now));
+    await(loop.when(core -> core.lifecycle().mayEndTasks()), timeoutNanos / 4);
+    // Before the command is released, so that no other node takes over while a task runs here.
+    if (!tasks.end(timeoutNanos / 2)) {
+      missed.add("the end of its tasks: one still runs, and may overlap with the next commander's");
+    }
+    loop.input((core, now) -> core.lifecycle().handleTasksEnded(now));
+    endWrites.run();
+    if (!awaitWrites(leftNanos(startNanos))) {
+      missed.add("writes that the disk has not stored");
+    }
+    loop.input((core, now) -> core.lifecycle().handleLastWrite(now));
+    List<String> rest = finish(startNanos);
+    if (left.isDone()) {
+      return Handover.COMPLETE; // Another thread has closed the node, and reports the result.
+    }
+    missed.addAll(rest);
+    return new Handover(missed);
+  }
+
+  /** Waits for the end of the handover, and returns what it has missed. */
+  private List<String> finish(long startNanos) {
+    while (true) {
+      await(loop.when(core -> core.lifecycle().isHandoverOver()), leftNanos(startNanos));
+      boolean last = leftNanos(startNanos) <= 0 || Thread.currentThread().isInterrupted();
+      CompletableFuture<Optional<List<String>>> step = new CompletableFuture<>();
+      // The member that has the data may have begun to leave since the wait ended.
+      loop.input(
+          (core, now) ->
+              step.complete(
+                  last || core.lifecycle().isHandoverOver()
+                      ? Optional.of(core.lifecycle().finish(now))
+                      : Optional.empty()));
+      await(step, Math.max(leftNanos(startNanos), LAST_STEP_NANOS));
+      Optional<List<String>> missed =
+          step.getNow(
+              Optional.of(List.of("its vote and data, because it was interrupted or stalled")));
+      if (missed.isPresent()) {
+        return missed.get();
+      }
+    }
+  }
+
+  /** Waits until the other nodes have read that this one has left. Others find it down. */
+  public void awaitFarewell() {
+    await(loop.when(core -> !core.sessions().awaitsFarewell()), LAST_STEP_NANOS);
+  }
+
+  /**
+   * Gives the members a moment to read that this node has finished. The JVM ends next, perhaps
+   * before that is sent, and they would take it for a crash.
+   */
+  public void linger() {
+    if (!loop.nodes().isEmpty()) {
+      await(left, LINGER_NANOS);
+    }
+  }
+
+  /** The node has ended. */
+  public void handleLeft(Handover result) {
+    left.complete(result);
+  }
+
+  /** Waits until the node has ended. */
+  public Handover result() {
+    return left.join();
+  }
+
+  private long leftNanos(long startNanos) {
+    return timeoutNanos - (System.nanoTime() - startNanos);
+  }
+
+  private boolean awaitWrites(long nanos) {
+    try {
+      return loop.backlog().awaitEmpty(nanos);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
+  }
+
+  private void await(CompletableFuture<?> step, long nanos) {
+    try {
+      CompletableFuture.anyOf(step, left).get(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | CancellationException | TimeoutException e) {
+      // The last step reports what is missing.
+    }
+  }
+}

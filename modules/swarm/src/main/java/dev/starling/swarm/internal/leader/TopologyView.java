@@ -1,0 +1,210 @@
+package dev.starling.swarm.internal.leader;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.QuorumState;
+import dev.starling.core.api.Role;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.TopologyNode;
+import dev.starling.core.api.Voters;
+import dev.starling.core.port.Now;
+import dev.starling.swarm.CommanderTask;
+import dev.starling.swarm.StaleTokenException;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.Topology;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.PendingCalls;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link Topology}: passes changes to the core, and reads its latest snapshot. */
+public final class TopologyView implements Topology {
+  private static final int MAX_CAUSES = 10;
+
+  private final String self;
+  private final CoreAccess loop;
+  private final LongSupplier nanoClock;
+  private final EventHub events;
+  private final PendingCalls calls;
+  private final CommanderTasks tasks;
+
+  /**
+   * Creates a view of the core that {@code loop} runs.
+   *
+   * @param nanoClock the clock of the core; snapshots expire, so that reads depend on the time
+   * @param calls tracks changes until they are complete
+   * @param tasks runs the tasks of {@link #whileCommander}
+   */
+  public TopologyView(
+      String self,
+      CoreAccess loop,
+      LongSupplier nanoClock,
+      EventHub events,
+      PendingCalls calls,
+      CommanderTasks tasks) {
+    this.self = self;
+    this.loop = loop;
+    this.nanoClock = nanoClock;
+    this.events = events;
+    this.calls = calls;
+    this.tasks = tasks;
+  }
+
+  @Override
+  public Role role() {
+    return loop.topology().role(nanoClock.getAsLong());
+  }
+
+  @Override
+  public Optional<Commander> commander() {
+    return Optional.ofNullable(loop.topology().commander(nanoClock.getAsLong()));
+  }
+
+  @Override
+  public List<TopologyNode> nodes() {
+    return loop.topology().nodes(nanoClock.getAsLong());
+  }
+
+  @Override
+  public int nodeCount() {
+    return loop.topology().nodeCount();
+  }
+
+  @Override
+  public QuorumState quorum() {
+    return loop.topology().quorum(nanoClock.getAsLong());
+  }
+
+  @Override
+  public Voters voters() {
+    return loop.topology().voters();
+  }
+
+  @Override
+  public CompletionStage<Void> setVoters(int voters) {
+    return change(
+        (core, now, outcome) -> core.topology().voterAdmin(now).resize(now, voters, outcome));
+  }
+
+  @Override
+  public CompletionStage<Void> resetVoters() {
+    return change(
+        (core, now, outcome) -> {
+          core.topology().voterAdmin(now).reset(now);
+          outcome.accept(null);
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> promote(String node, Role role) {
+    return change(
+        (core, now, outcome) -> {
+          core.topology().promote(now, node, role);
+          outcome.accept(null);
+        });
+  }
+
+  /** An input that reports null, or why it has failed. */
+  private interface Change {
+    void apply(SwarmCore core, Now now, Consumer<@Nullable String> outcome);
+  }
+
+  private CompletionStage<Void> change(Change change) {
+    CompletableFuture<Void> done = calls.open();
+    Consumer<@Nullable String> outcome =
+        why ->
+            loop.afterInput(
+                () -> {
+                  if (why == null) {
+                    done.complete(null);
+                  } else {
+                    done.completeExceptionally(new IllegalStateException(why));
+                  }
+                });
+    boolean accepted =
+        loop.input(
+            (core, now) -> {
+              if (done.isDone()) {
+                return;
+              }
+              try {
+                change.apply(core, now, outcome);
+              } catch (Throwable e) {
+                done.completeExceptionally(e);
+              }
+            });
+    if (!accepted) {
+      calls.fail(done);
+    }
+    return done;
+  }
+
+  @Override
+  public CompletionStage<Void> requestRole(Role role) {
+    return promote(self, role);
+  }
+
+  @Override
+  public Subscription whileCommander(CommanderTask task) {
+    Objects.requireNonNull(task);
+    return tasks.add(
+        term -> {
+          try {
+            task.run(term);
+          } catch (Throwable failure) {
+            reportStaleToken(failure);
+            throw failure;
+          }
+        });
+  }
+
+  private void reportStaleToken(Throwable failure) {
+    Throwable cause = failure;
+    for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
+      if (cause instanceof StaleTokenException stale) {
+        loop.input((core, now) -> core.topology().handleTokenRefused(now, stale.highest()));
+        return;
+      }
+      cause = cause.getCause();
+    }
+  }
+
+  @Override
+  public Subscription watchCommander(Consumer<? super Optional<Commander>> listener) {
+    AtomicReference<@Nullable Optional<Commander>> last = new AtomicReference<>();
+    Subscription subscription =
+        events.subscribe(
+            event -> event instanceof SwarmEvent.CommanderChanged,
+            event -> {
+              Optional<Commander> latest = commander();
+              if (!latest.equals(last.getAndSet(latest))) {
+                listener.accept(latest);
+              }
+            });
+    loop.input(
+        (core, now) ->
+            events.emitTo(
+                subscription,
+                new SwarmEvent.CommanderChanged(
+                    now.epochMillis(), null, core.topology().commander())));
+    return subscription;
+  }
+
+  @Override
+  public Subscription subscribe(Consumer<? super SwarmEvent> listener) {
+    return events.subscribe(
+        event ->
+            event instanceof SwarmEvent.CommanderChanged
+                || event instanceof SwarmEvent.CommanderConflict
+                || event instanceof SwarmEvent.RoleChanged,
+        listener);
+  }
+}

@@ -1,0 +1,51 @@
+package dev.starling.swarm.internal.loop;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Link;
+import dev.starling.core.api.MessageCounts;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.port.Now;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+
+/** Access to a running core. Implemented by the event loop and by the simulator. */
+public interface CoreAccess {
+  /**
+   * Runs an input on the core, now or later.
+   *
+   * @return false if the node has ended and the input will not run
+   */
+  boolean input(BiConsumer<SwarmCore, Now> input);
+
+  /** Returns the writes and messages that are on their way to the core. */
+  Backlog backlog();
+
+  /**
+   * Runs an action once readers can see the effects of the current input. Call only from an input.
+   */
+  void afterInput(Runnable action);
+
+  /** Returns the topology from the latest snapshot. A new commander is visible at once. */
+  TopologySnapshot topology();
+
+  /** Returns the overlay after the latest input. */
+  OverlaySnapshot overlay();
+
+  /** Returns the shared data as the program reads it. */
+  SharedIndex shared();
+
+  /** Returns a random number for an id. */
+  default long randomId() {
+    return ThreadLocalRandom.current().nextLong();
+  }
+
+  /** Returns the links from the latest snapshot. */
+  List<Link> links();
+
+  /** Returns the numbers of messages by priority from the latest snapshot. */
+  Map<Priority, MessageCounts> messageCounts();
+}

@@ -1,0 +1,418 @@
+package dev.starling.swarm.internal.loop;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Link;
+import dev.starling.core.api.MessageCounts;
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
+import dev.starling.core.api.StrategyStatus;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.port.EventSink;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.HybridClock;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the core on the event loop: passes it inputs with their time, wakes it when it is due, and
+ * publishes {@link CoreSnapshots} for readers on other threads.
+ *
+ * <p>One turn of the loop may process dozens of inputs. Work that takes time in proportion to the
+ * number of members is therefore done at most once, at the end of the turn.
+ */
+public final class CoreLoop implements CoreAccess {
+  private static final int EVENTS_PER_TURN = 256;
+
+  private final EventExecutor eventLoop;
+  private final Backlog backlog;
+  private final InputQueue<BiConsumer<SwarmCore, Now>> fromOtherThreads;
+  private final SwarmCore core;
+  private final EventSink listeners;
+
+  /** Events wait here until the snapshots include their effects. */
+  private final Queue<SwarmEvent> events = new ArrayDeque<>();
+
+  private final Queue<BiConsumer<SwarmCore, Now>> inputs = new ArrayDeque<>();
+  private final Queue<Runnable> afterInput = new ArrayDeque<>();
+
+  /** Conditions that someone waits for. Each returns true once it is met. */
+  private final List<Predicate<SwarmCore>> awaited = new ArrayList<>();
+
+  private final LoopHealth health = new LoopHealth(System::nanoTime);
+  private long reportedFailures;
+  private boolean handling;
+  private boolean endScheduled;
+  private boolean emitting;
+  private boolean timersRan;
+  private final StepTimer steps = new StepTimer();
+  private boolean clockReported;
+  private @Nullable ScheduledFuture<?> wake;
+  private long wakeNanos;
+
+  private final SharedIndex shared = new SharedIndex();
+  private final CoreSnapshots snapshots;
+
+  /** Whether one of the {@link #events} waits for the next update of all snapshots. */
+  private boolean eventsWait;
+
+  private boolean updateScheduled;
+
+  /**
+   * Creates the core and its loop.
+   *
+   * @param core creates the core, which sends its events to the given sink
+   * @param listeners receives each event once {@link #nodes} includes its effects
+   */
+  public CoreLoop(
+      EventExecutor eventLoop, Function<EventSink, SwarmCore> core, EventSink listeners) {
+    this.eventLoop = eventLoop;
+    this.backlog = Backlog.of(eventLoop);
+    this.fromOtherThreads = new InputQueue<>(eventLoop, this::handle);
+    this.listeners = listeners;
+    this.core = core.apply(this::handleEvent);
+    shared.load(this.core.overlay().snapshot());
+    this.snapshots = new CoreSnapshots(this.core, now());
+  }
+
+  /** Returns the other nodes from the latest snapshot. */
+  public List<NodeHealth> nodes() {
+    return snapshots.nodes;
+  }
+
+  /** Returns whether a node is a connected BEAM node without Starling. Only for the event loop. */
+  public boolean isConnectedBeam(String node) {
+    NodeHealth member = core.monitor().members().health(now(), node);
+    return member != null && member.connected() && member.kind() == PeerKind.BEAM;
+  }
+
+  @Override
+  public OverlaySnapshot overlay() {
+    return snapshots.overlay;
+  }
+
+  @Override
+  public SharedIndex shared() {
+    return shared;
+  }
+
+  @Override
+  public List<Link> links() {
+    return snapshots.links;
+  }
+
+  @Override
+  public Map<Priority, MessageCounts> messageCounts() {
+    return snapshots.messageCounts;
+  }
+
+  @Override
+  public TopologySnapshot topology() {
+    return snapshots.topology;
+  }
+
+  /** Returns the readiness after the latest input. */
+  public Readiness readiness() {
+    return snapshots.readiness;
+  }
+
+  public long incarnation() {
+    return snapshots.incarnation;
+  }
+
+  /** Returns the counters of the core from the latest snapshot. */
+  public Map<String, Long> counters() {
+    return snapshots.metrics.counters();
+  }
+
+  /** Returns the gauges of the core from the latest snapshot. */
+  public Map<String, Long> gauges() {
+    return snapshots.metrics.gauges();
+  }
+
+  /** Returns the current problems from the latest snapshot. */
+  public List<Problem> problems() {
+    return snapshots.problems;
+  }
+
+  /** Returns the state of the discovery strategies from the latest snapshot. */
+  public List<StrategyStatus> strategies() {
+    return snapshots.strategies;
+  }
+
+  /** Runs immediately if called on the event loop, but after pending inputs. */
+  @Override
+  public boolean input(BiConsumer<SwarmCore, Now> input) {
+    if (eventLoop.inEventLoop()) {
+      handle(input);
+      return true;
+    }
+    return fromOtherThreads.add(input);
+  }
+
+  /** Schedules all queued inputs, so that they run before any task submitted after this call. */
+  public void flushInputs() {
+    fromOtherThreads.flush();
+  }
+
+  @Override
+  public Backlog backlog() {
+    return backlog;
+  }
+
+  @Override
+  public void afterInput(Runnable action) {
+    afterInput.add(action);
+  }
+
+  /**
+   * Returns a future that completes after the first turn in which a condition holds. It is canceled
+   * if the loop has ended.
+   */
+  public CompletableFuture<Void> when(Predicate<SwarmCore> condition) {
+    CompletableFuture<Void> met = new CompletableFuture<>();
+    if (!input(
+        (core, now) -> awaited.add(latest -> condition.test(latest) && met.complete(null)))) {
+      met.cancel(false);
+    }
+    return met;
+  }
+
+  private void handle(BiConsumer<SwarmCore, Now> input) {
+    inputs.add(input);
+    if (handling) {
+      return;
+    }
+    handling = true;
+    long startNanos = System.nanoTime();
+    try {
+      for (BiConsumer<SwarmCore, Now> next = inputs.poll(); next != null; next = inputs.poll()) {
+        run(next);
+        for (Runnable after = afterInput.poll(); after != null; after = afterInput.poll()) {
+          guard(after);
+        }
+      }
+    } finally {
+      handling = false;
+      steps.record(startNanos);
+    }
+    if (!endScheduled) {
+      endScheduled = true;
+      eventLoop.execute(this::endTurn);
+    }
+  }
+
+  private void run(BiConsumer<SwarmCore, Now> input) {
+    Now now = now();
+    guard(() -> core.handle(now, input));
+    guard(() -> snapshots.updateUrgent(now));
+    guard(() -> shared.afterInput(core, now));
+  }
+
+  /** Runs a step. If it throws, even an error, the following steps still run. */
+  private void guard(Runnable step) {
+    try {
+      step.run();
+    } catch (Throwable t) {
+      health.recordFailure(t);
+    }
+  }
+
+  private void handleEvent(SwarmEvent event) {
+    if (event instanceof SwarmEvent.MessageReceived && events.isEmpty()) {
+      // No snapshot includes messages, so their handlers need not wait for the end of the turn.
+      guard(() -> listeners.emit(event));
+    } else {
+      shared.apply(event);
+      events.add(event);
+      eventsWait |=
+          !(event instanceof SwarmEvent.OverlayChanged
+              || event instanceof SwarmEvent.SharedChanged
+              || event instanceof SwarmEvent.MessageReceived);
+      if (!eventsWait) {
+        // Notifies listeners before the loop updates its snapshots or sends the acknowledgement.
+        emitInNextTask();
+      }
+    }
+  }
+
+  /**
+   * Starts the core and the periodic check that the loop makes progress.
+   *
+   * @param eachSecond runs on the loop once per second
+   */
+  public void start(Runnable eachSecond) {
+    input(SwarmCore::advance);
+    var unused =
+        eventLoop.scheduleWithFixedDelay(
+            () -> {
+              long failures = health.failures();
+              handle(SwarmCore::advance);
+              guard(eachSecond);
+              if (health.failures() == failures) {
+                health.recordProgress();
+              }
+            },
+            0,
+            LoopHealth.INTERVAL_NANOS,
+            TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns whether the loop makes progress. */
+  public LoopHealth health() {
+    return health;
+  }
+
+  private void endTurn() {
+    endScheduled = false;
+    Now now = now();
+    guard(() -> publish(now));
+    guard(() -> awaited.removeIf(condition -> condition.test(core)));
+    emitEvents();
+    guard(() -> runOrScheduleTimers(now));
+  }
+
+  /** Updates the snapshots, now or as soon as their rate allows it. */
+  private void publish(Now now) {
+    if (!eventsWait && snapshots.areRecentEnough(now)) {
+      return; // Another turn follows within a second.
+    }
+    long untilNanos = snapshots.untilAllowedNanos(now);
+    if (untilNanos <= 0) {
+      eventsWait = false;
+      reportClock(now, core.overlay().clockOffsetMillis(now));
+      reportFailures(now);
+      snapshots.update(now);
+    } else if (!updateScheduled) {
+      updateScheduled = true;
+      var unused =
+          eventLoop.schedule(
+              () -> {
+                updateScheduled = false;
+                endTurn();
+              },
+              untilNanos,
+              TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /**
+   * Runs due timers in this turn. A scheduled task would not run while inputs keep arriving,
+   * because each turn replaces it. If timers are still due afterwards, the loop reads its sockets
+   * first.
+   */
+  private void runOrScheduleTimers(Now now) {
+    long untilNanos = core.untilNextNanos(now);
+    timersRan = untilNanos <= 0 && !timersRan;
+    if (timersRan) {
+      handle(SwarmCore::advance);
+    } else {
+      scheduleWake(now, untilNanos);
+    }
+  }
+
+  private void scheduleWake(Now now, long untilNanos) {
+    long nextNanos = now.nanos() + untilNanos;
+    ScheduledFuture<?> current = wake;
+    if (current != null && !current.isDone()) {
+      if (nextNanos == wakeNanos) {
+        return;
+      }
+      current.cancel(false);
+    }
+    wakeNanos = nextNanos;
+    wake =
+        untilNanos == Long.MAX_VALUE
+            ? null
+            : eventLoop.schedule(
+                () -> handle(SwarmCore::advance), Math.max(untilNanos, 0), TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Emits a limited number of events per turn, so that a large state transfer, which causes one
+   * event per key, does not block other work.
+   */
+  private void emitEvents() {
+    if (emitting || eventsWait) {
+      return;
+    }
+    for (int i = 0; i < EVENTS_PER_TURN; i++) {
+      SwarmEvent event = events.poll();
+      if (event == null) {
+        return;
+      }
+      guard(() -> listeners.emit(event));
+    }
+    emitInNextTask();
+  }
+
+  private void emitInNextTask() {
+    if (!emitting) {
+      emitting = true;
+      eventLoop.execute(
+          () -> {
+            emitting = false;
+            emitEvents();
+          });
+    }
+  }
+
+  /** Returns the statistics of slow steps. */
+  public StepTimer steps() {
+    return steps;
+  }
+
+  private void reportFailures(Now now) {
+    if (health.failures() != reportedFailures) {
+      reportedFailures = health.failures();
+      core.problems()
+          .occurred(
+              now,
+              Problem.Kind.PROCESS,
+              "event loop",
+              1,
+              "a part of the work of this node failed, and is done again later; the log has the"
+                  + " error; restart the node if this goes on");
+    }
+  }
+
+  private void reportClock(Now now, long offsetMillis) {
+    if (Math.abs(offsetMillis) > HybridClock.DEFAULT_BOUND_MILLIS) {
+      // Report once, not again for each change of the offset.
+      if (!clockReported) {
+        core.problems()
+            .report(
+                now.epochMillis(),
+                Problem.Kind.CLOCK,
+                "wall clock",
+                "the wall clock of this node is "
+                    + offsetMillis
+                    + " ms behind the median of all nodes, which is used for timestamps;"
+                    + " set the clock or run NTP");
+      }
+      clockReported = true;
+    } else if (clockReported) {
+      clockReported = false;
+      core.problems().solved(Problem.Kind.CLOCK, "wall clock");
+    }
+  }
+
+  private static Now now() {
+    return new Now(System.nanoTime(), System.currentTimeMillis());
+  }
+}

@@ -1,0 +1,102 @@
+package dev.starling.swarm.internal.loop;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Readiness;
+import dev.starling.core.api.Voters;
+import dev.starling.core.overlay.StoreMemory;
+import dev.starling.core.overlay.TacticalOverlay;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The counters and gauges of the core at one moment. Immutable. They are copied far more often than
+ * read, so the reader builds the maps.
+ */
+final class CoreMetrics {
+  private enum Counter {
+    CANDIDATES_REFUSED,
+    DIALS,
+    DIALS_FAILED,
+    DISCOVERY_FAILURES,
+    JOURNAL_FAILURES,
+    OVERLAY_DIVERGENCES,
+    OVERLAY_CONTRADICTIONS,
+    OVERLAY_CROWDED_WRITES,
+    OVERLAY_STAMPS_AHEAD,
+    OVERLAY_NACKS,
+    REFUSED_BY_RIGHTS,
+    STORE_MEMORY_REFUSALS,
+    RELAY_DROPPED
+  }
+
+  private static final Counter[] COUNTERS = Counter.values();
+
+  private final long[] counts = new long[COUNTERS.length];
+  private final long candidates;
+  private final long unsettledMembers;
+  private final StoreMemory memory;
+  private final Voters voters;
+  private final boolean ready;
+
+  CoreMetrics(SwarmCore core, Readiness readiness) {
+    voters = core.topology().voters();
+    ready = readiness.isReady();
+    candidates = core.connector().candidates();
+    unsettledMembers = core.overlay().unsettledMembers();
+    memory = core.overlay().memory();
+    for (int i = 0; i < counts.length; i++) {
+      counts[i] = read(core, COUNTERS[i]);
+    }
+  }
+
+  private static long read(SwarmCore core, Counter counter) {
+    TacticalOverlay overlay = core.overlay();
+    return switch (counter) {
+      case CANDIDATES_REFUSED -> core.connector().refusedCandidates();
+      case DIALS -> core.connector().startedDials();
+      case DIALS_FAILED -> core.connector().failedDials();
+      case DISCOVERY_FAILURES -> core.discovery().failures();
+      case JOURNAL_FAILURES -> core.storage().failures();
+      case OVERLAY_DIVERGENCES -> overlay.divergences();
+      case OVERLAY_CONTRADICTIONS -> overlay.contradictions();
+      case OVERLAY_CROWDED_WRITES -> overlay.crowdedWrites();
+      case OVERLAY_STAMPS_AHEAD -> overlay.stampsAhead();
+      case OVERLAY_NACKS -> overlay.nacks();
+      case REFUSED_BY_RIGHTS -> core.sessions().refusals();
+      case STORE_MEMORY_REFUSALS -> overlay.memory().refusals();
+      case RELAY_DROPPED -> core.comms().relayDrops();
+    };
+  }
+
+  /** Returns values that rise and fall. */
+  Map<String, Long> gauges() {
+    long seats = voters.seats().size();
+    return Map.of(
+        "ready",
+        ready ? 1L : 0L,
+        "voters",
+        seats,
+        "voters_present",
+        seats - voters.missing().size(),
+        "voters_wanted",
+        (long) voters.wanted(),
+        "candidates",
+        candidates,
+        "overlay_unsettled_members",
+        unsettledMembers,
+        "store_bytes",
+        memory.usedBytes(),
+        "store_limit_bytes",
+        memory.limits().limitBytes());
+  }
+
+  /** Returns how often something has happened since the start. */
+  Map<String, Long> counters() {
+    Map<String, Long> byName = new HashMap<>();
+    for (int i = 0; i < counts.length; i++) {
+      byName.put(COUNTERS[i].name().toLowerCase(Locale.ROOT), counts[i]);
+    }
+    return byName;
+  }
+}

@@ -1,0 +1,115 @@
+package dev.starling.swarm.internal.loop;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.Link;
+import dev.starling.core.api.MessageCounts;
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
+import dev.starling.core.api.StrategyStatus;
+import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.port.Now;
+import dev.starling.swarm.internal.events.ProblemLog;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Immutable views of the core. The event loop replaces them, and any thread may read them.
+ *
+ * <p>Replacing all of them takes time for each member. A busy loop therefore does so at a limited
+ * rate: every 2 ms among 3 nodes, and every 50 ms among 100 nodes.
+ */
+final class CoreSnapshots {
+  private static final long GAP_NANOS = 1_000_000;
+  private static final long GAP_NANOS_PER_MEMBER = 500_000;
+  private static final long MAX_GAP_NANOS = 100_000_000;
+
+  /** Burst allowance of the rate limit. */
+  private static final long BURST_NANOS = 50_000_000;
+
+  /** From this number of members on, figures such as round-trip times are updated less often. */
+  private static final int MANY_MEMBERS = 16;
+
+  private static final long FIGURES_GAP_NANOS = 500_000_000;
+
+  /** The commander in a snapshot expires. That must not happen before the next update. */
+  private static final long MIN_VALID_NANOS = 3 * LoopHealth.INTERVAL_NANOS;
+
+  volatile OverlaySnapshot overlay;
+  volatile TopologySnapshot topology;
+  volatile Readiness readiness;
+  volatile List<NodeHealth> nodes = List.of();
+  volatile List<Link> links = List.of();
+  volatile Map<Priority, MessageCounts> messageCounts = Map.of();
+  volatile long incarnation;
+  volatile CoreMetrics metrics;
+  volatile List<Problem> problems = List.of();
+  volatile List<StrategyStatus> strategies = List.of();
+
+  private final SwarmCore core;
+  private @Nullable Commander commander;
+  private long allowedNanos;
+  private long updatedNanos;
+
+  CoreSnapshots(SwarmCore core, Now now) {
+    this.core = core;
+    this.overlay = core.overlay().snapshot();
+    this.topology = core.topology().snapshot(now);
+    this.readiness = core.lifecycle().readiness(now);
+    this.incarnation = core.incarnation();
+    this.metrics = new CoreMetrics(core, readiness);
+    this.allowedNanos = now.nanos() - BURST_NANOS;
+  }
+
+  /** Updates what readers must see after each input. */
+  void updateUrgent(Now now) {
+    overlay = core.overlay().snapshot();
+    if (!Objects.equals(commander, core.topology().commander())
+        || !topology.voters().equals(core.topology().voters())) {
+      // Another node may take command as soon as this one yields.
+      commander = core.topology().commander();
+      topology = core.topology().snapshot(now);
+    }
+    readiness = core.lifecycle().readiness(now);
+  }
+
+  /** Returns the nanoseconds until the rate allows {@link #update}; 0 or less if it does now. */
+  long untilAllowedNanos(Now now) {
+    return allowedNanos - now.nanos();
+  }
+
+  /**
+   * Returns whether the loop may skip an update if no event is pending. The commander never skips
+   * one, because its snapshot contains the expiry of its lease.
+   */
+  boolean areRecentEnough(Now now) {
+    return nodes.size() >= MANY_MEMBERS
+        && now.nanos() - updatedNanos < FIGURES_GAP_NANOS
+        && !core.topology().commands()
+        && (commander == null || topology.commander(now.nanos() + MIN_VALID_NANOS) != null);
+  }
+
+  /** Updates all other views. */
+  void update(Now now) {
+    updatedNanos = now.nanos();
+    long gapNanos = Math.min(GAP_NANOS + nodes.size() * GAP_NANOS_PER_MEMBER, MAX_GAP_NANOS);
+    allowedNanos = now.nanos() + Math.max(untilAllowedNanos(now), -BURST_NANOS) + gapNanos;
+    nodes = core.monitor().members().snapshot(now);
+    links = core.comms().links();
+    messageCounts = core.comms().counts();
+    topology = core.topology().snapshot(now);
+    incarnation = core.incarnation();
+    metrics = new CoreMetrics(core, readiness);
+    strategies = core.discovery().strategies();
+    List<Problem> latest = core.problems().all();
+    if (latest != problems) {
+      ProblemLog.log(problems, latest);
+      problems = latest;
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package dev.starling.swarm.internal.loop;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.SwarmEvent.OverlayChanged;
+import dev.starling.core.api.Value;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entities, waypoints and annotations of a {@link SharedIndex}, which guards the changes.
+ * Readers see changes after {@link #publish}.
+ */
+final class OverlayIndex {
+  private record Published(
+      OverlaySnapshot stored,
+      Map<OverlayKind, TextTree<Value.Dictionary>> kinds,
+      OverlaySnapshot visible) {}
+
+  private final Map<OverlayKind, TextTree<Value.Dictionary>> kinds =
+      new EnumMap<>(OverlayKind.class);
+
+  /** The number of entities, waypoints and annotations in the store. */
+  private int storedEntries;
+
+  private boolean changed;
+
+  private volatile Published published =
+      new Published(OverlaySnapshot.EMPTY, Map.of(), OverlaySnapshot.EMPTY);
+
+  void load(OverlaySnapshot stored) {
+    Map<OverlayKind, Map<String, Value.Dictionary>> all = new HashMap<>();
+    stored.forEach(
+        (key, value) -> all.computeIfAbsent(key.kind(), k -> new HashMap<>()).put(key.id(), value));
+    all.forEach(
+        (kind, entries) -> {
+          kinds.put(kind, TextTree.copyOf(entries, value -> value));
+          storedEntries += entries.size();
+        });
+    publish(stored);
+  }
+
+  /** Sets or removes an entry, and returns its previous value. */
+  Value.@Nullable Dictionary set(OverlayKey key, Value.@Nullable Dictionary value) {
+    TextTree<Value.Dictionary> entries = in(kinds, key.kind());
+    kinds.put(key.kind(), entries.with(key.id(), value));
+    changed = true;
+    return entries.get(key.id());
+  }
+
+  void countStored(OverlayChanged change) {
+    storedEntries += (change.after() == null ? 0 : 1) - (change.before() == null ? 0 : 1);
+  }
+
+  /** Shows the changes so far, together with the store that they are based on. */
+  void publish(OverlaySnapshot stored) {
+    if (!changed && stored == published.stored) {
+      return;
+    }
+    changed = false;
+    Map<OverlayKind, TextTree<Value.Dictionary>> frozen = new EnumMap<>(kinds);
+    int size = stored.size() - storedEntries;
+    for (TextTree<Value.Dictionary> entries : frozen.values()) {
+      size += entries.size();
+    }
+    OverlaySnapshot visible = new OverlaySnapshot(stored.store(), kind -> in(frozen, kind), size);
+    published = new Published(stored, frozen, visible);
+  }
+
+  /** Returns the snapshot of the core that was published last. */
+  OverlaySnapshot stored() {
+    return published.stored;
+  }
+
+  OverlaySnapshot snapshot() {
+    return published.visible;
+  }
+
+  TextTree<Value.Dictionary> entries(OverlayKind kind) {
+    return in(published.kinds, kind);
+  }
+
+  private static TextTree<Value.Dictionary> in(
+      Map<OverlayKind, TextTree<Value.Dictionary>> kinds, OverlayKind kind) {
+    return kinds.getOrDefault(kind, TextTree.empty());
+  }
+}

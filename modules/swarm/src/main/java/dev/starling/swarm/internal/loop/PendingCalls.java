@@ -1,0 +1,104 @@
+package dev.starling.swarm.internal.loop;
+
+import dev.starling.erldist.callback.OffloadedFuture;
+import dev.starling.swarm.SwarmException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks calls that the event loop has not yet completed, and fails them when the node ends. This
+ * is necessary because an event loop that is shutting down may accept a task and never run it.
+ */
+public final class PendingCalls {
+  private final Supplier<SwarmException> why;
+  private final Executor callbacks;
+
+  private final Set<CompletableFuture<?>> calls =
+      Collections.synchronizedSet(new LinkedHashSet<>());
+
+  private volatile boolean ended;
+
+  /**
+   * Creates an empty set of calls.
+   *
+   * @param why creates the exception for calls that are pending when the node ends
+   * @param callbacks runs functions that depend on the calls
+   */
+  public PendingCalls(Supplier<SwarmException> why, Executor callbacks) {
+    this.why = why;
+    this.callbacks = callbacks;
+  }
+
+  /** Returns a new call, which has already failed if the node has ended. */
+  public <T extends @Nullable Object> CompletableFuture<T> open() {
+    return open(callbacks);
+  }
+
+  /** Same as {@link #open()}, but runs functions that depend on the call on {@code attached}. */
+  public <T extends @Nullable Object> CompletableFuture<T> open(Executor attached) {
+    Call<T> call = new Call<>(attached);
+    calls.add(call);
+    if (ended) {
+      fail(call);
+    }
+    return call;
+  }
+
+  /** Returns the executor for functions that depend on the calls. */
+  public Executor callbacks() {
+    return callbacks;
+  }
+
+  /** Fails all future calls. Pending ones may still complete. */
+  public void refuseNew() {
+    ended = true;
+  }
+
+  /** Fails all pending and future calls. */
+  public void end() {
+    refuseNew();
+    pending().forEach(this::fail);
+  }
+
+  /** Returns the calls that are not complete, oldest first. */
+  public List<CompletableFuture<?>> pending() {
+    return new ArrayList<>(calls);
+  }
+
+  public void fail(CompletableFuture<?> call) {
+    call.completeExceptionally(why.get());
+  }
+
+  /** A future that leaves the set when it is completed. */
+  @SuppressWarnings("CollectionUndefinedEquality") // A call equals only itself.
+  private final class Call<T extends @Nullable Object> extends OffloadedFuture<T> {
+    Call(Executor attached) {
+      super(attached);
+    }
+
+    @Override
+    public boolean complete(T value) {
+      calls.remove(this);
+      return super.complete(value);
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+      calls.remove(this);
+      return super.completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+      calls.remove(this);
+      return super.cancel(mayInterruptIfRunning);
+    }
+  }
+}

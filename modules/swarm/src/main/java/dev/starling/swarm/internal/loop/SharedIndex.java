@@ -1,0 +1,351 @@
+package dev.starling.swarm.internal.loop;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.SwarmEvent.OverlayChanged;
+import dev.starling.core.api.SwarmEvent.SharedChanged;
+import dev.starling.core.api.Value;
+import dev.starling.core.overlay.CounterShare;
+import dev.starling.core.port.Now;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shared data as the program reads it: sorted by collection and key, and with this node's
+ * writes that are not stored yet. The store itself is sorted by hash codes, so listing a collection
+ * would have to read all of it.
+ *
+ * <p>A write enters as a {@link Draft} in the call that makes it. A key shows its latest draft, or
+ * the stored value if it has none. The draft is dropped once the write is stored or refused. If it
+ * was stored, the core has reported the change by then, so readers see no gap.
+ *
+ * <p>Changes of the overlay and of counters become visible together at the end of an input. Readers
+ * therefore never see half of {@code updateEntities}, or an amount both as a draft and as stored.
+ *
+ * <p>Writers and the event loop hold the monitor of this object briefly. Readers do not take it.
+ */
+public final class SharedIndex {
+  /** So many changes enter a sorted tree faster in order. */
+  private static final int MANY_CHANGES = 4_096;
+
+  /** A write that readers see before it is stored. */
+  public interface Draft {
+    /** Shows the write. Called once, with the monitor held. */
+    void show();
+
+    /** Takes the write back. Called once after {@link #show}, with the monitor held. */
+    void drop();
+  }
+
+  /** A key with drafts, oldest first, and the stored value that they hide. */
+  private static final class Hidden {
+    final Deque<EntryDraft> drafts = new ArrayDeque<>(1);
+    @Nullable Value stored;
+
+    Hidden(@Nullable Value stored) {
+      this.stored = stored;
+    }
+  }
+
+  private final TextTable<TextTable<Value>> maps = new TextTable<>();
+  private final TextTable<TextTable<Value>> sets = new TextTable<>();
+  private final Map<String, CounterTotal> counters = new ConcurrentHashMap<>();
+  private volatile TextTree<Boolean> counterNames = TextTree.empty();
+  private final OverlayIndex overlay = new OverlayIndex();
+  private final DataFaults faults = new DataFaults();
+
+  /**
+   * Gives drafts the order in which their writes reach the event loop. Taken before the monitor.
+   */
+  private final Object writers = new Object();
+
+  /** By {@link SharedKey} or {@link OverlayKey}. The {@link Backlog} limits their number. */
+  private final Map<Object, Hidden> hidden = new HashMap<>();
+
+  // What the current input has done. Only for the event loop.
+  private List<SwarmEvent> changes = new ArrayList<>();
+  private final List<List<Draft>> ended = new ArrayList<>();
+
+  /** Adds all entries of a snapshot. Call it before anything else. */
+  public synchronized void load(OverlaySnapshot snapshot) {
+    Map<SharedKey, Long> shares = new HashMap<>();
+    snapshot
+        .store()
+        .forEach(
+            write -> {
+              SharedKey key = SharedKey.of(write.key());
+              SharedEntry entry = key == null ? null : SharedEntry.of(write.value());
+              if (key != null && key.kind() == SharedKind.COUNTER) {
+                CounterShare share = CounterShare.of(snapshot.store().writes(write.key()));
+                if (!share.isRemoved()) {
+                  String node = CounterShare.nodeOf(key.key());
+                  long total =
+                      shares.merge(
+                          new SharedKey(key.kind(), key.collection(), node),
+                          share.total(),
+                          Long::sum);
+                  counter(key.collection()).setShare(node, total);
+                }
+              } else if (key != null && entry != null) {
+                table(key).set(key.key(), entry.value());
+              }
+            });
+    counters.keySet().forEach(this::publishCounter);
+    overlay.load(snapshot);
+  }
+
+  /** Takes a change that the core has reported. Only for the event loop. */
+  public void apply(SwarmEvent event) {
+    if (event instanceof SharedChanged change && change.kind() != SharedKind.COUNTER) {
+      synchronized (this) {
+        setStored(new SharedKey(change.kind(), change.collection(), change.key()), change.after());
+      }
+    } else if (event instanceof SharedChanged || event instanceof OverlayChanged) {
+      changes.add(event);
+    }
+  }
+
+  /** Shows what an input has changed. Only for the event loop. */
+  public void afterInput(SwarmCore core, Now now) {
+    publish(core.overlay().snapshot());
+    faults.advance(core.problems(), now);
+  }
+
+  /** The node has ended. */
+  public void close() {
+    faults.close();
+  }
+
+  public DataFaults faults() {
+    return faults;
+  }
+
+  void publish(OverlaySnapshot stored) {
+    if (changes.isEmpty() && ended.isEmpty() && stored == overlay.stored()) {
+      return;
+    }
+    List<SwarmEvent> changed = changes;
+    changes = new ArrayList<>(); // A cleared list would keep the size of the largest transfer.
+    if (changed.size() > MANY_CHANGES) {
+      // A transfer arrives in the order of hashes. The sort is stable, so each id keeps its order.
+      changed.sort(
+          Comparator.comparing(event -> event instanceof OverlayChanged change ? change.id() : ""));
+    }
+    synchronized (this) {
+      for (SwarmEvent event : changed) {
+        if (event instanceof SharedChanged share) {
+          Value total = share.after();
+          counter(share.collection())
+              .setShare(share.key(), total == null ? null : total.as(Long.class));
+        } else if (event instanceof OverlayChanged change) {
+          overlay.countStored(change);
+          setStored(new OverlayKey(change.kind(), change.id()), change.after());
+        }
+      }
+      ended.forEach(SharedIndex::dropAll);
+      ended.clear();
+      for (SwarmEvent event : changed) {
+        if (event instanceof SharedChanged share) {
+          publishCounter(share.collection());
+        }
+      }
+      overlay.publish(stored);
+    }
+  }
+
+  /**
+   * Shows drafts, all at once as far as they belong to the overlay, and then submits their write.
+   *
+   * @return the result of {@code submit}
+   */
+  public boolean show(List<Draft> drafts, BooleanSupplier submit) {
+    synchronized (writers) {
+      synchronized (this) {
+        drafts.forEach(Draft::show);
+        overlay.publish(overlay.stored());
+      }
+      return submit.getAsBoolean();
+    }
+  }
+
+  /** Drops drafts now, and empties the list. */
+  public synchronized void drop(List<Draft> drafts) {
+    dropAll(drafts);
+    overlay.publish(overlay.stored());
+  }
+
+  private static void dropAll(List<Draft> drafts) {
+    drafts.forEach(Draft::drop);
+    drafts.clear();
+  }
+
+  /** Drops drafts at the end of the current input. Only for the event loop. */
+  public void dropAfterInput(List<Draft> drafts) {
+    ended.add(drafts);
+  }
+
+  /** Returns the draft of a write to a map or set; of a removal if the value is null. */
+  public Draft draft(SharedKey key, @Nullable Value value) {
+    return new EntryDraft(key, value);
+  }
+
+  /** Returns the draft of a write to the overlay; of a removal if the value is null. */
+  public Draft draft(OverlayKey key, Value.@Nullable Dictionary value) {
+    return new EntryDraft(key, value);
+  }
+
+  /** Returns the draft of an addition to a counter; of its removal if the amount is null. */
+  public Draft counterDraft(String name, @Nullable Long amount) {
+    return new Draft() {
+      private int epoch;
+
+      @Override
+      public void show() {
+        epoch = counter(name).addDraft(amount);
+        publishCounter(name);
+      }
+
+      @Override
+      public void drop() {
+        counter(name).dropDraft(amount, epoch);
+        publishCounter(name);
+      }
+    };
+  }
+
+  private final class EntryDraft implements Draft {
+    private final Object key;
+    private final @Nullable Value value;
+
+    EntryDraft(Object key, @Nullable Value value) {
+      this.key = key;
+      this.value = value;
+    }
+
+    @Override
+    public void show() {
+      Value before = setVisible(key, value);
+      hidden.computeIfAbsent(key, unused -> new Hidden(before)).drafts.add(this);
+    }
+
+    @Override
+    public void drop() {
+      Hidden place = Objects.requireNonNull(hidden.get(key));
+      boolean wasVisible = place.drafts.peekLast() == this;
+      place.drafts.remove(this);
+      EntryDraft latest = place.drafts.peekLast();
+      if (latest == null) {
+        hidden.remove(key);
+      }
+      Value visible = latest == null ? place.stored : latest.value;
+      @SuppressWarnings("ReferenceEquality") // A stored write has the value of its draft.
+      boolean differs = visible != value;
+      if (wasVisible && differs) {
+        setVisible(key, visible);
+      }
+    }
+  }
+
+  private void setStored(Object key, @Nullable Value value) {
+    Hidden place = hidden.isEmpty() ? null : hidden.get(key);
+    if (place == null) {
+      setVisible(key, value);
+    } else {
+      place.stored = value;
+    }
+  }
+
+  /** Returns the value that was visible before. */
+  private @Nullable Value setVisible(Object place, @Nullable Value value) {
+    if (!(place instanceof SharedKey key)) {
+      return overlay.set((OverlayKey) place, (Value.Dictionary) value);
+    }
+    if (value == null && tables(key.kind()).get(key.collection()) == null) {
+      return null;
+    }
+    TextTable<Value> table = table(key);
+    Value before = table.set(key.key(), value);
+    if (table.size() == 0) {
+      tables(key.kind()).set(key.collection(), null);
+    }
+    return before;
+  }
+
+  private TextTable<TextTable<Value>> tables(SharedKind kind) {
+    return kind == SharedKind.MAP ? maps : sets;
+  }
+
+  private TextTable<Value> table(SharedKey key) {
+    return requireTable(tables(key.kind()), key.collection());
+  }
+
+  private static TextTable<Value> requireTable(TextTable<TextTable<Value>> tables, String name) {
+    return tables.getOrAdd(name, TextTable::new);
+  }
+
+  private CounterTotal counter(String name) {
+    return counters.computeIfAbsent(name, unused -> new CounterTotal());
+  }
+
+  private void publishCounter(String name) {
+    CounterTotal counter = counters.get(name);
+    if (counter != null) {
+      if (counter.publish()) {
+        counterNames = counterNames.with(name, counter.exists() ? true : null);
+      }
+      if (counter.isUnused()) {
+        counters.remove(name);
+      }
+    }
+  }
+
+  /** Returns the value of a key of a map, or of an element of a set. */
+  public @Nullable Value get(SharedKind kind, String collection, String key) {
+    TextTable<Value> table = tables(kind).get(collection);
+    return table == null ? null : table.get(key);
+  }
+
+  /** Returns the keys of a map or the elements of a set. */
+  public TextTree<Boolean> keys(SharedKind kind, String collection) {
+    TextTable<Value> table = tables(kind).get(collection);
+    return table == null ? TextTree.empty() : table.keys();
+  }
+
+  public int size(SharedKind kind, String collection) {
+    TextTable<Value> table = tables(kind).get(collection);
+    return table == null ? 0 : table.size();
+  }
+
+  public long counterValue(String name) {
+    CounterTotal counter = counters.get(name);
+    return counter == null ? 0 : counter.value();
+  }
+
+  /** Returns the names of all collections of a kind that have an entry. */
+  public TextTree<Boolean> names(SharedKind kind) {
+    return kind == SharedKind.COUNTER ? counterNames : tables(kind).keys();
+  }
+
+  public TextTree<Value.Dictionary> entries(OverlayKind kind) {
+    return overlay.entries(kind);
+  }
+
+  public OverlaySnapshot snapshot() {
+    return overlay.snapshot();
+  }
+}

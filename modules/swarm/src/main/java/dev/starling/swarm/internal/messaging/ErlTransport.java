@@ -1,0 +1,243 @@
+package dev.starling.swarm.internal.messaging;
+
+import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
+import dev.starling.core.message.Message;
+import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.Transport;
+import dev.starling.erldist.bytes.BoundedMap;
+import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.connection.ConnectException;
+import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.Connection;
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.wire.MessageCodec;
+import dev.starling.swarm.internal.wire.MessageEncoder;
+import dev.starling.swarm.internal.wire.MessageType;
+import dev.starling.swarm.internal.wire.MessageTypes;
+import dev.starling.swarm.internal.wire.ValueCodec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the core to other nodes by Erlang's distribution protocol. Used only on the event loop.
+ */
+public final class ErlTransport implements Transport {
+  /** Longer than the suspicion timeout, because even a late answer proves that a node is alive. */
+  private static final Duration PING_TIMEOUT = Duration.ofMinutes(1);
+
+  /** The registered name for messages from and to BEAM nodes without Starling. */
+  public static final String COMMS = "swarm_comms";
+
+  static final Atom SWARM_MSG = Atom.of("swarm_msg");
+  private static final long CHECK_INTERVAL_MICROS = 500;
+  private static final long PARTED_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int MAX_PARTED = 1_024;
+
+  private final ErlNode node;
+  private final Outcomes outcomes;
+  private final MessageEncoder encoder = new MessageEncoder();
+
+  /** The senders of messages in {@link MessageType.Lane}. */
+  private final LocalProcess ordinary;
+
+  private final LocalProcess critical;
+  private final LocalProcess state;
+
+  /** Nodes that disconnected this one on purpose, and until when that is respected. */
+  private final Map<String, Long> partedUntilNanos = new BoundedMap<>(MAX_PARTED, false);
+
+  /** Nodes whose send buffer is full; the value tells whether critical messages wait, too. */
+  private final Map<String, Boolean> waiting = new HashMap<>();
+
+  /** Receives the results of asynchronous calls. */
+  public interface Outcomes {
+    /**
+     * A connection attempt failed.
+     *
+     * @param nodesThere the names of other nodes that were found at the address of {@code node}
+     */
+    void dialFailed(String node, DialFailure failure, String detail, List<String> nodesThere);
+
+    void beamAnswered(String node, long sequence);
+
+    void ready(String node);
+  }
+
+  public ErlTransport(ErlNode node, Outcomes outcomes) {
+    this.node = node;
+    this.outcomes = outcomes;
+    this.ordinary = node.spawn(ErlTransport::ignore).permanent();
+    this.critical = node.spawn(ErlTransport::ignore).permanent();
+    this.state = node.spawn(ErlTransport::ignore).permanent();
+  }
+
+  private static void ignore(LocalProcess self, Term message) {}
+
+  @Override
+  public void dial(String to) {
+    if (isParted(to)) {
+      node.probe(to).whenComplete((connected, error) -> probed(to, error));
+    } else {
+      node.connect(to).whenComplete((connected, error) -> dialled(to, error));
+    }
+  }
+
+  private void dialled(String to, @Nullable Throwable error) {
+    if (error == null) {
+      return;
+    }
+    if (cause(error) instanceof ConnectException failed) {
+      outcomes.dialFailed(to, failure(error), failed.reason(), failed.nodesFound());
+    } else {
+      outcomes.dialFailed(to, failure(error), Causes.describe(error), List.of());
+    }
+  }
+
+  private void probed(String to, @Nullable Throwable error) {
+    boolean isAlive =
+        error != null
+            && cause(error) instanceof ConnectException failed
+            && failed.failure() == ConnectFailure.LISTENING;
+    if (!isAlive) {
+      partedUntilNanos.remove(to);
+      dialled(to, error);
+    } else if (isParted(to)) {
+      String detail = to + ": it has disconnected this node; it is dialled again after a minute";
+      outcomes.dialFailed(to, DialFailure.UNREACHABLE, detail, List.of());
+    } else {
+      dial(to);
+    }
+  }
+
+  private boolean isParted(String other) {
+    Long untilNanos = partedUntilNanos.get(other);
+    return untilNanos != null && untilNanos - System.nanoTime() > 0;
+  }
+
+  /**
+   * A node has disconnected this one on purpose. For a while, it is only checked for being alive,
+   * unless it connects itself or {@link #rejoin} is called.
+   */
+  void parted(String from) {
+    partedUntilNanos.put(from, System.nanoTime() + PARTED_NANOS);
+  }
+
+  /** Dials a node again that has disconnected this one on purpose. */
+  void rejoin(String to) {
+    partedUntilNanos.remove(to);
+  }
+
+  @Override
+  public void disconnect(String from) {
+    node.disconnect(from);
+  }
+
+  @Override
+  public void send(String to, Message message) {
+    Term term = encoder.encode(message);
+    switch (MessageTypes.of(message).lane()) {
+      case CONTROL -> node.send(MessageCodec.NAME, to, term);
+      case CRITICAL -> critical.send(MessageCodec.NAME, to, term);
+      case ORDINARY -> ordinary.send(MessageCodec.NAME, to, term);
+      case STATE -> state.send(MessageCodec.NAME, to, term);
+    }
+  }
+
+  @Override
+  public void sendPlain(String to, Value body, boolean urgent) {
+    (urgent ? critical : ordinary)
+        .send(COMMS, to, TupleTerm.of(SWARM_MSG, ValueCodec.toTerm(body)));
+  }
+
+  @Override
+  public long silentNanos(String from) {
+    Connection connection = node.connection(from);
+    return connection == null ? Long.MAX_VALUE : connection.silentNanos();
+  }
+
+  @Override
+  public long pendingBytes(String to) {
+    Connection connection = node.connection(to);
+    return connection == null ? 0 : connection.pendingBytes();
+  }
+
+  @Override
+  public long committedBytes(String to) {
+    Connection connection = node.connection(to);
+    return connection == null ? 0 : connection.committedBytes();
+  }
+
+  @Override
+  public boolean holdsUrgent(String to) {
+    Connection connection = node.connection(to);
+    return connection != null && connection.hasLargeMessageOf(critical.pid());
+  }
+
+  @Override
+  public void awaitReady(String to) {
+    boolean isNew = !waiting.containsKey(to);
+    waiting.merge(to, committedBytes(to) >= CommsManager.URGENT_BYTES, Boolean::logicalOr);
+    if (isNew) {
+      // First after the flush at the end of this turn, then often enough for slow links.
+      node.eventLoop().execute(() -> checkReady(to));
+    }
+  }
+
+  private void checkReady(String to) {
+    boolean ready =
+        waiting.getOrDefault(to, false)
+            ? committedBytes(to) < CommsManager.URGENT_BYTES
+            : pendingBytes(to) < CommsManager.READY_BYTES;
+    if (ready) {
+      waiting.remove(to);
+      outcomes.ready(to);
+    } else {
+      var unused =
+          node.eventLoop()
+              .schedule(() -> checkReady(to), CHECK_INTERVAL_MICROS, TimeUnit.MICROSECONDS);
+    }
+  }
+
+  @Override
+  public void pingBeam(String to, long sequence) {
+    node.ping(to, PING_TIMEOUT)
+        .whenComplete(
+            (rtt, error) -> {
+              if (error == null) {
+                outcomes.beamAnswered(to, sequence);
+              }
+            });
+  }
+
+  private static DialFailure failure(Throwable error) {
+    return cause(error) instanceof ConnectException failed
+        ? failure(failed.failure())
+        : DialFailure.UNREACHABLE;
+  }
+
+  private static DialFailure failure(ConnectFailure failure) {
+    return switch (failure) {
+      case NOT_IN_EPMD -> DialFailure.NAME_GONE;
+      case REFUSED, WRONG_NODE -> DialFailure.REFUSED;
+      case EPMD_UNREACHABLE, UNREACHABLE, CLOSED, LISTENING -> DialFailure.UNREACHABLE;
+      case TIMEOUT -> DialFailure.TIMEOUT;
+      case COOKIE_REJECTED, NOT_ALLOWED, TLS, PROTOCOL_ERROR -> DialFailure.REJECTED;
+      case ALREADY_CONNECTED, LOCAL -> DialFailure.SUPERSEDED;
+    };
+  }
+
+  private static Throwable cause(Throwable error) {
+    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+    return cause == null ? error : cause;
+  }
+}

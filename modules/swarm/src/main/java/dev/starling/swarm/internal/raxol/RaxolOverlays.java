@@ -1,0 +1,134 @@
+package dev.starling.swarm.internal.raxol;
+
+import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** The overlays of Raxol nodes with which this node shares its data. Sends changes to them. */
+final class RaxolOverlays {
+  static final String MODULE = "Elixir.Raxol.Swarm.TacticalOverlay";
+
+  private static final int BATCH = 500;
+
+  private final LocalProcess process;
+  private final Atom self;
+
+  /**
+   * Owner of the dots of waypoints. No node has this name, so that Raxol never creates the same.
+   */
+  private final Atom dotOwner;
+
+  private long lastDot = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+
+  /** An empty state of each overlay, by node. */
+  private final Map<String, RaxolState> overlays = new TreeMap<>();
+
+  /**
+   * @param process sends to the overlays, and is notified when one ends
+   */
+  RaxolOverlays(LocalProcess process, Atom self) {
+    this.process = process;
+    this.self = self;
+    this.dotOwner = Atom.of("starling " + self.name());
+  }
+
+  /** Adds the overlay of a node. Returns false if it is known. */
+  boolean add(String beam, RaxolState state) {
+    boolean isNew = overlays.put(beam, state.emptied()) == null;
+    if (isNew) {
+      process.monitor(MODULE, beam);
+    }
+    return isNew;
+  }
+
+  void remove(String beam) {
+    overlays.remove(beam);
+  }
+
+  void clear() {
+    overlays.clear();
+  }
+
+  boolean contains(String beam) {
+    return overlays.containsKey(beam);
+  }
+
+  int count() {
+    return overlays.size();
+  }
+
+  /**
+   * Adds this node to the peers, to which an overlay sends its changes.
+   *
+   * @param present the peers that it has
+   */
+  void introduce(String beam, List<Term> present) {
+    if (present.contains(self)) {
+      return;
+    }
+    List<Term> peers = new ArrayList<>(present);
+    overlays.keySet().stream()
+        .filter(other -> !other.equals(beam))
+        .map(Atom::of)
+        .filter(other -> !peers.contains(other))
+        .forEach(peers::add);
+    peers.add(self);
+    cast(beam, TupleTerm.of(Atom.of("set_peers"), new ListTerm(peers)));
+  }
+
+  void send(String beam, List<Term> operations) {
+    for (int i = 0; i < operations.size(); i += BATCH) {
+      List<Term> batch = operations.subList(i, Math.min(i + BATCH, operations.size()));
+      cast(beam, TupleTerm.of(Atom.of("receive_delta"), self, new ListTerm(batch)));
+    }
+  }
+
+  void sendToAll(Term operation) {
+    overlays.keySet().forEach(beam -> send(beam, List.of(operation)));
+  }
+
+  /** Sends a change of one overlay to the others, which may not know each other. */
+  void forward(String source, Term operation) {
+    for (String beam : overlays.keySet()) {
+      if (!beam.equals(source)) {
+        send(beam, List.of(operation));
+      }
+    }
+  }
+
+  void addWaypoint(String beam, MapTerm waypoint) {
+    RaxolState state = overlays.get(beam);
+    if (state != null) {
+      IntegerTerm count = IntegerTerm.of(++lastDot);
+      cast(
+          beam,
+          TupleTerm.of(
+              Atom.of("receive_full_state"), self, state.withWaypoint(waypoint, dotOwner, count)));
+    }
+  }
+
+  void addWaypointToAll(MapTerm waypoint) {
+    overlays.keySet().forEach(beam -> addWaypoint(beam, waypoint));
+  }
+
+  void forwardWaypoint(String source, MapTerm waypoint) {
+    for (String beam : overlays.keySet()) {
+      if (!beam.equals(source)) {
+        addWaypoint(beam, waypoint);
+      }
+    }
+  }
+
+  private void cast(String beam, Term request) {
+    process.send(MODULE, beam, TupleTerm.of(Atom.of("$gen_cast"), request));
+  }
+}

@@ -1,0 +1,192 @@
+package dev.starling.swarm.internal.raxol;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.Terms;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.beam.RaxolRecords;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a Raxol overlay: a map with registers by id under {@code entities} and {@code
+ * annotations}, and an OR-set under {@code waypoints}. New sets are copies of the existing one with
+ * other content, since the representation of sets differs between releases of Elixir.
+ */
+record RaxolState(MapTerm state) {
+  private static final MapTerm NO_ENTRIES = MapTerm.EMPTY;
+
+  /** A last-writer-wins register. The higher stamp wins, then the greater node name. */
+  record Register(Term value, long stamp, Atom node) {
+    private static final Term STRUCT = Atom.of("Elixir.Raxol.Swarm.CRDT.LWWRegister");
+
+    static @Nullable Register read(@Nullable Term term) {
+      return term instanceof MapTerm map
+              && map.get("timestamp") instanceof IntegerTerm stamp
+              && stamp.isLong()
+              && map.get("node") instanceof Atom node
+          ? new Register(
+              map.entries().getOrDefault(Atom.of("value"), Atom.NIL), stamp.small(), node)
+          : null;
+    }
+
+    boolean isNewerThan(Register other) {
+      return stamp != other.stamp
+          ? stamp > other.stamp
+          : node.name().compareTo(other.node.name()) > 0;
+    }
+
+    boolean hasValueOf(Register other) {
+      return RaxolRecords.shared(value).equals(RaxolRecords.shared(other.value));
+    }
+
+    MapTerm toTerm() {
+      return MapTerm.of(
+          Atom.of("__struct__"),
+          STRUCT,
+          Atom.of("value"),
+          value,
+          Atom.of("timestamp"),
+          IntegerTerm.of(stamp),
+          Atom.of("node"),
+          node);
+    }
+  }
+
+  /** Returns the state, or null if the term is something else. */
+  static @Nullable RaxolState read(@Nullable Term term) {
+    return term instanceof MapTerm map
+            && map.get("entities") instanceof MapTerm
+            && map.get("annotations") instanceof MapTerm
+            && map.get("waypoints") instanceof MapTerm waypoints
+            && waypoints.get("entries") instanceof MapTerm
+            && waypoints.get("removed") instanceof MapTerm removed
+            && removed.get("map") instanceof MapTerm
+        ? new RaxolState(map)
+        : null;
+  }
+
+  Map<Term, Term> entities() {
+    return map(state, "entities").entries();
+  }
+
+  Map<Term, Term> annotations() {
+    return map(state, "annotations").entries();
+  }
+
+  /** Returns whether the state includes an update of an entity or annotation. */
+  boolean has(TupleTerm operation) {
+    String kind = operation.get(0).equals(Atom.of("update_entity")) ? "entities" : "annotations";
+    return operation.get(2).equals(map(state, kind).get(operation.get(1)));
+  }
+
+  /** Returns the keys of the entities and annotations. */
+  Set<OverlayKey> keys() {
+    Set<OverlayKey> keys = new HashSet<>();
+    entities().keySet().forEach(id -> keys.add(key(OverlayKind.ENTITY, id)));
+    annotations().keySet().forEach(id -> keys.add(key(OverlayKind.ANNOTATION, id)));
+    return keys;
+  }
+
+  static OverlayKey key(OverlayKind kind, Term id) {
+    return new OverlayKey(kind, RaxolRecords.text(id));
+  }
+
+  /** Returns the key of a waypoint; null if it has no id. */
+  static @Nullable OverlayKey keyOf(MapTerm waypoint) {
+    Term id = waypoint.get("id");
+    return id == null ? null : key(OverlayKind.WAYPOINT, id);
+  }
+
+  /** Returns the waypoints that are not removed. */
+  List<MapTerm> waypoints() {
+    return waypointsNotRemovedIn(this);
+  }
+
+  /**
+   * Returns the waypoints for which a later state has tombstones. A waypoint that is merely absent
+   * does not count, because the overlay may have restarted.
+   */
+  Set<MapTerm> waypointsRemovedIn(RaxolState later) {
+    Set<MapTerm> removed = new HashSet<>(waypoints());
+    waypointsNotRemovedIn(later).forEach(removed::remove);
+    later.waypoints().forEach(removed::remove);
+    return removed;
+  }
+
+  private List<MapTerm> waypointsNotRemovedIn(RaxolState other) {
+    MapTerm removed = map(map(other.waypointSet(), "removed"), "map");
+    List<MapTerm> elements = new ArrayList<>();
+    map(waypointSet(), "entries")
+        .entries()
+        .forEach(
+            (element, dots) -> {
+              boolean isPresent =
+                  dots instanceof MapTerm set
+                      && set.get("map") instanceof MapTerm content
+                      && content.entries().keySet().stream()
+                          .anyMatch(dot -> removed.get(dot) == null);
+              if (isPresent && element instanceof MapTerm waypoint) {
+                elements.add(waypoint);
+              }
+            });
+    return elements;
+  }
+
+  List<Term> peers() {
+    return state.get("peers") instanceof ListTerm peers ? peers.elements() : List.of();
+  }
+
+  /** Returns the same state without entries. */
+  RaxolState emptied() {
+    MapTerm none = with(map(waypointSet(), "removed"), "map", NO_ENTRIES);
+    MapTerm set = with(with(waypointSet(), "entries", NO_ENTRIES), "removed", none);
+    return new RaxolState(
+        MapTerm.of(
+            Atom.of("entities"),
+            NO_ENTRIES,
+            Atom.of("annotations"),
+            NO_ENTRIES,
+            Atom.of("waypoints"),
+            set));
+  }
+
+  /**
+   * Adds a waypoint to an {@linkplain #emptied empty} state. An overlay that merges it adds the
+   * waypoint.
+   *
+   * @param owner the owner of the dot
+   * @param count the number of the dot, which is never used for another waypoint
+   */
+  MapTerm withWaypoint(MapTerm waypoint, Atom owner, IntegerTerm count) {
+    Term dot = TupleTerm.of(owner, count);
+    MapTerm dots = with(map(waypointSet(), "removed"), "map", MapTerm.of(dot, ListTerm.EMPTY));
+    MapTerm set = with(waypointSet(), "entries", MapTerm.of(waypoint, dots));
+    return with(state, "waypoints", with(set, "clock", MapTerm.of(owner, count)));
+  }
+
+  private MapTerm waypointSet() {
+    return map(state, "waypoints");
+  }
+
+  private static MapTerm map(MapTerm map, String key) {
+    return map.get(key) instanceof MapTerm inner ? inner : NO_ENTRIES;
+  }
+
+  private static MapTerm with(MapTerm map, String key, Term value) {
+    Map<Term, Term> entries = new TreeMap<>(Terms.KEY_ORDER);
+    entries.putAll(map.entries());
+    entries.put(Atom.of(key), value);
+    return new MapTerm(entries);
+  }
+}

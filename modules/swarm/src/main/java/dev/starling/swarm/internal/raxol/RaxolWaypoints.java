@@ -1,0 +1,162 @@
+package dev.starling.swarm.internal.raxol;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.beam.RaxolRecords;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies waypoints between the shared state and Raxol overlays. Unlike registers, waypoints have no
+ * timestamps. Not thread-safe: {@link RaxolSync} holds the lock.
+ */
+final class RaxolWaypoints {
+  private static final Atom ADD = Atom.of("add_waypoint");
+  private static final Atom REMOVE = Atom.of("remove_waypoint");
+
+  private final RaxolOverlays overlays;
+  private final RaxolWriter writer;
+
+  /** The waypoints that Raxol nodes have. */
+  private final Map<OverlayKey, MapTerm> known = new HashMap<>();
+
+  /** The overlays whose second read is pending, by node. */
+  private final Map<String, FirstRead> firstReads = new HashMap<>();
+
+  /**
+   * The waypoints of an overlay when it was attached.
+   *
+   * @param changedSince waypoints that this node has seen added or removed since then
+   */
+  private record FirstRead(Set<MapTerm> waypoints, Set<MapTerm> changedSince) {}
+
+  RaxolWaypoints(RaxolOverlays overlays, RaxolWriter writer) {
+    this.overlays = overlays;
+    this.writer = writer;
+  }
+
+  Set<OverlayKey> keys() {
+    return Set.copyOf(known.keySet());
+  }
+
+  void clear() {
+    known.clear();
+    firstReads.clear();
+  }
+
+  /** Imports the new waypoints of an overlay. {@link #handleSecondRead} must follow. */
+  void handleFirstRead(String beam, List<MapTerm> theirs) {
+    for (MapTerm waypoint : theirs) {
+      OverlayKey key = RaxolState.keyOf(waypoint);
+      if (key == null) {
+        continue;
+      }
+      if (writer.current(key) != null) {
+        known.put(key, waypoint);
+      } else if (!Objects.equals(waypoint, known.get(key)) || writer.wasRefused(key)) {
+        add(beam, waypoint);
+      }
+    }
+    firstReads.put(beam, new FirstRead(Set.copyOf(theirs), new HashSet<>()));
+  }
+
+  /**
+   * Applies what an overlay changed before it knew this node as a peer. Skips waypoints whose
+   * changes this node has already seen, because those may be newer than the second read.
+   */
+  void handleSecondRead(String beam, List<MapTerm> theirs, Set<MapTerm> removed) {
+    FirstRead first = firstReads.remove(beam);
+    if (first == null) {
+      return;
+    }
+    for (MapTerm waypoint : removed) {
+      if (!first.changedSince.contains(waypoint)) {
+        remove(beam, waypoint);
+      }
+    }
+    for (MapTerm waypoint : theirs) {
+      if (!first.waypoints.contains(waypoint) && !first.changedSince.contains(waypoint)) {
+        add(beam, waypoint);
+      }
+    }
+  }
+
+  /** Stops waiting for the second read of an overlay. */
+  void cancelSecondRead(String beam) {
+    firstReads.remove(beam);
+  }
+
+  /** Sends an overlay the waypoints that it lacked at the first read, and has not got since. */
+  void fill(String beam) {
+    FirstRead first = Objects.requireNonNull(firstReads.get(beam));
+    for (MapTerm waypoint : known.values()) {
+      if (!first.waypoints.contains(waypoint) && first.changedSince.add(waypoint)) {
+        overlays.addWaypoint(beam, waypoint);
+      }
+    }
+  }
+
+  /** Applies an operation of an overlay. Ignores unknown operations. */
+  void apply(String beam, Term operation, MapTerm waypoint) {
+    if (operation.equals(ADD)) {
+      add(beam, waypoint);
+    } else if (operation.equals(REMOVE)) {
+      remove(beam, waypoint);
+    }
+  }
+
+  private void add(String beam, MapTerm waypoint) {
+    recordChange(waypoint);
+    OverlayKey key = RaxolState.keyOf(waypoint);
+    if (key != null) {
+      known.put(key, waypoint);
+      overlays.forwardWaypoint(beam, waypoint);
+      writer.write(key, waypoint);
+    }
+  }
+
+  private void remove(String beam, MapTerm waypoint) {
+    recordChange(waypoint);
+    OverlayKey key = RaxolState.keyOf(waypoint);
+    if (key != null && known.remove(key, waypoint)) {
+      overlays.forward(beam, TupleTerm.of(REMOVE, waypoint));
+      writer.removeWaypoint(key);
+    }
+  }
+
+  /**
+   * Sends a waypoint of the shared state to all overlays, unless they have it.
+   *
+   * @param value null if the waypoint was removed
+   */
+  void export(OverlayKey key, Value.@Nullable Dictionary value) {
+    MapTerm old = known.get(key);
+    MapTerm next = value == null ? null : RaxolRecords.of(key, value);
+    if (Objects.equals(old, next)) {
+      return;
+    }
+    if (old != null) {
+      recordChange(old);
+      known.remove(key);
+      overlays.sendToAll(TupleTerm.of(REMOVE, old));
+    }
+    if (next != null) {
+      recordChange(next);
+      known.put(key, next);
+      overlays.addWaypointToAll(next);
+    }
+  }
+
+  private void recordChange(MapTerm waypoint) {
+    firstReads.values().forEach(read -> read.changedSince.add(waypoint));
+  }
+}

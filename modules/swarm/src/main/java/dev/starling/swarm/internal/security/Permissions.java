@@ -1,0 +1,45 @@
+package dev.starling.swarm.internal.security;
+
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what nodes may do here through Erlang's processes and functions. The core decides about
+ * the messages between Starling nodes.
+ */
+public final class Permissions {
+  private final BiConsumer<String, Right> refusals;
+  private volatile Rights rights;
+
+  /**
+   * @param refusals counts and reports that a node lacks a right
+   */
+  public Permissions(Rights rights, BiConsumer<String, Right> refusals) {
+    this.rights = rights;
+    this.refusals = refusals;
+  }
+
+  public void change(Rights changed) {
+    rights = changed;
+  }
+
+  /** Returns whether a node has a right. */
+  public boolean allow(String node, Right right) {
+    return rights.allows(node, right);
+  }
+
+  /**
+   * Same as {@link #allow}, for something that a user of the node does. A refusal is reported.
+   *
+   * @return null if it is allowed; otherwise the reason
+   */
+  public @Nullable String refusal(String node, Right right) {
+    if (allow(node, right)) {
+      return null;
+    }
+    refusals.accept(node, right);
+    return "not allowed: " + node + " has no right to " + right.text() + " on this node";
+  }
+}

@@ -1,0 +1,59 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.Ack;
+import dev.starling.swarm.SharedCounter;
+import dev.starling.swarm.Subscription;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+
+/** Implements {@link SharedCounter}. */
+final class CounterView implements SharedCounter {
+  private final NamedCollection data;
+
+  CounterView(NamedCollection data) {
+    this.data = data;
+  }
+
+  @Override
+  public SharedCounter withAck(Ack ack, Duration timeout) {
+    return new CounterView(data.withAck(ack, timeout));
+  }
+
+  @Override
+  public String name() {
+    return data.name();
+  }
+
+  @Override
+  public long value() {
+    return data.index().counterValue(name());
+  }
+
+  @Override
+  public CompletionStage<Void> add(long amount) {
+    return data.writes()
+        .write(
+            0,
+            List.of(data.index().counterDraft(name(), amount)),
+            (overlay, now, outcome) -> {
+              overlay.count(now, name(), amount, outcome);
+              return null;
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> remove() {
+    return data.writes()
+        .write(
+            0,
+            List.of(data.index().counterDraft(name(), null)),
+            (overlay, now, outcome) -> overlay.removeCounter(now, name(), outcome));
+  }
+
+  @Override
+  public Subscription subscribe(LongConsumer listener) {
+    return data.subscribe(change -> listener.accept(value()), missed -> listener.accept(value()));
+  }
+}

@@ -1,0 +1,320 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.ValueException;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.SharedSet;
+import java.lang.invoke.MethodType;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Shows shared maps and sets as the collections of {@code java.util}. */
+@SuppressWarnings("FutureReturnValueIgnored") // DataFaults reports writes that fail.
+public final class JavaViews {
+  private static final int PAGE_SIZE = 64;
+
+  /** Streams must not rely on the size, which other nodes change. */
+  private static final int LIVE = Spliterator.CONCURRENT | Spliterator.NONNULL;
+
+  private JavaViews() {}
+
+  /**
+   * Returns a view of a map.
+   *
+   * @param keyType objects of other types are no keys, even if their text is that of a key
+   * @param clear removes all entries
+   */
+  public static <K, V> Map<K, V> of(SharedMap<K, V> map, Class<?> keyType, Runnable clear) {
+    return new AsMap<>(map, boxed(keyType), clear);
+  }
+
+  /** Returns a view of a set. The arguments are as for a map. */
+  public static <E> Set<E> of(SharedSet<E> set, Class<?> type, Runnable clear) {
+    return new AsSet<>(set, boxed(type), clear);
+  }
+
+  private static Class<?> boxed(Class<?> type) {
+    return type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type;
+  }
+
+  private abstract static class LiveSet<E> extends AbstractSet<E> {
+    @Override
+    public Spliterator<E> spliterator() {
+      return Spliterators.spliterator(this, LIVE | Spliterator.DISTINCT);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // Each cast follows a check of the type.
+  private static final class AsSet<E> extends LiveSet<E> {
+    private final SharedSet<E> set;
+    private final Class<?> type;
+    private final Runnable clear;
+
+    AsSet(SharedSet<E> set, Class<?> type, Runnable clear) {
+      this.set = set;
+      this.type = type;
+      this.clear = clear;
+    }
+
+    @Override
+    public int size() {
+      return set.size();
+    }
+
+    @Override
+    public boolean contains(@Nullable Object element) {
+      return element != null && type.isInstance(element) && set.contains((E) element);
+    }
+
+    @Override
+    public boolean add(E element) {
+      boolean isNew = !set.contains(Objects.requireNonNull(element));
+      set.add(element); // Also if it is there: that ends its expiry, and wins over a removal.
+      return isNew;
+    }
+
+    @Override
+    public boolean remove(@Nullable Object element) {
+      if (element == null || !contains(element)) {
+        return false;
+      }
+      set.remove((E) element);
+      return true;
+    }
+
+    @Override
+    public void clear() {
+      clear.run();
+    }
+
+    @Override
+    public Iterator<E> iterator() {
+      return new Paging<>(set::page, element -> element, set::remove);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // Each cast follows a check of the type.
+  private static final class AsMap<K, V> extends AbstractMap<K, V> {
+    private final SharedMap<K, V> map;
+    private final Class<?> keyType;
+    private final Runnable clear;
+
+    AsMap(SharedMap<K, V> map, Class<?> keyType, Runnable clear) {
+      this.map = map;
+      this.keyType = keyType;
+      this.clear = clear;
+    }
+
+    @Override
+    public int size() {
+      return map.size();
+    }
+
+    @Override
+    public @Nullable V get(@Nullable Object key) {
+      return key != null && keyType.isInstance(key) ? map.get((K) key).orElse(null) : null;
+    }
+
+    /** Returns null also for a value that cannot be read, so that it can be replaced. */
+    private @Nullable V readable(@Nullable Object key) {
+      try {
+        return get(key);
+      } catch (ValueException e) {
+        return null;
+      }
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+      try {
+        return get(key) != null;
+      } catch (ValueException e) {
+        return true;
+      }
+    }
+
+    @Override
+    public @Nullable V put(K key, V value) {
+      V before = readable(Objects.requireNonNull(key));
+      map.put(key, Objects.requireNonNull(value));
+      return before;
+    }
+
+    @Override
+    public @Nullable V remove(@Nullable Object key) {
+      V before = readable(key);
+      if (key != null && (before != null || containsKey(key))) {
+        map.remove((K) key);
+      }
+      return before;
+    }
+
+    @Override
+    public void clear() {
+      clear.run();
+    }
+
+    private <T> Iterator<T> iterate(Function<Entry<K, V>, T> part) {
+      return new Paging<>(map::page, part, entry -> map.remove(entry.getKey()));
+    }
+
+    /** The keys or the entries. */
+    private abstract class Part<T> extends LiveSet<T> {
+      @Override
+      public int size() {
+        return map.size();
+      }
+
+      @Override
+      public void clear() {
+        clear.run();
+      }
+    }
+
+    @Override
+    public Set<K> keySet() {
+      return new Part<>() {
+        @Override
+        public Iterator<K> iterator() {
+          return iterate(Entry::getKey);
+        }
+
+        @Override
+        public boolean contains(@Nullable Object key) {
+          return containsKey(key);
+        }
+
+        @Override
+        public boolean remove(@Nullable Object key) {
+          boolean present = containsKey(key);
+          AsMap.this.remove(key);
+          return present;
+        }
+      };
+    }
+
+    @Override
+    public Set<Entry<K, V>> entrySet() {
+      return new Part<>() {
+        @Override
+        public Iterator<Entry<K, V>> iterator() {
+          return iterate(entry -> new WriteThrough<>(map, entry));
+        }
+
+        @Override
+        public boolean contains(@Nullable Object other) {
+          return other instanceof Entry<?, ?> entry
+              && entry.getValue() != null
+              && entry.getValue().equals(readable(entry.getKey()));
+        }
+
+        @Override
+        public boolean remove(@Nullable Object other) {
+          return other instanceof Entry<?, ?> entry
+              && contains(entry)
+              && AsMap.this.remove(entry.getKey()) != null;
+        }
+      };
+    }
+
+    @Override
+    public Collection<V> values() {
+      return new AbstractCollection<>() {
+        @Override
+        public Iterator<V> iterator() {
+          return iterate(Entry::getValue);
+        }
+
+        @Override
+        public int size() {
+          return map.size();
+        }
+
+        @Override
+        public void clear() {
+          clear.run();
+        }
+
+        @Override
+        public Spliterator<V> spliterator() {
+          return Spliterators.spliterator(this, LIVE);
+        }
+      };
+    }
+  }
+
+  @SuppressWarnings("serial") // It belongs to a running node.
+  private static final class WriteThrough<K, V> extends AbstractMap.SimpleEntry<K, V> {
+    private final transient SharedMap<K, V> map;
+
+    WriteThrough(SharedMap<K, V> map, Map.Entry<K, V> entry) {
+      super(entry);
+      this.map = map;
+    }
+
+    @Override
+    public V setValue(V value) {
+      map.put(getKey(), Objects.requireNonNull(value));
+      return super.setValue(value);
+    }
+  }
+
+  /** Reads one page at a time, so that changes meanwhile do no harm. */
+  private static final class Paging<I, T> implements Iterator<T> {
+    private final Function<PageQuery, Page<I>> read;
+    private final Function<I, T> part;
+    private final Consumer<I> remove;
+    private Iterator<I> items = Collections.emptyIterator();
+    private Optional<PageQuery> next = Optional.of(PageQuery.first(PAGE_SIZE));
+    private @Nullable I last;
+
+    Paging(Function<PageQuery, Page<I>> read, Function<I, T> part, Consumer<I> remove) {
+      this.read = read;
+      this.part = part;
+      this.remove = remove;
+    }
+
+    @Override
+    public boolean hasNext() {
+      while (!items.hasNext() && next.isPresent()) {
+        Page<I> page = read.apply(next.get());
+        items = page.items().iterator();
+        next = page.next();
+      }
+      return items.hasNext();
+    }
+
+    @Override
+    public T next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      last = items.next();
+      return part.apply(last);
+    }
+
+    @Override
+    public void remove() {
+      if (last == null) {
+        throw new IllegalStateException("call next first");
+      }
+      remove.accept(last);
+      last = null;
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.Codec;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.core.api.SwarmEvent.SharedChanged;
+import dev.starling.core.api.TypeRef;
+import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueException;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.Subscription;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link SharedMap}: converts keys and values. */
+final class MapView<K, V> implements SharedMap<K, V> {
+  private final NamedCollection data;
+  private final Class<K> keyType;
+  private final Codec<V> codec;
+
+  /** Whether a class declares the values. Such maps take all that {@link Value#from} converts. */
+  private final boolean byClass;
+
+  MapView(NamedCollection data, Class<K> keyType, Codec<V> codec, boolean byClass) {
+    this.byClass = byClass;
+    this.data = data;
+    this.keyType = keyType;
+    this.codec = Objects.requireNonNull(codec, "codec");
+  }
+
+  <T> MapView<K, T> withCodec(Codec<T> other) {
+    return new MapView<>(data, keyType, other, false);
+  }
+
+  @Override
+  public SharedMap<K, V> withAck(Ack ack, Duration timeout) {
+    return new MapView<>(data.withAck(ack, timeout), keyType, codec, byClass);
+  }
+
+  @Override
+  public String name() {
+    return data.name();
+  }
+
+  @Override
+  public Optional<V> get(K key) {
+    String text = SharedKey.textOf(key);
+    Value value = data.get(text);
+    try {
+      return value == null ? Optional.empty() : Optional.of(decode(value));
+    } catch (RuntimeException e) {
+      throw data.unreadable(text, e);
+    }
+  }
+
+  private V decode(Value value) {
+    return Objects.requireNonNull(codec.decode(value), "the codec has returned null");
+  }
+
+  /** Returns null if the entry is gone or cannot be converted. */
+  private Map.@Nullable Entry<K, V> entry(String key) {
+    Value value = data.get(key);
+    return value == null
+        ? null
+        : data.orReport(key, () -> Map.entry(SharedKey.keyOf(key, keyType), decode(value)));
+  }
+
+  @Override
+  public Map<K, V> entries() {
+    Map<K, V> entries = new LinkedHashMap<>();
+    for (String key : data.keys().keySet()) {
+      Map.Entry<K, V> entry = entry(key);
+      if (entry != null) {
+        entries.put(entry.getKey(), entry.getValue());
+      }
+    }
+    return Collections.unmodifiableMap(entries);
+  }
+
+  @Override
+  public Page<Map.Entry<K, V>> page(PageQuery query) {
+    return Pages.of(data.keys(), query, (key, present) -> entry(key));
+  }
+
+  @Override
+  public int size() {
+    return data.size();
+  }
+
+  @Override
+  public Map<K, V> asMap() {
+    data.checkLocal("asMap");
+    return JavaViews.of(this, keyType, data::clear);
+  }
+
+  @Override
+  public CompletionStage<Void> put(K key, V value) {
+    String text = SharedKey.textOf(key);
+    return data.put(text, new SharedEntry(encode(text, value), 0));
+  }
+
+  @Override
+  public CompletionStage<Void> put(K key, V value, Duration ttl) {
+    String text = SharedKey.textOf(key);
+    return data.put(text, SharedEntry.expiring(encode(text, value), ttl));
+  }
+
+  private Value encode(String key, V value) {
+    try {
+      return encodeReadably(key, value);
+    } catch (ValueException e) {
+      if (!byClass) {
+        throw e;
+      }
+      // Programs write such values for readers with other types, or on BEAM nodes.
+      Value plain = Value.from(value);
+      var unused = data.unreadable(key, e);
+      return plain;
+    }
+  }
+
+  /** Keeps the fields that a newer version of the program has added. */
+  private Value encodeReadably(String key, V value) {
+    if (value == null && !(codec instanceof TypeRef<V> type && type.type() == Value.class)) {
+      throw new ValueException(
+          "null cannot be read back; remove the key, or declare the values as Optional", null);
+    }
+    try {
+      return Objects.requireNonNull(
+          codec.encodeOver(data.get(key), value), "the codec has returned null");
+    } catch (ValueException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw new ValueException(e.toString(), e);
+    }
+  }
+
+  @Override
+  public CompletionStage<Boolean> remove(K key) {
+    return data.remove(SharedKey.textOf(key));
+  }
+
+  @Override
+  public Subscription subscribe(
+      Consumer<? super Change<K, V>> listener, Consumer<? super EventsMissed> missed) {
+    return data.subscribe(
+        event -> {
+          Change<K, V> change = data.orReport(event.key(), () -> convert(event));
+          if (change != null) {
+            listener.accept(change);
+          }
+        },
+        missed);
+  }
+
+  private Change<K, V> convert(SharedChanged event) {
+    V before;
+    try {
+      before = event.before() == null ? null : decode(event.before());
+    } catch (RuntimeException e) {
+      before = null; // This change repairs the entry.
+    }
+    V after = event.after() == null ? null : decode(event.after());
+    return new Change<>(SharedKey.keyOf(event.key(), keyType), before, after);
+  }
+}

@@ -1,0 +1,113 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.core.api.SwarmEvent.SharedChanged;
+import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueException;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.SharedIndex;
+import dev.starling.swarm.internal.loop.TextTree;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A map, set or counter with keys as text and values that are not converted. */
+record NamedCollection(
+    SharedKind kind,
+    String name,
+    CoreAccess loop,
+    SharedIndex index,
+    EventHub events,
+    OverlayWrites writes) {
+
+  static String describe(SharedKind kind, String name) {
+    return switch (kind) {
+      case MAP -> "map " + name;
+      case SET -> "set " + name;
+      case COUNTER -> "counter " + name;
+    };
+  }
+
+  NamedCollection withAck(Ack ack, Duration timeout) {
+    return new NamedCollection(kind, name, loop, index, events, writes.withAck(ack, timeout));
+  }
+
+  /** Refuses a view whose methods could not tell the outcome that its writes wait for. */
+  void checkLocal(String method) {
+    if (writes.waitsForOthers()) {
+      throw new IllegalStateException(
+          method + " cannot wait for other nodes; call it on the collection without withAck");
+    }
+  }
+
+  @Nullable Value get(String key) {
+    return index.get(kind, name, key);
+  }
+
+  int size() {
+    return index.size(kind, name);
+  }
+
+  TextTree<Boolean> keys() {
+    return index.keys(kind, name);
+  }
+
+  CompletionStage<Void> put(String key, SharedEntry entry) {
+    SharedKey place = new SharedKey(kind, name, key);
+    return writes.put(
+        place.toOverlayKey(), entry.toStored(), List.of(index.draft(place, entry.value())));
+  }
+
+  CompletionStage<Boolean> remove(String key) {
+    SharedKey place = new SharedKey(kind, name, key);
+    return writes.remove(place.toOverlayKey(), List.of(index.draft(place, null)));
+  }
+
+  /** Removes all entries, also those that cannot be converted. */
+  void clear() {
+    keys().keySet().forEach(this::remove);
+  }
+
+  /** Reports an entry that cannot be converted, and returns an exception that names it. */
+  ValueException unreadable(String key, RuntimeException cause) {
+    ValueException why =
+        cause instanceof ValueException known ? known : new ValueException(cause.toString(), cause);
+    why = why.under(key).under(name);
+    index.faults().entryUnreadable(loop, describe(kind, name), why);
+    return why;
+  }
+
+  /** Converts an entry. Reports it and returns null if that fails. */
+  <T> @Nullable T orReport(String key, Supplier<T> convert) {
+    try {
+      return convert.get();
+    } catch (RuntimeException e) {
+      var unused = unreadable(key, e);
+      return null;
+    }
+  }
+
+  Subscription subscribe(Consumer<SharedChanged> listener, Consumer<? super EventsMissed> missed) {
+    return events.subscribe(
+        event ->
+            event instanceof SharedChanged change
+                && change.kind() == kind
+                && change.collection().equals(name),
+        event -> {
+          if (event instanceof SharedChanged change) {
+            listener.accept(change);
+          } else if (event instanceof EventsMissed gap) {
+            missed.accept(gap);
+          }
+        });
+  }
+}

@@ -1,0 +1,398 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Value;
+import dev.starling.core.overlay.AckCallback;
+import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.WriteCallback;
+import dev.starling.core.port.Now;
+import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.InputQueue;
+import dev.starling.swarm.internal.loop.PendingCalls;
+import dev.starling.swarm.internal.loop.SharedIndex;
+import dev.starling.swarm.internal.loop.SharedIndex.Draft;
+import dev.starling.swarm.internal.loop.WriteFuture;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes writes to the shared state to the core, shows them to readers meanwhile, and reports their
+ * outcome.
+ *
+ * <p>If several calls of {@link #put} wait for the event loop, the core applies them in one step
+ * (group commit). They then share the work that does not depend on the number of values: the entry
+ * in the journal, the delta, and the snapshot for readers. No write ever waits for a later one.
+ */
+final class OverlayWrites {
+  /** Maximum number of writes in a group. Limits the duration of one step of the event loop. */
+  static final int MAX_GROUP = 64;
+
+  private final CoreAccess loop;
+  private final SharedIndex index;
+  private final PendingCalls calls;
+  private final String target;
+  private final Ack ack;
+  private final Duration timeout;
+
+  /**
+   * Creates an instance for the core that {@code loop} runs.
+   *
+   * @param calls tracks writes until they are complete
+   * @param target what is written, for the log
+   */
+  OverlayWrites(CoreAccess loop, PendingCalls calls, String target) {
+    this(loop, loop.shared(), calls, target, Ack.LOCAL, Duration.ZERO);
+  }
+
+  private OverlayWrites(
+      CoreAccess loop,
+      SharedIndex index,
+      PendingCalls calls,
+      String target,
+      Ack ack,
+      Duration timeout) {
+    this.loop = loop;
+    this.index = index;
+    this.calls = calls;
+    this.target = target;
+    this.ack = ack;
+    this.timeout = timeout;
+  }
+
+  /** Returns an instance for writes to something else. */
+  OverlayWrites to(String other) {
+    return new OverlayWrites(loop, index, calls, other, ack, timeout);
+  }
+
+  /** Returns an instance whose writes wait for other nodes. */
+  OverlayWrites withAck(Ack wanted, Duration atMost) {
+    if (atMost.compareTo(Duration.ofMillis(1)) < 0) {
+      throw new IllegalArgumentException(
+          "timeout: " + atMost + " is not usable; accepted: at least 1 ms");
+    }
+    return new OverlayWrites(loop, index, calls, target, Objects.requireNonNull(wanted), atMost);
+  }
+
+  boolean waitsForOthers() {
+    return ack != Ack.LOCAL;
+  }
+
+  /** A write on the core. Throws if it is invalid; otherwise reports its outcome. */
+  interface Action<T> {
+    @Nullable T perform(TacticalOverlay overlay, Now now, WriteCallback outcome);
+  }
+
+  /** Same as {@link #write(long, List, Action)} for a write that readers see once it is stored. */
+  <T> CompletionStage<T> write(long bytes, Action<T> action) {
+    return write(bytes, List.of(), action);
+  }
+
+  /**
+   * Completes once the write is stored in the journal, if there is one, and enough nodes have it.
+   *
+   * @param bytes size of the written values
+   * @param drafts what readers see until the write is stored or refused
+   */
+  <T> CompletionStage<T> write(long bytes, List<Draft> drafts, Action<T> action) {
+    return new AnyWrite<>(bytes, drafts, action).submit();
+  }
+
+  /** Same as {@link #write(long, Action)} for one value. The write may become part of a group. */
+  CompletionStage<Void> put(OverlayKey key, Value.Dictionary value) {
+    return put(key, value, List.of());
+  }
+
+  /** Same as {@link #write} for one value. The write may become part of a group. */
+  CompletionStage<Void> put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
+    return new Put(key, value, drafts).submit();
+  }
+
+  /** Same as {@link #write} for the removal of one key. */
+  CompletionStage<Boolean> remove(OverlayKey key, List<Draft> drafts) {
+    return write(
+        0, drafts, (overlay, now, done) -> overlay.remove(now, key.kind(), key.id(), done));
+  }
+
+  private static boolean mayWrite(SwarmCore core) {
+    return core.sessions().ownRights().contains(Right.WRITE);
+  }
+
+  /** What remains of a write while it waits for other nodes. It keeps no values in memory. */
+  private final class Outcome<T> implements AckCallback {
+    final WriteFuture<T> written = new WriteFuture<>(calls.callbacks());
+
+    /** Fails if the node ends first. */
+    final CompletableFuture<Boolean> call = calls.open(Runnable::run);
+
+    /** Emptied when they are dropped. */
+    final List<Draft> drafts;
+
+    volatile boolean performed;
+
+    // Only for the loop.
+    @Nullable T result;
+    @Nullable Throwable failure;
+
+    Outcome(List<Draft> drafts) {
+      this.drafts = new ArrayList<>(drafts);
+    }
+
+    @Override
+    public void acknowledged() {
+      endAfterInput();
+    }
+
+    @Override
+    public void unknown(OutcomeUnknownException why) {
+      failure = failure == null ? why : failure;
+      endAfterInput();
+    }
+
+    void endAfterInput() {
+      loop.afterInput(this::end);
+    }
+
+    private void end() {
+      if (!call.complete(true)) {
+        return;
+      } else if (failure == null) {
+        written.complete(result);
+      } else {
+        fail(failure);
+      }
+    }
+
+    void failIfTheNodeEnds() {
+      var unused =
+          call.whenComplete(
+              (done, why) -> {
+                if (why != null) {
+                  index.drop(drafts);
+                  fail(performed && waitsForOthers() ? unknownSince(why) : why);
+                }
+              });
+    }
+
+    private void fail(Throwable why) {
+      if (!written.isDone()) {
+        index.faults().writeFailed(written, target, why);
+        written.completeExceptionally(why);
+      }
+    }
+  }
+
+  private static OutcomeUnknownException unknownSince(Throwable why) {
+    return new OutcomeUnknownException(
+        "outcome unknown: " + why.getMessage() + "; the write may still reach all nodes");
+  }
+
+  /** A write that counts toward the backlog until it is stored or refused. */
+  private abstract class PendingWrite<T> implements BiConsumer<SwarmCore, Now>, WriteCallback {
+    final long bytes;
+    final Outcome<T> outcome;
+    private boolean released;
+
+    PendingWrite(long bytes, List<Draft> drafts) {
+      this.bytes = bytes;
+      this.outcome = new Outcome<>(drafts);
+    }
+
+    /** Only this method runs on the writer's thread. */
+    CompletionStage<T> submit() {
+      if (outcome.call.isDone()) {
+        outcome.drafts.clear(); // The node is closing.
+      } else {
+        loop.backlog().enter(bytes);
+        if (!index.show(outcome.drafts, () -> loop.input(this))) {
+          loop.backlog().leave(bytes);
+          calls.fail(outcome.call);
+        }
+      }
+      outcome.failIfTheNodeEnds();
+      return outcome.written;
+    }
+
+    /** See {@link Action}. */
+    abstract @Nullable T perform(TacticalOverlay overlay, Now now);
+
+    /** Returns whether the program has canceled the write, or the node has ended. */
+    boolean isAbandoned() {
+      return outcome.written.isDone() || outcome.call.isDone();
+    }
+
+    @Override
+    public void accept(SwarmCore core, Now now) {
+      try {
+        if (isAbandoned()) {
+          release();
+          outcome.endAfterInput();
+        } else if (mayWrite(core)) {
+          outcome.result = perform(core.overlay(), now);
+          awaitAck(core, now);
+        } else {
+          refused(
+              new OverlayException(
+                  OverlayException.Reason.NOT_ALLOWED,
+                  "this node may not write: its own rights do not grant it \"write\""));
+        }
+      } catch (Throwable e) {
+        failed(e);
+      }
+    }
+
+    void awaitAck(SwarmCore core, Now now) {
+      if (waitsForOthers() && outcome.failure == null) {
+        outcome.performed = true;
+        core.overlay().awaitAck(now, ack, timeout, outcome);
+      }
+    }
+
+    @Override
+    public void done() {
+      release();
+      if (!waitsForOthers()) {
+        outcome.endAfterInput();
+      }
+    }
+
+    @Override
+    public void refused(OverlayException why) {
+      failed(why);
+    }
+
+    void failed(Throwable why) {
+      release();
+      outcome.failure = why;
+      outcome.endAfterInput();
+    }
+
+    private void release() {
+      if (!released) {
+        released = true;
+        index.dropAfterInput(outcome.drafts);
+        loop.backlog().leave(bytes);
+      }
+    }
+  }
+
+  private final class AnyWrite<T> extends PendingWrite<T> {
+    private final Action<T> action;
+
+    AnyWrite(long bytes, List<Draft> drafts, Action<T> action) {
+      super(bytes, drafts);
+      this.action = action;
+    }
+
+    @Override
+    @Nullable T perform(TacticalOverlay overlay, Now now) {
+      return action.perform(overlay, now, this);
+    }
+  }
+
+  /** A write of one value. Takes the writes behind it in the queue into a group. */
+  private final class Put extends PendingWrite<Void> implements InputQueue.Mergeable {
+    private final OverlayKey key;
+    private final Value.Dictionary value;
+    private @Nullable Group group;
+
+    Put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
+      super(value.heapBytes(), drafts);
+      this.key = key;
+      this.value = value;
+    }
+
+    @Override
+    public boolean merge(Object next) {
+      if (!(next instanceof Put put)) {
+        return false;
+      }
+      if (group == null) {
+        group = new Group(this);
+      }
+      return group.add(put);
+    }
+
+    @Override
+    public void accept(SwarmCore core, Now now) {
+      Group all = group;
+      group = null;
+      if (all == null) {
+        super.accept(core, now);
+      } else if (!all.tryToWrite(core, now)) {
+        all.puts.forEach(put -> put.accept(core, now));
+      }
+    }
+
+    @Override
+    @Nullable Void perform(TacticalOverlay overlay, Now now) {
+      overlay.put(now, key.kind(), key.id(), value, this);
+      return null;
+    }
+  }
+
+  /** Consecutive writes with different keys, so that listeners still receive each value. */
+  private static final class Group implements WriteCallback {
+    private final List<Put> puts = new ArrayList<>();
+    private final Map<OverlayKey, Value.Dictionary> values = new LinkedHashMap<>();
+
+    Group(Put first) {
+      add(first);
+    }
+
+    /** Returns false if the group is full or has that key already. */
+    boolean add(Put put) {
+      return puts.size() < MAX_GROUP
+          && values.putIfAbsent(put.key, put.value) == null
+          && puts.add(put);
+    }
+
+    /**
+     * Applies all writes or none. Returns false if one of them was canceled or is not accepted. The
+     * caller then applies them one by one, so that each gets its own outcome.
+     */
+    boolean tryToWrite(SwarmCore core, Now now) {
+      for (Put put : puts) {
+        if (put.isAbandoned()) {
+          return false;
+        }
+      }
+      if (!mayWrite(core)) {
+        return false;
+      }
+      try {
+        core.overlay().putAll(now, values, this);
+        puts.forEach(put -> put.awaitAck(core, now));
+      } catch (OverlayException notAccepted) {
+        return false;
+      } catch (Throwable e) {
+        puts.forEach(put -> put.failed(e));
+      }
+      return true;
+    }
+
+    @Override
+    public void done() {
+      for (Put put : puts) {
+        put.done();
+      }
+    }
+
+    @Override
+    public void refused(OverlayException why) {
+      puts.forEach(put -> put.failed(why));
+    }
+  }
+}

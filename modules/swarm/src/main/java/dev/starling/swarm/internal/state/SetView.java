@@ -1,0 +1,104 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.core.api.Value;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
+import dev.starling.swarm.SharedSet;
+import dev.starling.swarm.Subscription;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link SharedSet}: converts elements. */
+final class SetView<E> implements SharedSet<E> {
+  private final NamedCollection data;
+  private final Class<E> type;
+
+  SetView(NamedCollection data, Class<E> type) {
+    this.data = data;
+    this.type = type;
+  }
+
+  @Override
+  public SharedSet<E> withAck(Ack ack, Duration timeout) {
+    return new SetView<>(data.withAck(ack, timeout), type);
+  }
+
+  @Override
+  public String name() {
+    return data.name();
+  }
+
+  @Override
+  public boolean contains(E element) {
+    return data.get(SharedKey.textOf(element)) != null;
+  }
+
+  private @Nullable E element(String key) {
+    return data.orReport(key, () -> SharedKey.keyOf(key, type));
+  }
+
+  @Override
+  public Set<E> elements() {
+    Set<E> elements = new LinkedHashSet<>();
+    for (String key : data.keys().keySet()) {
+      E element = element(key);
+      if (element != null) {
+        elements.add(element);
+      }
+    }
+    return Collections.unmodifiableSet(elements);
+  }
+
+  @Override
+  public Page<E> page(PageQuery query) {
+    return Pages.of(data.keys(), query, (key, present) -> element(key));
+  }
+
+  @Override
+  public int size() {
+    return data.size();
+  }
+
+  @Override
+  public Set<E> asSet() {
+    data.checkLocal("asSet");
+    return JavaViews.of(this, type, data::clear);
+  }
+
+  @Override
+  public CompletionStage<Void> add(E element) {
+    return data.put(SharedKey.textOf(element), new SharedEntry(Value.TRUE, 0));
+  }
+
+  @Override
+  public CompletionStage<Void> add(E element, Duration ttl) {
+    return data.put(SharedKey.textOf(element), SharedEntry.expiring(Value.TRUE, ttl));
+  }
+
+  @Override
+  public CompletionStage<Boolean> remove(E element) {
+    return data.remove(SharedKey.textOf(element));
+  }
+
+  @Override
+  public Subscription subscribe(
+      Consumer<? super Change<E>> listener, Consumer<? super EventsMissed> missed) {
+    return data.subscribe(
+        change -> {
+          E element = element(change.key());
+          if (element != null) {
+            listener.accept(new Change<>(element, change.after() != null));
+          }
+        },
+        missed);
+  }
+}

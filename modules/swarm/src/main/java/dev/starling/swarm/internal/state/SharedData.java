@@ -1,0 +1,100 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.Codec;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.Value;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
+import dev.starling.swarm.SharedCounter;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.SharedSet;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.PendingCalls;
+import dev.starling.swarm.internal.loop.SharedIndex;
+import java.time.Duration;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Creates the named maps, sets and counters of a node. */
+public final class SharedData {
+  /** How long a write waits for other nodes unless the program says otherwise. */
+  public static final Duration ACK_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Codec<Value> VALUES = Codec.of(Value.class);
+
+  private final CoreAccess loop;
+  private final SharedIndex index;
+  private final EventHub events;
+  private final OverlayWrites writes;
+
+  /**
+   * Creates a view of the core that {@code loop} runs.
+   *
+   * @param calls tracks writes until they are complete
+   */
+  public SharedData(CoreAccess loop, EventHub events, PendingCalls calls) {
+    this.loop = loop;
+    this.index = loop.shared();
+    this.events = events;
+    this.writes = new OverlayWrites(loop, calls, "a collection");
+  }
+
+  @SuppressWarnings("unchecked") // V is Value.
+  public <K, V> SharedMap<K, V> map(String name, Class<K> keyType, Class<V> valueType) {
+    Codec<V> codec = valueType == Value.class ? (Codec<V>) VALUES : Codec.of(valueType);
+    return new MapView<>(collection(SharedKind.MAP, name), keyType, codec, true);
+  }
+
+  /**
+   * Returns the same map with other values.
+   *
+   * @throws UnsupportedOperationException if it is no map of a node
+   */
+  public static <K, V> SharedMap<K, V> withCodec(SharedMap<K, Value> map, Codec<V> codec) {
+    if (map instanceof MapView<K, Value> view) {
+      return view.withCodec(codec);
+    }
+    throw unsupported(map, "codecs");
+  }
+
+  /** Implements {@code withAck} for a view that cannot wait for other nodes. */
+  public static <T> T onlyLocal(T view, Ack ack) {
+    if (ack != Ack.LOCAL) {
+      throw unsupported(view, "acknowledgements");
+    }
+    return view;
+  }
+
+  private static UnsupportedOperationException unsupported(Object view, String what) {
+    return new UnsupportedOperationException(view.getClass().getName() + " has no " + what);
+  }
+
+  public <E> SharedSet<E> set(String name, Class<E> elementType) {
+    return new SetView<>(collection(SharedKind.SET, name), elementType);
+  }
+
+  public SharedCounter counter(String name) {
+    return new CounterView(collection(SharedKind.COUNTER, name));
+  }
+
+  private NamedCollection collection(SharedKind kind, String name) {
+    SharedKey.checkName(name);
+    return new NamedCollection(
+        kind, name, loop, index, events, writes.to(NamedCollection.describe(kind, name)));
+  }
+
+  public SortedSet<String> names(SharedKind kind) {
+    return new TreeSet<>(index.names(kind).keySet());
+  }
+
+  public Page<String> names(SharedKind kind, PageQuery query) {
+    return Pages.of(index.names(kind), query, (name, present) -> name);
+  }
+
+  public int count(SharedKind kind) {
+    return index.names(kind).size();
+  }
+}

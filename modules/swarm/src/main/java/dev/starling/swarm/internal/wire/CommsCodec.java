@@ -1,0 +1,269 @@
+package dev.starling.swarm.internal.wire;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.CommsMessage;
+import dev.starling.core.message.CommsMessage.Neighbor;
+import dev.starling.core.message.CommsMessage.Relayable;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.wire.FieldReader.FieldException;
+import dev.starling.swarm.internal.wire.MessageType.Lane;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of user messages, acknowledgements and link states, which {@code
+ * docs/protocols/comms.md} and {@code relays.md} describe.
+ */
+final class CommsCodec {
+  static final int MAX_LINKS = 1_024;
+
+  /** Critical messages have a type of their own. */
+  private static final List<Priority> NOT_CRITICAL =
+      List.of(Priority.HIGH, Priority.NORMAL, Priority.LOW);
+
+  static final List<MessageType<?>> TYPES =
+      List.of(
+          MessageType.of(
+              CommsMessage.Ordinary.class,
+              "message",
+              Lane.ORDINARY,
+              (message, out) -> {
+                out.put("priority", message.priority());
+                out.put("body", ValueCodec.toExactTerm(message.body()));
+              },
+              in -> new CommsMessage.Ordinary(priority(in), body(in))),
+          MessageType.of(
+              CommsMessage.Critical.class,
+              "critical",
+              Lane.CRITICAL,
+              (message, out) -> {
+                out.put("session", message.session());
+                out.put("receiver", message.receiver());
+                out.put("seq", message.number());
+                out.put("floor", message.floor());
+                out.put("again", message.again());
+                encodeBodies(message.bodies(), out);
+              },
+              in ->
+                  new CommsMessage.Critical(
+                      in.integer("session"),
+                      in.integer("receiver"),
+                      in.integer("seq"),
+                      in.integer("floor"),
+                      in.bool("again"),
+                      bodies(in))),
+          MessageType.of(
+              CommsMessage.CriticalProbe.class,
+              "critical_probe",
+              Lane.CONTROL,
+              (probe, out) -> {
+                out.put("session", probe.session());
+                out.put("receiver", probe.receiver());
+                out.put("floor", probe.floor());
+              },
+              in ->
+                  new CommsMessage.CriticalProbe(
+                      in.integer("session"), in.integer("receiver"), in.integer("floor"))),
+          MessageType.of(
+              CommsMessage.CriticalAck.class,
+              "critical_ack",
+              Lane.CONTROL,
+              (ack, out) -> {
+                out.put("session", ack.session());
+                out.put("receiver", ack.receiver());
+                out.put("accepted", ack.accepted());
+                out.put("handled", ack.handled());
+              },
+              in ->
+                  new CommsMessage.CriticalAck(
+                      in.integer("session"),
+                      in.integer("receiver"),
+                      in.integer("accepted"),
+                      in.integer("handled"))),
+          MessageType.of(
+              CommsMessage.LinksDigest.class,
+              "links_digest",
+              Lane.CONTROL,
+              (digest, out) -> {
+                out.put("version", digest.version());
+                out.put("digest", digest.digest());
+              },
+              in -> new CommsMessage.LinksDigest(in.integer("version"), in.integer("digest"))),
+          MessageType.of(
+              CommsMessage.LinksPull.class,
+              "links_pull",
+              Lane.CONTROL,
+              CommsCodec::encodeLinksPull,
+              CommsCodec::linksPull),
+          MessageType.of(
+              CommsMessage.Links.class,
+              "links",
+              Lane.CONTROL,
+              CommsCodec::encodeLinks,
+              CommsCodec::links),
+          MessageType.of(
+              CommsMessage.Relayed.class,
+              "relayed",
+              Lane.CRITICAL,
+              CommsCodec::encodeRelayed,
+              CommsCodec::relayed));
+
+  private CommsCodec() {}
+
+  private static void encodeLinksPull(CommsMessage.LinksPull pull, FieldWriter out) {
+    if (!pull.known().isEmpty()) {
+      List<Term> known = new ArrayList<>();
+      pull.known().forEach(hash -> known.add(IntegerTerm.of(hash)));
+      out.put("known", new ListTerm(known));
+    }
+  }
+
+  private static CommsMessage.LinksPull linksPull(FieldReader in) throws FieldException {
+    if (in.get("known") == null) {
+      return new CommsMessage.LinksPull();
+    }
+    List<Term> terms = in.list("known");
+    if (terms.size() != CommsMessage.LinksPull.GROUPS) {
+      throw new FieldException(
+          "known has " + terms.size() + " elements instead of " + CommsMessage.LinksPull.GROUPS);
+    }
+    List<Integer> known = new ArrayList<>();
+    for (Term term : terms) {
+      known.add((int) FieldReader.integer("known", term));
+    }
+    return new CommsMessage.LinksPull(known);
+  }
+
+  private static void encodeLinks(CommsMessage.Links links, FieldWriter out) {
+    out.put("version", links.version());
+    out.put("from", links.from());
+    out.put("total", links.total());
+    List<Term> list = new ArrayList<>();
+    for (Neighbor link : links.links()) {
+      list.add(
+          TupleTerm.of(
+              BinaryTerm.utf8(link.node()),
+              IntegerTerm.of(link.incarnation()),
+              IntegerTerm.of(link.creation()),
+              IntegerTerm.of(link.rttMicros()),
+              BinaryTerm.utf8(link.via() == null ? "" : link.via())));
+    }
+    out.put("links", new ListTerm(list));
+  }
+
+  private static CommsMessage.Links links(FieldReader in) throws FieldException {
+    List<Neighbor> links = new ArrayList<>();
+    List<Term> list = in.list("links");
+    if (list.size() > MAX_LINKS) {
+      throw new FieldException("links has " + list.size() + " elements, at most " + MAX_LINKS);
+    }
+    for (Term term : list) {
+      TupleTerm link = FieldReader.tuple("links", term, 5);
+      String via = FieldReader.text("via", link.get(4));
+      links.add(
+          new Neighbor(
+              FieldReader.text("node", link.get(0)),
+              FieldReader.integer("incarnation", link.get(1)),
+              FieldReader.integer("creation", link.get(2)),
+              count("rtt", FieldReader.integer("rtt", link.get(3)), Integer.MAX_VALUE),
+              via.isEmpty() ? null : via));
+    }
+    return new CommsMessage.Links(
+        in.integer("version"),
+        (int) count("from", in.integer("from"), MAX_LINKS),
+        (int) count("total", in.integer("total"), MAX_LINKS),
+        links);
+  }
+
+  private static void encodeRelayed(CommsMessage.Relayed message, FieldWriter out) {
+    out.put("origin", message.origin());
+    out.put("incarnation", message.incarnation());
+    out.put("seq", message.number());
+    out.put("target", message.target());
+    out.put("hops", message.hops());
+    MessageType<Relayable> type = MessageTypes.of(message.payload());
+    out.put("kind", type.kind());
+    out.put("payload", type.fields(message.payload()));
+  }
+
+  private static CommsMessage.Relayed relayed(FieldReader in) throws FieldException {
+    if (!(in.get("kind") instanceof Atom kind) || !(in.get("payload") instanceof MapTerm payload)) {
+      throw new FieldException("kind is not an atom, or payload is not a map");
+    }
+    MessageType<?> type = MessageTypes.of(kind.name());
+    if (type == null || !Relayable.class.isAssignableFrom(type.type())) {
+      throw new FieldException("a " + kind.name() + " is not relayed");
+    }
+    Relayable content = (Relayable) type.decoder().decode(new FieldReader(payload, in.refusals));
+    return new CommsMessage.Relayed(
+        in.text("origin"),
+        in.integer("incarnation"),
+        in.integer("seq"),
+        in.text("target"),
+        (int) count("hops", in.integer("hops"), 255),
+        content);
+  }
+
+  private static long count(String key, long value, long max) throws FieldException {
+    if (value < 0 || value > max) {
+      throw new FieldException(key + " is not between 0 and " + max);
+    }
+    return value;
+  }
+
+  private static Priority priority(FieldReader in) throws FieldException {
+    Term term = in.get("priority");
+    for (Priority priority : NOT_CRITICAL) {
+      if (term instanceof Atom atom && FieldWriter.atom(priority).equals(atom)) {
+        return priority;
+      }
+    }
+    throw new FieldException("priority is none of high, normal, low");
+  }
+
+  private static void encodeBodies(List<Value> bodies, FieldWriter out) {
+    out.put("body", ValueCodec.toExactTerm(bodies.get(0)));
+    if (bodies.size() > 1) {
+      List<Term> more = new ArrayList<>(bodies.size());
+      bodies.subList(1, bodies.size()).forEach(body -> more.add(ValueCodec.toExactTerm(body)));
+      out.put("more", new ListTerm(more));
+    }
+  }
+
+  private static List<Value> bodies(FieldReader in) throws FieldException {
+    if (in.get("more") == null) {
+      return List.of(body(in));
+    }
+    List<Term> more = in.list("more");
+    count("the length of more", more.size(), CommsMessage.Critical.MAX_BODIES - 1);
+    List<Value> bodies = new ArrayList<>(more.size() + 1);
+    bodies.add(body(in));
+    for (Term term : more) {
+      bodies.add(body(term));
+    }
+    return bodies;
+  }
+
+  private static Value body(FieldReader in) throws FieldException {
+    return body(in.get("body"));
+  }
+
+  private static Value body(@Nullable Term body) throws FieldException {
+    if (body == null) {
+      throw new FieldException("body is missing");
+    }
+    try {
+      return ValueCodec.fromExactTerm(body);
+    } catch (IllegalArgumentException e) {
+      throw new FieldException("body: " + e.getMessage());
+    }
+  }
+}

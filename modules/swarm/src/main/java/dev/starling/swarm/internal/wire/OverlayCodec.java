@@ -1,0 +1,496 @@
+package dev.starling.swarm.internal.wire;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.OverlayMessage.KnownWrite;
+import dev.starling.core.message.OverlayMessage.RemainingLife;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
+import dev.starling.crdt.Write;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.wire.FieldReader.FieldException;
+import dev.starling.swarm.internal.wire.MessageType.Lane;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of the messages of the overlay, which {@code docs/protocols/overlay.md} describes. A
+ * message lists each replica once and refers to it by its index in that list.
+ */
+final class OverlayCodec {
+  private static final Map<OverlayKind, Atom> KINDS = new HashMap<>();
+  private static final Map<Atom, OverlayKind> KINDS_BY_NAME = new HashMap<>();
+
+  static {
+    for (OverlayKind kind : OverlayKind.values()) {
+      Atom name = Atom.of(kind.name().toLowerCase(Locale.ROOT));
+      KINDS.put(kind, name);
+      KINDS_BY_NAME.put(name, kind);
+    }
+  }
+
+  /**
+   * Maximum number of replicas in the list of a received message, which usually has a few hundred.
+   * Stored messages may have more: what this node has written, it must be able to read.
+   */
+  static final int MAX_REPLICAS = 10_000;
+
+  static final List<MessageType<?>> TYPES =
+      List.of(
+          MessageType.of(
+              OverlayMessage.State.class,
+              "overlay_state",
+              Lane.STATE,
+              (state, out) -> {
+                out.put("full", state.full());
+                putVector(out, state.vector());
+                out.put("digest", state.digest());
+                out.put("clock", state.clockMillis());
+              },
+              in ->
+                  new OverlayMessage.State(
+                      in.bool("full"), readVector(in), in.integer("digest"), in.integer("clock"))),
+          MessageType.of(
+              OverlayMessage.Summary.class,
+              "overlay_summary",
+              Lane.STATE,
+              (summary, out) -> {
+                out.put("vector_digest", summary.vectorDigest());
+                out.put("digest", summary.digest());
+                out.put("clock", summary.clockMillis());
+              },
+              in ->
+                  new OverlayMessage.Summary(
+                      in.integer("vector_digest"), in.integer("digest"), in.integer("clock"))),
+          MessageType.of(
+              OverlayMessage.StateRequest.class,
+              "overlay_state_request",
+              Lane.STATE,
+              (request, out) -> {},
+              in -> new OverlayMessage.StateRequest()),
+          MessageType.of(
+              OverlayMessage.Changes.class,
+              "overlay_changes",
+              Lane.STATE,
+              OverlayCodec::putChanges,
+              OverlayCodec::readChanges),
+          MessageType.of(
+              OverlayMessage.Ack.class,
+              "overlay_ack",
+              Lane.STATE,
+              (ack, out) -> {
+                out.put("seq", ack.number());
+                out.put("go_on", ack.goOn());
+                if (ack.dropped()) {
+                  out.put("dropped", true);
+                }
+              },
+              in ->
+                  new OverlayMessage.Ack(
+                      in.integer("seq"),
+                      in.bool("go_on"),
+                      in.get("dropped") != null && in.bool("dropped"))),
+          MessageType.of(
+              OverlayMessage.Nack.class,
+              "overlay_nack",
+              Lane.STATE,
+              (nack, out) -> {
+                out.put("seq", nack.number());
+                putVector(out, nack.vector());
+              },
+              in -> new OverlayMessage.Nack(in.integer("seq"), readVector(in))),
+          MessageType.of(
+              OverlayMessage.Offer.class,
+              "overlay_offer",
+              Lane.STATE,
+              (offer, out) -> {},
+              in -> new OverlayMessage.Offer()),
+          MessageType.of(
+              OverlayMessage.Pull.class,
+              "overlay_pull",
+              Lane.STATE,
+              (pull, out) -> {
+                out.put("exchange", pull.exchange());
+                out.put("next", Integer.toUnsignedLong(pull.next()));
+              },
+              in -> new OverlayMessage.Pull(in.integer("exchange"), hash(in, "next"))),
+          MessageType.of(
+              OverlayMessage.Range.class,
+              "overlay_range",
+              Lane.STATE,
+              (range, out) -> {
+                out.put("exchange", range.exchange());
+                out.put("from", Integer.toUnsignedLong(range.from()));
+                out.put("next", Integer.toUnsignedLong(range.next()));
+                putVector(out, range.vector());
+                putWrites(range, out);
+              },
+              OverlayCodec::readRange),
+          MessageType.of(
+              OverlayMessage.RemainingLives.class,
+              "overlay_lives",
+              Lane.STATE,
+              OverlayCodec::putLives,
+              in -> new OverlayMessage.RemainingLives(readLives(in))));
+
+  private OverlayCodec() {}
+
+  private static void putChanges(OverlayMessage.Changes changes, FieldWriter out) {
+    putProgress(changes, out);
+    Term packed = changes.packed() ? PackedWriter.pack(changes.delta()) : null;
+    if (packed == null) {
+      new Writer(out).putDelta(changes.delta());
+    } else {
+      out.put("packed", packed);
+    }
+  }
+
+  private static OverlayMessage.Changes readChanges(FieldReader in) throws FieldException {
+    Term packed = in.get("packed");
+    return new OverlayMessage.Changes(
+        in.integer("seq"),
+        in.bool("more"),
+        packed == null ? new Reader(in).delta() : PackedReader.unpack(packed, in.refusals),
+        packed != null);
+  }
+
+  /**
+   * A packed range has the form of a delta without spans, with the known writes as replaced ones.
+   */
+  private static void putWrites(OverlayMessage.Range range, FieldWriter out) {
+    Term packed = null;
+    if (range.packed()) {
+      List<Delta.Entry<OverlayKey, Value.Dictionary>> entries = new ArrayList<>();
+      range
+          .known()
+          .forEach(
+              known ->
+                  entries.add(new Delta.Entry<>(known.key(), List.of(known.dot()), List.of())));
+      range
+          .writes()
+          .forEach(write -> entries.add(new Delta.Entry<>(write.key(), List.of(), List.of(write))));
+      packed = PackedWriter.pack(new Delta<>(List.of(), entries));
+    }
+    if (packed == null) {
+      new Writer(out).putRange(range);
+    } else {
+      out.put("packed", packed);
+    }
+  }
+
+  private static OverlayMessage.Range readRange(FieldReader in) throws FieldException {
+    Term packed = in.get("packed");
+    if (packed == null) {
+      return new Reader(in).range();
+    }
+    List<KnownWrite> known = new ArrayList<>();
+    List<Write<OverlayKey, Value.Dictionary>> writes = new ArrayList<>();
+    for (Delta.Entry<OverlayKey, Value.Dictionary> entry :
+        PackedReader.unpack(packed, in.refusals).entries()) {
+      entry.replaced().forEach(dot -> known.add(new KnownWrite(entry.key(), dot)));
+      entry.writes().forEach(writes::add);
+    }
+    return new OverlayMessage.Range(
+        in.integer("exchange"),
+        readVector(in),
+        hash(in, "from"),
+        hash(in, "next"),
+        known,
+        writes,
+        true);
+  }
+
+  /** Writes the fields that differ between the receivers of one delta. */
+  static void putProgress(OverlayMessage.Changes changes, FieldWriter out) {
+    out.put("seq", changes.number());
+    out.put("more", changes.more());
+  }
+
+  private static void putVector(FieldWriter out, VersionVector vector) {
+    List<Term> counters = new ArrayList<>(vector.size());
+    vector.forEachNewerThan(
+        VersionVector.EMPTY,
+        (replica, none, counter) ->
+            counters.add(
+                TupleTerm.of(
+                    BinaryTerm.utf8(replica.node()),
+                    IntegerTerm.of(replica.incarnation()),
+                    IntegerTerm.of(counter))));
+    List<Term> retired = new ArrayList<>();
+    vector
+        .retired()
+        .forEach(
+            (node, through) ->
+                retired.add(TupleTerm.of(BinaryTerm.utf8(node), IntegerTerm.of(through))));
+    out.put("vector", new ListTerm(counters));
+    out.put("retired", new ListTerm(retired));
+  }
+
+  private static VersionVector readVector(FieldReader in) throws FieldException {
+    Map<Replica, Long> counters = new LinkedHashMap<>();
+    for (Term element : in.list("vector")) {
+      TupleTerm entry = FieldReader.tuple("vector", element, 3);
+      counters.put(readReplica(entry, in), FieldReader.integer("vector", entry.get(2)));
+    }
+    Map<String, Long> retired = new HashMap<>();
+    if (in.get("retired") != null) { // Absent in earlier releases.
+      for (Term element : in.list("retired")) {
+        Replica last = readReplica(FieldReader.tuple("retired", element, 2), in);
+        retired.put(last.node(), last.incarnation());
+      }
+    }
+    return VersionVector.of(counters, retired);
+  }
+
+  private static Replica readReplica(TupleTerm entry, FieldReader in) throws FieldException {
+    return ReplicaCache.shared(
+        Replica.of(in.refusals.name(entry.get(0)), FieldReader.integer("replica", entry.get(1))));
+  }
+
+  private static void putLives(OverlayMessage.RemainingLives message, FieldWriter out) {
+    List<Term> lives = new ArrayList<>(message.lives().size());
+    for (RemainingLife life : message.lives()) {
+      lives.add(
+          TupleTerm.of(
+              Writer.kind(life.key()),
+              Writer.id(life.key()),
+              IntegerTerm.of(life.stamp()),
+              IntegerTerm.of(life.millis())));
+    }
+    out.put("lives", new ListTerm(lives));
+  }
+
+  private static List<RemainingLife> readLives(FieldReader in) throws FieldException {
+    List<RemainingLife> lives = new ArrayList<>();
+    for (Term element : in.list("lives")) {
+      TupleTerm life = FieldReader.tuple("lives", element, 4);
+      OverlayKey key = readKey(life, in.refusals);
+      if (key != null) {
+        lives.add(
+            new RemainingLife(
+                key,
+                FieldReader.integer("stamp", life.get(2)),
+                FieldReader.integer("remaining", life.get(3))));
+      }
+    }
+    return lives;
+  }
+
+  /** Returns null if the id is invalid. */
+  private static @Nullable OverlayKey readKey(TupleTerm entry, WriteValidation refusals)
+      throws FieldException {
+    OverlayKind kind = entry.get(0) instanceof Atom name ? KINDS_BY_NAME.get(name) : null;
+    if (kind == null) {
+      throw new FieldException("kind is none of " + KINDS_BY_NAME.keySet());
+    }
+    String id = refusals.id(entry.get(1));
+    return id == null ? null : new OverlayKey(kind, id);
+  }
+
+  private static int hash(FieldReader in, String key) throws FieldException {
+    long hash = in.integer(key);
+    if (hash < 0 || hash > 0xffff_ffffL) {
+      throw new FieldException(key + " is not a 32-bit hash");
+    }
+    return (int) hash;
+  }
+
+  /** Writes the fields of a message that has a list of replicas. */
+  private static final class Writer {
+    private final FieldWriter out;
+    private final Map<Replica, Integer> replicas = new LinkedHashMap<>();
+
+    Writer(FieldWriter out) {
+      this.out = out;
+    }
+
+    void putDelta(Delta<OverlayKey, Value.Dictionary> delta) {
+      List<Term> spans = new ArrayList<>(delta.spans().size());
+      for (Delta.Span span : delta.spans()) {
+        spans.add(
+            TupleTerm.of(
+                index(span.replica()), IntegerTerm.of(span.after()), IntegerTerm.of(span.upTo())));
+      }
+      List<Term> entries = new ArrayList<>(delta.entries().size());
+      for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {
+        List<Term> replaced = new ArrayList<>(entry.replaced().size());
+        for (Dot dot : entry.replaced()) {
+          replaced.add(dot(dot));
+        }
+        List<Term> writes = new ArrayList<>(entry.writes().size());
+        for (Write<OverlayKey, Value.Dictionary> write : entry.writes()) {
+          writes.add(write(write));
+        }
+        entries.add(
+            TupleTerm.of(
+                kind(entry.key()), id(entry.key()), new ListTerm(replaced), new ListTerm(writes)));
+      }
+      out.put("spans", new ListTerm(spans));
+      out.put("entries", new ListTerm(entries));
+      putReplicas();
+    }
+
+    void putRange(OverlayMessage.Range range) {
+      List<Term> known = new ArrayList<>(range.known().size());
+      for (KnownWrite write : range.known()) {
+        known.add(TupleTerm.of(kind(write.key()), id(write.key()), dot(write.dot())));
+      }
+      List<Term> writes = new ArrayList<>(range.writes().size());
+      for (Write<OverlayKey, Value.Dictionary> write : range.writes()) {
+        writes.add(TupleTerm.of(kind(write.key()), id(write.key()), write(write)));
+      }
+      out.put("known", new ListTerm(known));
+      out.put("writes", new ListTerm(writes));
+      putReplicas();
+    }
+
+    private void putReplicas() {
+      List<Term> listed = new ArrayList<>(replicas.size());
+      for (Replica replica : replicas.keySet()) {
+        listed.add(
+            TupleTerm.of(BinaryTerm.utf8(replica.node()), IntegerTerm.of(replica.incarnation())));
+      }
+      out.put("replicas", new ListTerm(listed));
+    }
+
+    private Term index(Replica replica) {
+      return IntegerTerm.of(replicas.computeIfAbsent(replica, r -> replicas.size()));
+    }
+
+    private Term dot(Dot dot) {
+      return TupleTerm.of(index(dot.replica()), IntegerTerm.of(dot.counter()));
+    }
+
+    private Term write(Write<OverlayKey, Value.Dictionary> write) {
+
+      return TupleTerm.of(
+          index(write.dot().replica()),
+          IntegerTerm.of(write.dot().counter()),
+          IntegerTerm.of(write.stamp()),
+          ValueCodec.toExactTerm(write.value()));
+    }
+
+    private static Term kind(OverlayKey key) {
+      return Objects.requireNonNull(KINDS.get(key.kind()));
+    }
+
+    private static Term id(OverlayKey key) {
+      return BinaryTerm.utf8(key.id());
+    }
+  }
+
+  /** Reads a message that has a list of replicas. */
+  private static final class Reader {
+    private final FieldReader in;
+    private final WriteValidation refusals;
+    private final List<Replica> replicas = new ArrayList<>();
+
+    Reader(FieldReader in) throws FieldException {
+      this.in = in;
+      this.refusals = in.refusals;
+      List<Term> listed = in.list("replicas");
+      if (listed.size() > MAX_REPLICAS && !refusals.isStored()) {
+        throw new FieldException(
+            "replicas has " + listed.size() + " elements, at most " + MAX_REPLICAS);
+      }
+      for (Term element : listed) {
+        replicas.add(readReplica(FieldReader.tuple("replicas", element, 2), in));
+      }
+    }
+
+    Delta<OverlayKey, Value.Dictionary> delta() throws FieldException {
+      List<Delta.Span> spans = new ArrayList<>();
+      for (Term element : in.list("spans")) {
+        TupleTerm span = FieldReader.tuple("spans", element, 3);
+        spans.add(
+            new Delta.Span(
+                replica(span.get(0)),
+                FieldReader.integer("spans", span.get(1)),
+                FieldReader.integer("spans", span.get(2))));
+      }
+      List<Delta.Entry<OverlayKey, Value.Dictionary>> entries = new ArrayList<>();
+      for (Term element : in.list("entries")) {
+        TupleTerm entry = FieldReader.tuple("entries", element, 4);
+        OverlayKey key = readKey(entry, refusals);
+        List<Dot> replaced = new ArrayList<>();
+        for (Term dot : FieldReader.list("replaced", entry.get(2))) {
+          replaced.add(dot(FieldReader.tuple("replaced", dot, 2)));
+        }
+        List<Term> listed = FieldReader.list("writes", entry.get(3));
+        var valid = WriteValidation.entry(key, replaced, writes(key, listed), listed.size());
+        if (valid != null) {
+          entries.add(valid);
+        }
+      }
+      return new Delta<>(spans, entries);
+    }
+
+    OverlayMessage.Range range() throws FieldException {
+      List<KnownWrite> known = new ArrayList<>();
+      for (Term element : in.list("known")) {
+        TupleTerm write = FieldReader.tuple("known", element, 3);
+        OverlayKey key = readKey(write, refusals);
+        Dot dot = dot(FieldReader.tuple("known", write.get(2), 2));
+        if (key != null) {
+          known.add(new KnownWrite(key, dot));
+        }
+      }
+      List<Write<OverlayKey, Value.Dictionary>> writes = new ArrayList<>();
+      for (Term element : in.list("writes")) {
+        TupleTerm write = FieldReader.tuple("writes", element, 3);
+        writes.addAll(writes(readKey(write, refusals), List.of(write.get(2))));
+      }
+      return new OverlayMessage.Range(
+          in.integer("exchange"),
+          readVector(in),
+          hash(in, "from"),
+          hash(in, "next"),
+          known,
+          writes);
+    }
+
+    private Replica replica(Term place) throws FieldException {
+      long index = FieldReader.integer("replica", place);
+      if (index < 0 || index >= replicas.size()) {
+        throw new FieldException("replica " + index + " is not listed");
+      }
+      return replicas.get((int) index);
+    }
+
+    private Dot dot(TupleTerm dot) throws FieldException {
+      return new Dot(replica(dot.get(0)), FieldReader.integer("dot", dot.get(1)));
+    }
+
+    /** Returns the valid writes; none if the key is invalid. */
+    private List<Write<OverlayKey, Value.Dictionary>> writes(
+        @Nullable OverlayKey key, List<Term> terms) throws FieldException {
+      List<Write<OverlayKey, Value.Dictionary>> writes = new ArrayList<>(terms.size());
+      for (Term term : terms) {
+        TupleTerm write = FieldReader.tuple("writes", term, 4);
+        Dot dot = new Dot(replica(write.get(0)), FieldReader.integer("counter", write.get(1)));
+        long stamp = FieldReader.integer("stamp", write.get(2));
+
+        Value.Dictionary value = key == null ? null : refusals.value(key.id(), stamp, write.get(3));
+        if (key != null && value != null) {
+          writes.add(new Write<>(dot, stamp, key, value));
+        }
+      }
+      return writes;
+    }
+  }
+}

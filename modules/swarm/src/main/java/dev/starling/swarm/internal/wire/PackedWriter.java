@@ -1,0 +1,198 @@
+package dev.starling.swarm.internal.wire;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.Write;
+import dev.starling.erldist.bytes.BigEndian;
+import dev.starling.erldist.term.BinaryTerm;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one delta in the {@link PackedFormat}. */
+final class PackedWriter {
+  private static final int MAX_NUMBER_BYTES = 10;
+  private static final int TYPICAL_ENTRY_BYTES = 96;
+
+  private final Map<Replica, Integer> replicas = new HashMap<>();
+  private final List<Set<Value>> nameLists = new ArrayList<>();
+  private long previousStamp;
+  private byte[] out;
+  private int position;
+
+  private PackedWriter(int entries) {
+    out = new byte[TYPICAL_ENTRY_BYTES * (1 + entries)];
+  }
+
+  /** Returns null if the delta needs more than {@link PackedFormat#MAX_BYTES}. */
+  static @Nullable BinaryTerm pack(Delta<OverlayKey, Value.Dictionary> delta) {
+    PackedWriter writer = new PackedWriter(delta.entries().size());
+    writer.delta(delta);
+    return writer.position > PackedFormat.MAX_BYTES
+        ? null
+        : BinaryTerm.wrap(Arrays.copyOf(writer.out, writer.position));
+  }
+
+  private void delta(Delta<OverlayKey, Value.Dictionary> delta) {
+    number(delta.spans().size());
+    for (Delta.Span span : delta.spans()) {
+      replica(span.replica());
+      number(span.after());
+      number(span.upTo());
+    }
+    number(delta.entries().size());
+    for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {
+      entry(entry);
+    }
+  }
+
+  private void entry(Delta.Entry<OverlayKey, Value.Dictionary> entry) {
+    text(PackedFormat.KINDS.indexOf(entry.key().kind()), entry.key().id());
+    number(entry.replaced().size());
+    for (Dot dot : entry.replaced()) {
+      dot(dot);
+    }
+    number(entry.writes().size());
+    for (Write<OverlayKey, Value.Dictionary> write : entry.writes()) {
+      dot(write.dot());
+      signed(write.stamp() - previousStamp);
+      previousStamp = write.stamp();
+      map(write.value().entries());
+    }
+  }
+
+  private void dot(Dot dot) {
+    replica(dot.replica());
+    number(dot.counter());
+  }
+
+  private void replica(Replica replica) {
+    Integer index = replicas.get(replica);
+    if (index != null) {
+      number(index);
+      return;
+    }
+    text(replicas.size(), replica.node());
+    signed(replica.incarnation());
+    replicas.put(replica, replicas.size());
+  }
+
+  private void value(Value value) {
+    if (value instanceof Value.Text text) {
+      text(PackedFormat.TEXT, text.value());
+    } else if (value instanceof Value.Int integer) {
+      integer(integer.value());
+    } else if (value instanceof Value.Real real) {
+      real(real.value());
+    } else if (value instanceof Value.Sequence list) {
+      elements(PackedFormat.LIST, list.elements());
+    } else if (value instanceof Value.Dictionary map) {
+      map(map.entries());
+    } else if (value instanceof Value.Tuple tuple) {
+      elements(PackedFormat.TUPLE, tuple.elements());
+    } else if (value instanceof Value.Symbol atom) {
+      text(PackedFormat.ATOM, atom.name());
+    } else if (value instanceof Value.Bytes bytes) {
+      bytes(PackedFormat.BYTES, bytes.toByteArray());
+    } else if (value instanceof Value.Bool bool) {
+      number(bool.value() ? PackedFormat.TRUE : PackedFormat.FALSE);
+    } else {
+      number(PackedFormat.NULL);
+    }
+  }
+
+  private void integer(BigInteger value) {
+    if (value.bitLength() < Long.SIZE) {
+      number(PackedFormat.INTEGER);
+      signed(value.longValue());
+    } else {
+      bytes(PackedFormat.BIG_INTEGER, value.toByteArray());
+    }
+  }
+
+  private void real(double value) {
+    number(PackedFormat.FLOAT);
+    makeRoom(Long.BYTES);
+    BigEndian.putLong(out, position, Double.doubleToRawLongBits(value));
+    position += Long.BYTES;
+  }
+
+  private void elements(int tag, Collection<Value> elements) {
+    number(tag);
+    number(elements.size());
+    for (Value element : elements) {
+      value(element);
+    }
+  }
+
+  private void map(Map<Value, Value> map) {
+    keys(map.keySet());
+    map.forEach((key, value) -> value(value));
+  }
+
+  private void keys(Set<Value> keys) {
+    for (int i = 0; i < nameLists.size(); i++) {
+      if (equalInOrder(nameLists.get(i), keys)) {
+        number(PackedFormat.MAP_WITH_KNOWN_NAMES);
+        number(i);
+        return;
+      }
+    }
+    if (nameLists.size() < PackedFormat.MAX_NAME_LISTS && PackedFormat.areNames(keys)) {
+      nameLists.add(keys);
+      elements(PackedFormat.MAP_WITH_NEW_NAMES, keys);
+    } else {
+      elements(PackedFormat.MAP, keys);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Maps with the same names usually share one set.
+  private static boolean equalInOrder(Set<Value> one, Set<Value> other) {
+    return one == other
+        || (one.size() == other.size() && Arrays.equals(one.toArray(), other.toArray()));
+  }
+
+  private void text(int prefix, String text) {
+    bytes(prefix, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Writes a number, such as a tag, and then the bytes with their length. */
+  private void bytes(int prefix, byte[] bytes) {
+    number(prefix);
+    number(bytes.length);
+    makeRoom(bytes.length);
+    System.arraycopy(bytes, 0, out, position, bytes.length);
+    position += bytes.length;
+  }
+
+  /** Writes a signed number in zigzag encoding. */
+  private void signed(long value) {
+    number((value << 1) ^ (value >> (Long.SIZE - 1)));
+  }
+
+  /** Writes an unsigned number in LEB128. */
+  private void number(long value) {
+    makeRoom(MAX_NUMBER_BYTES);
+    long rest = value;
+    for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+      out[position++] = (byte) (rest | 0x80);
+    }
+    out[position++] = (byte) rest;
+  }
+
+  private void makeRoom(int bytes) {
+    if (bytes > out.length - position) {
+      out = Arrays.copyOf(out, 2 * position + bytes);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package dev.starling.swarm.internal.wire;
+
+import dev.starling.core.message.SessionMessage;
+import dev.starling.core.message.SessionMessage.Hello;
+import dev.starling.core.message.SessionMessage.Leave;
+import dev.starling.core.message.SessionMessage.Ping;
+import dev.starling.core.message.SessionMessage.Pong;
+import dev.starling.core.message.SessionMessage.Probe;
+import dev.starling.core.message.SessionMessage.Probed;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.swarm.internal.wire.FieldReader.FieldException;
+import dev.starling.swarm.internal.wire.MessageType.Lane;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** The format of session messages, which {@code docs/protocols/starling.md} describes. */
+final class SessionCodec {
+  static final int MAX_FEATURES = 64;
+
+  static final List<MessageType<?>> TYPES =
+      List.of(
+          MessageType.of(
+              Hello.class, "hello", Lane.CONTROL, SessionCodec::encodeHello, SessionCodec::hello),
+          MessageType.of(
+              Ping.class,
+              "ping",
+              Lane.CONTROL,
+              (ping, out) -> out.put("seq", ping.sequence()),
+              in -> new Ping(in.integer("seq"))),
+          MessageType.of(
+              Pong.class,
+              "pong",
+              Lane.CONTROL,
+              (pong, out) -> out.put("seq", pong.sequence()),
+              in -> new Pong(in.integer("seq"))),
+          MessageType.of(
+              Probe.class,
+              "probe",
+              Lane.CONTROL,
+              (probe, out) -> out.put("target", probe.target()),
+              in -> new Probe(in.text("target"))),
+          MessageType.of(
+              Probed.class,
+              "probed",
+              Lane.CONTROL,
+              (probed, out) -> out.put("target", probed.target()),
+              in -> new Probed(in.text("target"))),
+          MessageType.of(
+              SessionMessage.Started.class,
+              "started",
+              Lane.CONTROL,
+              (started, out) -> out.put("incarnation", started.incarnation()),
+              in -> new SessionMessage.Started(in.integer("incarnation"))),
+          MessageType.of(
+              SessionMessage.Twin.class,
+              "twin",
+              Lane.CONTROL,
+              (twin, out) -> {},
+              in -> new SessionMessage.Twin()),
+          // In the lane of the changes that a node sends before it leaves, so that it arrives last.
+          MessageType.of(Leave.class, "leave", Lane.STATE, (leave, out) -> {}, in -> new Leave()));
+
+  private SessionCodec() {}
+
+  private static void encodeHello(Hello hello, FieldWriter out) {
+    out.put("incarnation", hello.incarnation());
+    hello.seen().ifPresent(seen -> out.put("seen", seen));
+    out.put("release", hello.release());
+    out.put("features", hello.features());
+    if (!hello.swarm().isEmpty()) {
+      out.put("swarm", hello.swarm());
+    }
+    out.put("versions", ListTerm.of(IntegerTerm.of(MessageCodec.VERSION)));
+  }
+
+  /** Returns the protocol versions that the sender of a hello supports. */
+  static List<Long> versions(FieldReader in, IntegerTerm version) throws FieldException {
+    List<Long> versions = new ArrayList<>();
+    if (in.get("versions") instanceof ListTerm list) {
+      for (Term element : bounded("versions", list)) {
+        versions.add(FieldReader.integer("versions", element));
+      }
+    } else {
+      versions.add(FieldReader.integer("version", version));
+    }
+    return versions;
+  }
+
+  private static Hello hello(FieldReader in) throws FieldException {
+    List<String> features = new ArrayList<>();
+    if (in.get("features") instanceof ListTerm list) {
+      for (Term element : bounded("features", list)) {
+        features.add(FieldReader.text("features", element));
+      }
+    }
+    OptionalLong seen =
+        in.get("seen") == null ? OptionalLong.empty() : OptionalLong.of(in.integer("seen"));
+    String swarm = in.get("swarm") == null ? "" : in.text("swarm");
+    return new Hello(in.integer("incarnation"), seen, in.text("release"), features, swarm);
+  }
+
+  private static List<Term> bounded(String key, ListTerm list) throws FieldException {
+    if (list.size() > MAX_FEATURES) {
+      throw new FieldException(
+          key + " has " + list.size() + " elements, at most " + MAX_FEATURES + " are read");
+    }
+    return list.elements();
+  }
+}

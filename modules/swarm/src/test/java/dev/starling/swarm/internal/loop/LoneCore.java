@@ -1,0 +1,77 @@
+package dev.starling.swarm.internal.loop;
+
+import dev.starling.core.CoreConfig;
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.Rights;
+import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.Message;
+import dev.starling.core.port.EventSink;
+import dev.starling.core.port.StateJournal;
+import dev.starling.core.port.Transport;
+import dev.starling.core.view.ViewConfig;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the core of a node that has no connections. */
+public final class LoneCore {
+  private LoneCore() {}
+
+  public static CoreLoop on(
+      EventExecutor executor, Rights rights, @Nullable StateJournal journal, EventSink listeners) {
+    CoreConfig config =
+        new CoreConfig(
+            "a@h",
+            1,
+            "1",
+            List.of(),
+            HealthConfig.DEFAULT,
+            OverlayConfig.DEFAULT,
+            CommsConfig.DEFAULT,
+            TopologyConfig.DEFAULT,
+            ViewConfig.DEFAULT,
+            rights);
+    return new CoreLoop(
+        executor,
+        sink ->
+            new SwarmCore(
+                config,
+                1,
+                StateJournal.Image.EMPTY,
+                journal,
+                RandomGenerator.getDefault(),
+                new NoTransport(),
+                sink),
+        listeners);
+  }
+
+  private static final class NoTransport implements Transport {
+    @Override
+    public void dial(String node) {}
+
+    @Override
+    public void disconnect(String node) {}
+
+    @Override
+    public void send(String node, Message message) {}
+
+    @Override
+    public void sendPlain(String node, Value body, boolean urgent) {}
+
+    @Override
+    public long pendingBytes(String node) {
+      return 0;
+    }
+
+    @Override
+    public void awaitReady(String node) {}
+
+    @Override
+    public void pingBeam(String node, long sequence) {}
+  }
+}
