@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Prints the figures of {@code docs/guides/large-swarms.md}. All times are virtual. */
+/** The simulation of {@code docs/guides/large-swarms.md}. All times are virtual. */
 class RegionsTest {
   private static final int NODES =
       Integer.getInteger("starling.nodes", Boolean.getBoolean("starling.long") ? 300 : 48);
