@@ -30,8 +30,8 @@ class TopologyProcessesTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
   private static final int RUNS = Integer.getInteger("starling.runs", LONG ? 2 : 1);
   private static final Duration BOUND = Duration.ofSeconds(60);
-  private static final OverlayProcess.Times TIMES = OverlayProcess.Times.SHORT;
 
+  private OverlayProcess.Times times = OverlayProcess.Times.SHORT;
   private final List<OverlayProcess> nodes = new ArrayList<>();
   private int epmdPort;
   @TempDir private Path directory;
@@ -90,7 +90,7 @@ class TopologyProcessesTest {
     }
     record(
         String.format(
-            "%d processes, kill -STOP of the commander, down after %d ms", size, TIMES.down()),
+            "%d processes, kill -STOP of the commander, down after %d ms", size, times.down()),
         failovers);
   }
 
@@ -114,7 +114,7 @@ class TopologyProcessesTest {
     OverlayProcess first = commander();
     killCommander();
     String second = agreedCommander(nodes);
-    joinAndAwait(OverlayProcess.start(alive(first), epmdPort, TIMES));
+    joinAndAwait(OverlayProcess.start(alive(first), epmdPort, times));
     assertOneCommander();
     assertEquals(second, agreedCommander(nodes));
     assertLastInJoinOrder(first.name());
@@ -128,7 +128,7 @@ class TopologyProcessesTest {
     String first = agreedCommander(nodes);
     List<OverlayProcess> watching = List.copyOf(nodes);
     watching.forEach(node -> node.act("watch"));
-    OverlayProcess newcomer = OverlayProcess.start("late", epmdPort, TIMES, clock);
+    OverlayProcess newcomer = OverlayProcess.start("late", epmdPort, times, clock);
     long hours =
         Duration.ofMillis(
                 Long.parseLong(newcomer.ask("clock")) - Long.parseLong(nodes.get(0).ask("clock")))
@@ -149,6 +149,8 @@ class TopologyProcessesTest {
   @ValueSource(booleans = {true, false})
   void restartedVoterVotesOnlyIfItHasStoredItsVotes(boolean kept) throws Exception {
     data = directory;
+    // A commander that is down no longer counts among the voters that must be asked.
+    times = new OverlayProcess.Times(times.ping(), times.suspect(), 600_000, times.antiEntropy());
     // Nodes cannot start while the node that serves EPMD is suspended, so EPMD runs separately.
     try (Epmd epmd = Epmd.start()) {
       start(3, false, 2, epmd.port());
@@ -284,8 +286,8 @@ class TopologyProcessesTest {
 
   private OverlayProcess launch(String alive, int quorum) throws IOException {
     return data == null
-        ? OverlayProcess.start(alive, epmdPort, TIMES, quorum)
-        : OverlayProcess.start(alive, epmdPort, TIMES, quorum, data.resolve(alive));
+        ? OverlayProcess.start(alive, epmdPort, times, quorum)
+        : OverlayProcess.start(alive, epmdPort, times, quorum, data.resolve(alive));
   }
 
   private void join(OverlayProcess node) {

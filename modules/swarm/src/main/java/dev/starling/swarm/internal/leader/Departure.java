@@ -1,16 +1,18 @@
 package dev.starling.swarm.internal.leader;
 
+import dev.starling.core.SwarmCore;
+import dev.starling.core.port.Now;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 
 /**
  * Takes a node through the steps of {@link dev.starling.core.Lifecycle} that hand over its command,
@@ -66,25 +68,17 @@ public final class Departure {
 
   /** Waits for the end of the handover, and returns what it has missed. */
   private List<String> finish(long startNanos) {
-    while (true) {
-      await(loop.when(core -> core.lifecycle().isHandoverOver()), leftNanos(startNanos));
-      boolean last = leftNanos(startNanos) <= 0 || Thread.currentThread().isInterrupted();
-      CompletableFuture<Optional<List<String>>> step = new CompletableFuture<>();
-      // The member that has the data may have begun to leave since the wait ended.
-      loop.input(
-          (core, now) ->
-              step.complete(
-                  last || core.lifecycle().isHandoverOver()
-                      ? Optional.of(core.lifecycle().finish(now))
-                      : Optional.empty()));
-      await(step, Math.max(leftNanos(startNanos), LAST_STEP_NANOS));
-      Optional<List<String>> missed =
-          step.getNow(
-              Optional.of(List.of("its vote and data, because it was interrupted or stalled")));
-      if (missed.isPresent()) {
-        return missed.get();
-      }
+    CompletableFuture<List<String>> missed = new CompletableFuture<>();
+    BiConsumer<SwarmCore, Now> finish =
+        (core, now) -> missed.complete(core.lifecycle().finish(now));
+    // In one step, because the member that has the data may begin to leave with the next input.
+    loop.when(core -> core.lifecycle().isHandoverOver(), finish);
+    await(missed, leftNanos(startNanos));
+    if (!missed.isDone()) {
+      loop.input(finish);
+      await(missed, LAST_STEP_NANOS);
     }
+    return missed.getNow(List.of("its vote and data, because it was interrupted or stalled"));
   }
 
   /** Waits until the other nodes have read that this one has left. Others find it down. */

@@ -52,7 +52,7 @@ public final class CoreLoop implements CoreAccess {
   private final Queue<Runnable> afterInput = new ArrayDeque<>();
 
   /** Conditions that someone waits for. Each returns true once it is met. */
-  private final List<Predicate<SwarmCore>> awaited = new ArrayList<>();
+  private final List<Awaited> awaited = new ArrayList<>();
 
   private final LoopHealth health = new LoopHealth(System::nanoTime);
   private long reportedFailures;
@@ -186,12 +186,30 @@ public final class CoreLoop implements CoreAccess {
    */
   public CompletableFuture<Void> when(Predicate<SwarmCore> condition) {
     CompletableFuture<Void> met = new CompletableFuture<>();
-    if (!input(
-        (core, now) -> awaited.add(latest -> condition.test(latest) && met.complete(null)))) {
+    if (!when(condition, (core, now) -> met.complete(null))) {
       met.cancel(false);
     }
     return met;
   }
+
+  /**
+   * Runs an input after the first turn in which a condition holds, before any other input.
+   *
+   * @return false if the loop has ended
+   */
+  public boolean when(Predicate<SwarmCore> condition, BiConsumer<SwarmCore, Now> then) {
+    return input((core, now) -> awaited.add(new Awaited(condition, then)));
+  }
+
+  private void runAwaited() {
+    for (Awaited each : List.copyOf(awaited)) {
+      if (each.condition().test(core) && awaited.remove(each)) {
+        handle(each.then());
+      }
+    }
+  }
+
+  private record Awaited(Predicate<SwarmCore> condition, BiConsumer<SwarmCore, Now> then) {}
 
   private void handle(BiConsumer<SwarmCore, Now> input) {
     inputs.add(input);
@@ -282,7 +300,7 @@ public final class CoreLoop implements CoreAccess {
     endScheduled = false;
     Now now = now();
     guard(() -> publish(now));
-    guard(() -> awaited.removeIf(condition -> condition.test(core)));
+    guard(this::runAwaited);
     emitEvents();
     guard(() -> runOrScheduleTimers(now));
   }

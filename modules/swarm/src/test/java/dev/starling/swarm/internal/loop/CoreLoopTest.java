@@ -86,6 +86,28 @@ class CoreLoopTest {
   }
 
   @Test
+  void noInputRunsBetweenAConditionAndItsStep() throws Exception {
+    CoreLoop loop = loop(event -> {});
+    AtomicLong inputs = new AtomicLong();
+    CompletableFuture<Long> before = new CompletableFuture<>();
+    CountDownLatch checked = new CountDownLatch(1);
+    CompletableFuture<Void> queued = new CompletableFuture<>();
+    loop.when(
+        core -> {
+          checked.countDown();
+          queued.join();
+          return true;
+        },
+        (core, now) -> before.complete(inputs.get()));
+
+    assertTrue(checked.await(10, TimeUnit.SECONDS));
+    loop.input((core, now) -> inputs.incrementAndGet());
+    queued.complete(null);
+
+    assertEquals(0, before.get(10, TimeUnit.SECONDS));
+  }
+
+  @Test
   void dueTimersRunBeforeTheInputsOfTheNextTurn() throws Exception {
     CoreLoop loop = loop(event -> {});
     CompletableFuture<Long> dials = new CompletableFuture<>();
