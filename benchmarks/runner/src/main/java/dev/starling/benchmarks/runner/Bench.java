@@ -214,8 +214,8 @@ final class Bench implements AutoCloseable {
         node.awaitReady(Replication.START_TIMEOUT);
       }
       Child first = nodes.get(0);
-      int writes = majority ? effort.messages() / 10 : effort.messages();
-      first.writeLine(writes + " " + effort.rounds() + " " + (majority ? 0 : 10 * writes));
+      int writes = effort.messages() / (majority ? 10 : 4);
+      first.writeLine(writes + " " + effort.rounds() + " " + (majority ? 0 : 40 * writes));
       first.awaitResult(MapProcess.DONE, WORK_TIMEOUT);
       for (Metric metric : row.metrics()) {
         double result = Numbers.median(first.results(metric.resultName()));

@@ -62,6 +62,9 @@ record Commands(Path benchmarks, Path java) {
       if (certificates != null) {
         command.add("-Dstarling.certificates=" + certificates);
       }
+      if (row == Row.PING_PONG_POLLING) {
+        command.add("-Dstarling.polling=true");
+      }
       command.addAll(List.of("-cp", classPath(contender)));
       boolean comms = row.isCritical() && contender == Contender.STARLING;
       command.add(contender.className(comms ? "Comms" : "Messenger"));

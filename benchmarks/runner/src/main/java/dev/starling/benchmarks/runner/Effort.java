@@ -86,7 +86,7 @@ record Effort(
         100_000,
         Duration.ofSeconds(3),
         Duration.ofSeconds(5),
-        Duration.ofSeconds(10),
+        Duration.ofSeconds(30),
         Duration.ofSeconds(5),
         Duration.ofSeconds(10),
         Duration.ofMinutes(10),
@@ -129,13 +129,8 @@ record Effort(
   /**
    * Returns the number of samples. Measurements that take minutes get one sample. Starling's
    * replication and its swarm of 100 nodes are exceptions, because their results vary too much.
-   * With more than one pair, {@linkplain Row#isCloseComparison close comparisons} get three times
-   * as many samples.
    */
   int pairs(Row row, Contender contender) {
-    if (pairs > 1 && row.isCloseComparison(contender)) {
-      return 3 * pairs;
-    }
     return switch (row.kind()) {
       case REPLICATION, LARGE ->
           contender == Contender.STARLING && (row == Row.REPLICATION || row == Row.SWARM_OF_100)

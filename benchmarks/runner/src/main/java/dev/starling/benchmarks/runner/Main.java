@@ -28,13 +28,29 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "benchmarks/run",
     usageHelpAutoWidth = true,
-    description = {
-      "Runs Starling and its peers side by side on the loopback interface, and prints a table.",
-      "A complete run also writes it into docs/reference/performance.md, and appends its"
-          + " figures to benchmarks/history.tsv."
-    })
+    description =
+        "Runs Starling and its peers side by side on the loopback interface, and prints a table.")
 final class Main implements Callable<Integer> {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
+
+  private static final Set<Row> SHORT_ROWS =
+      EnumSet.of(
+          Row.TUPLE_ENCODE,
+          Row.TUPLE_DECODE,
+          Row.LIST_ENCODE,
+          Row.LIST_DECODE,
+          Row.ONE_WAY,
+          Row.ONE_WAY_CRITICAL,
+          Row.PING_PONG_CRITICAL,
+          Row.PING_PONG_POLLING,
+          Row.MAP_MERGE,
+          Row.MAP_ACCESS,
+          Row.MAJORITY_WRITE,
+          Row.LISTING,
+          Row.RESTORE,
+          Row.RESTART_AND_JOIN,
+          Row.CLUSTER,
+          Row.SWARM_OF_100);
 
   @Option(
       names = "--rows",
@@ -54,9 +70,7 @@ final class Main implements Callable<Integer> {
       names = "--pairs",
       defaultValue = "5",
       paramLabel = "N",
-      description =
-          "Processes, or pairs of them, for each figure (default: ${DEFAULT-VALUE})."
-              + " If N is above 1, rows that are sensitive to noise get 3N samples.")
+      description = "Processes, or pairs of them, for each figure (default: ${DEFAULT-VALUE}).")
   private int pairs;
 
   @Option(
@@ -71,16 +85,23 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--short",
       description =
-          "For daily use: one pair with less work, in under 15 minutes; no table written. Unless"
-              + " you name them, omits cluster-of-9, swarm-of-300, simulation, map-access, writes,"
-              + " majority-write, restart-and-join,"
-              + " starling-c1, starling-warm, pekko-map, and pekko in the rows on messages and clusters.")
+          "For daily use: the main rows, with one pair and less work, in under 15 minutes. Unless"
+              + " you name them, omits starling-c1, starling-warm, pekko-map, scalecube, bare,"
+              + " and pekko in the rows on messages and clusters.")
   private boolean brief;
 
   @Option(
       names = "--quick",
-      description = "Only check that everything runs: one pair, small numbers, no table written.")
+      description = "Only check that everything runs: one pair, small numbers.")
   private boolean quick;
+
+  @Option(
+      names = "--write",
+      description =
+          "Replaces the measured lines of "
+              + Page.FILE
+              + ". Without --short, also appends all figures to benchmarks/history.tsv.")
+  private boolean write;
 
   @Option(
       names = "--java",
@@ -100,11 +121,8 @@ final class Main implements Callable<Integer> {
   private final List<String> skipped = new ArrayList<>();
   private final List<String> failed = new ArrayList<>();
 
-  /**
-   * The highest steal time of the disturbed results in the report, in percent, by row and
-   * contender.
-   */
-  private final Map<String, Long> disturbed = new LinkedHashMap<>();
+  /** The highest steal time of the disturbed results in the report, in percent. */
+  private final Map<Row, Long> disturbed = new LinkedHashMap<>();
 
   /** The total CPU time of the reported attempts. Excludes discarded attempts. */
   private CpuTimes keptTimes = CpuTimes.NONE;
@@ -125,6 +143,7 @@ final class Main implements Callable<Integer> {
     String loadBefore = Machine.load();
     // Read now, because this run changes the documentation.
     String commit = Machine.commit(root);
+    String setup = setup(java, benchmarks);
     Commands commands = new Commands(benchmarks, java);
     Retries retries =
         new Retries(Duration.ofMinutes(quick || brief ? 0 : retryMinutes), System::nanoTime);
@@ -140,7 +159,7 @@ final class Main implements Callable<Integer> {
       }
     }
     Report report = new Report(measurements);
-    String head = head(java, benchmarks, effort, loadBefore) + disturbances();
+    String head = head(commit, setup, loadBefore) + disturbances();
     System.out.println("\n" + head + "\n" + report.full());
     skipped.forEach(System.out::println);
     failed.forEach(System.out::println);
@@ -151,19 +170,32 @@ final class Main implements Callable<Integer> {
       System.out.printf(
           "not reliable, and not written: the host took more than %d %% of the processor time%n",
           CpuTimes.MAX_PERCENT_STOLEN);
-    } else if (isComplete()) {
-      Page.write(
-          root.resolve("docs/reference/performance.md"),
-          head + unmeasured() + "\n" + report.full());
+    } else if (write && !skipped.isEmpty()) {
+      System.out.println("not written, because something was skipped");
+    } else if (write) {
+      publish(report, commit, setup);
+    }
+    return failed.isEmpty() ? 0 : 1;
+  }
+
+  private void publish(Report report, String commit, String setup) throws IOException {
+    List<String> lines =
+        selectedRows().stream()
+            .filter(row -> !disturbed.containsKey(row))
+            .flatMap(row -> row.metrics().stream())
+            .flatMap(metric -> report.pageLine(metric, commit, brief).stream())
+            .toList();
+    Path page = root.resolve(Page.FILE);
+    Files.writeString(page, Page.update(Files.readString(page), lines, commit, setup));
+    System.out.println("written, except for disturbed rows: " + Page.FILE);
+    if (!brief) {
       History.append(
-          benchmarks.resolve("history.tsv"),
+          root.resolve("benchmarks/history.tsv"),
           LocalDate.now(ZoneOffset.UTC).toString(),
           commit,
           Machine.processor(),
           measurements);
-      System.out.println("written: docs/reference/performance.md and benchmarks/history.tsv");
     }
-    return failed.isEmpty() ? 0 : 1;
   }
 
   private void printRegressions(History history) {
@@ -182,21 +214,14 @@ final class Main implements Callable<Integer> {
     if (Stream.of("--pairs", "--short", "--quick").filter(this::isGiven).count() > 1) {
       throw usage("use only one of --pairs, --short and --quick");
     }
+    if (quick && write) {
+      throw usage("the figures of --quick mean nothing, so --write does not take them");
+    }
     return quick ? Effort.quick() : brief ? Effort.brief() : Effort.full(pairs);
   }
 
   Set<Row> selectedRows() {
-    return brief && !isGiven("--rows")
-        ? EnumSet.complementOf(
-            EnumSet.of(
-                Row.CLUSTER_OF_9,
-                Row.SWARM_OF_300,
-                Row.SIMULATION,
-                Row.MAP_ACCESS,
-                Row.MAJORITY_WRITE,
-                Row.RESTART_AND_JOIN,
-                Row.WRITES))
-        : rows;
+    return brief && !isGiven("--rows") ? SHORT_ROWS : rows;
   }
 
   Set<Contender> selectedContenders(Row row) {
@@ -204,7 +229,12 @@ final class Main implements Callable<Integer> {
       return contenders;
     }
     EnumSet<Contender> omitted =
-        EnumSet.of(Contender.STARLING_C1, Contender.STARLING_WARM, Contender.PEKKO_MAP);
+        EnumSet.of(
+            Contender.STARLING_C1,
+            Contender.STARLING_WARM,
+            Contender.PEKKO_MAP,
+            Contender.SCALECUBE,
+            Contender.BARE);
     if (row.kind() == Kind.CLUSTER || row.kind() == Kind.MESSAGES) {
       omitted.add(Contender.PEKKO); // Its starts, failovers and warm-ups take three minutes.
     }
@@ -238,8 +268,7 @@ final class Main implements Callable<Integer> {
         }
         try {
           String number = pair + "/" + repetitions;
-          retries.measure(
-              () -> attempt(bench, row, contender, number), best -> keep(row, contender, best));
+          retries.measure(() -> attempt(bench, row, contender, number), best -> keep(row, best));
         } catch (MeasurementException | IOException e) {
           failed.add("failed: " + row + ", " + contender.title() + ": " + e.getMessage());
         }
@@ -247,11 +276,11 @@ final class Main implements Callable<Integer> {
     }
   }
 
-  private void keep(Row row, Contender contender, Retries.Attempt attempt) {
+  private void keep(Row row, Retries.Attempt attempt) {
     measurements.addAll(attempt.figures());
     keptTimes = keptTimes.plus(attempt.times());
     if (attempt.times().isDisturbed()) {
-      disturbed.merge(row + " of " + contender.title(), attempt.times().percentStolen(), Math::max);
+      disturbed.merge(row, attempt.times().percentStolen(), Math::max);
     }
   }
 
@@ -278,19 +307,6 @@ final class Main implements Callable<Integer> {
     return attempt;
   }
 
-  /**
-   * Returns whether every row was measured for Starling. The table shows a dash where another
-   * library has failed. A machine may be too small for large swarms.
-   */
-  private boolean isComplete() {
-    return !quick
-        && !brief
-        && skipped.isEmpty()
-        && rows.stream().allMatch(row -> row.kind() == Kind.LARGE || isMeasured(row))
-        && rows.size() == Row.values().length
-        && contenders.size() == Contender.values().length;
-  }
-
   private String disturbances() {
     String rowsWithSteal =
         disturbed.entrySet().stream()
@@ -301,32 +317,19 @@ final class Main implements Callable<Integer> {
         : "\n**Disturbed** by the host, with the highest steal time: " + rowsWithSteal + ".\n";
   }
 
-  private String unmeasured() {
-    return selectedRows().stream()
-        .filter(row -> !isMeasured(row))
-        .map(row -> "\n**Failed** on this machine: " + row.metrics().get(0).title() + ".\n")
-        .collect(Collectors.joining());
-  }
-
-  private boolean isMeasured(Row row) {
-    return !measurements.all(row.metrics().get(0), Contender.STARLING).isEmpty();
-  }
-
-  private String head(Path java, Path benchmarks, Effort effort, String loadBefore)
-      throws IOException, InterruptedException {
+  private String head(String commit, String setup, String loadBefore) {
     return """
-    %s, %s. %s; %s.
+    Commit %s. %s
     Load average before: %s; after: %s. Processor time taken by the host: %d %%.
-    %s; OTP %s; %s.
     """
+        .formatted(commit, setup, loadBefore, Machine.load(), keptTimes.percentStolen());
+  }
+
+  private static String setup(Path java, Path benchmarks) throws IOException, InterruptedException {
+    return "%s; %s; %s; OTP %s; %s."
         .formatted(
-            LocalDate.now(ZoneOffset.UTC),
-            effort.pairs() == 1 ? "1 pair" : effort.pairs() + " pairs",
             Machine.processor(),
             Machine.system(),
-            loadBefore,
-            Machine.load(),
-            keptTimes.percentStolen(),
             Machine.jdk(java),
             Machine.otp(),
             String.join(", ", Machine.peers(benchmarks)));

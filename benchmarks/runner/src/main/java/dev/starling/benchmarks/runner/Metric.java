@@ -1,6 +1,5 @@
 package dev.starling.benchmarks.runner;
 
-
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +18,7 @@ enum Metric {
   PING_PONG_TLS_P99("ping-pong over TLS, p99", "µs", "p99_us", 1, false),
   ONE_WAY_CRITICAL("critical messages of 100 B, one way", "k/s", "per_second", 1e3, true),
   PING_PONG_CRITICAL("critical ping-pong, p50", "µs", "p50_us", 1, false),
+  PING_PONG_POLLING("critical ping-pong with `busyPolling`, p50", "µs", "p50_us", 1, false),
   SET_MERGE_1K("OR-set of 1k, merge, 1 % differ", "µs", 1_000),
   SET_MERGE_10K("OR-set of 10k, merge, 1 % differ", "µs", 10_000),
   SET_MERGE_100K("OR-set of 100k, merge, 1 % differ", "µs", 100_000),

@@ -1,32 +1,37 @@
 package dev.starling.benchmarks.runner;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Replaces the generated part of a documentation page, which lies between two markers. */
+/** Updates the published table. The page decides which metrics it shows, and in which order. */
 final class Page {
-  private static final String BEGIN = "<!-- written by benchmarks/run: begin -->";
-  private static final String END = "<!-- written by benchmarks/run: end -->";
+  static final String FILE = "docs/reference/performance.md";
+
+  /** An item of the list that says where each commit of the table was measured. */
+  private static final Pattern SETUP = Pattern.compile("(?m)^- Commit (\\S+): .*\n");
 
   private Page() {}
 
   /**
-   * Writes the generated part.
-   *
-   * @throws IllegalArgumentException if the page has no markers
+   * Replaces each line that has the same first cell as one of {@code lines}. Adds the setup to the
+   * list, and removes those to which no line refers.
    */
-  static void write(Path page, String content) throws IOException {
-    Files.writeString(page, replace(Files.readString(page), content));
-  }
-
-  static String replace(String page, String content) {
-    int begin = page.indexOf(BEGIN);
-    int end = page.indexOf(END);
-    if (begin < 0 || end < begin) {
-      throw new IllegalArgumentException(
-          "the page does not contain " + BEGIN + " followed by " + END);
+  static String update(String page, List<String> lines, String commit, String setup) {
+    String item = "- Commit " + commit + ": " + setup + "\n";
+    String text =
+        page.contains(item)
+            ? page
+            : SETUP.matcher(page).replaceFirst(Matcher.quoteReplacement(item) + "$0");
+    for (String line : lines) {
+      String firstCell = line.substring(0, line.indexOf('|', 1) + 1);
+      text =
+          text.replaceAll(
+              "(?m)^" + Pattern.quote(firstCell) + ".*", Matcher.quoteReplacement(line));
     }
-    return page.substring(0, begin + BEGIN.length()) + "\n" + content + page.substring(end);
+    String updated = text;
+    return SETUP
+        .matcher(updated)
+        .replaceAll(old -> updated.contains("| " + old.group(1) + ", ") ? "$0" : "");
   }
 }

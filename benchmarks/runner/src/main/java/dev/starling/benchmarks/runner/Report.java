@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Creates the table in Markdown. */
 final class Report {
@@ -28,13 +29,39 @@ final class Report {
     table.append(" times the best peer |\n| --- |");
     table.append(" --- |".repeat(columns.size() + 1)).append('\n');
     for (Metric metric : metrics()) {
-      table.append("| ").append(metric.title()).append(", ").append(metric.unit()).append(" |");
+      table.append(firstCell(metric));
       for (Contender contender : columns) {
         table.append(' ').append(cell(metric, contender)).append(" |");
       }
       table.append(' ').append(timesBestPeer(metric)).append(" |\n");
     }
     return table.toString();
+  }
+
+  /**
+   * Returns the line of a metric for the {@link Page}; empty if Starling was not measured.
+   *
+   * @param commit what was measured
+   * @param brief whether the samples are those of {@code --short}
+   */
+  Optional<String> pageLine(Metric metric, String commit, boolean brief) {
+    int samples = measurements.all(metric, Contender.STARLING).size();
+    if (samples == 0) {
+      return Optional.empty();
+    }
+    String peers =
+        measurements.medians(metric).entrySet().stream()
+            .filter(each -> each.getKey().isPeer())
+            .map(each -> each.getKey().title() + " " + Numbers.format(each.getValue()))
+            .collect(Collectors.joining("; "));
+    String origin = commit + ", " + samples + (brief ? " short" : "");
+    return Optional.of(
+        "%s %s | %s | %s |"
+            .formatted(firstCell(metric), cell(metric, Contender.STARLING), peers, origin));
+  }
+
+  static String firstCell(Metric metric) {
+    return "| " + metric.title() + ", " + metric.unit() + " |";
   }
 
   private Set<Contender> measured() {

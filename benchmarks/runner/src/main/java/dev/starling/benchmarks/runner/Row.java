@@ -17,6 +17,7 @@ enum Row {
   PING_PONG_TLS(Kind.MESSAGES),
   ONE_WAY_CRITICAL(Kind.MESSAGES),
   PING_PONG_CRITICAL(Kind.MESSAGES),
+  PING_PONG_POLLING(Kind.MESSAGES),
   SET_MERGE(Kind.STATE),
   SET_EQUAL(Kind.STATE),
   SET_DELTA(Kind.STATE),
@@ -61,6 +62,7 @@ enum Row {
       case PING_PONG_TLS -> List.of(Metric.PING_PONG_TLS_P50, Metric.PING_PONG_TLS_P99);
       case ONE_WAY_CRITICAL -> List.of(Metric.ONE_WAY_CRITICAL);
       case PING_PONG_CRITICAL -> List.of(Metric.PING_PONG_CRITICAL);
+      case PING_PONG_POLLING -> List.of(Metric.PING_PONG_POLLING);
       case SET_MERGE -> List.of(Metric.SET_MERGE_1K, Metric.SET_MERGE_10K, Metric.SET_MERGE_100K);
       case SET_EQUAL -> List.of(Metric.SET_EQUAL);
       case SET_DELTA -> List.of(Metric.SET_DELTA_1K, Metric.SET_DELTA_10K, Metric.SET_DELTA_100K);
@@ -114,7 +116,7 @@ enum Row {
   @Nullable Work messages() {
     return switch (this) {
       case ONE_WAY, ONE_WAY_TLS, ONE_WAY_CRITICAL -> Work.ONE_WAY;
-      case PING_PONG, PING_PONG_TLS, PING_PONG_CRITICAL -> Work.PING_PONG;
+      case PING_PONG, PING_PONG_TLS, PING_PONG_CRITICAL, PING_PONG_POLLING -> Work.PING_PONG;
       default -> null;
     };
   }
@@ -142,20 +144,7 @@ enum Row {
 
   /** Returns whether messages have to be sent again until they are acknowledged. */
   boolean isCritical() {
-    return this == ONE_WAY_CRITICAL || this == PING_PONG_CRITICAL;
-  }
-
-  /**
-   * Returns true for Starling and its baseline in rows where measurement noise can decide whether
-   * Starling reaches the goal.
-   */
-  boolean isCloseComparison(Contender contender) {
-    boolean ours = contender == Contender.STARLING;
-    return switch (this) {
-      case TUPLE_ENCODE, TUPLE_DECODE -> ours || contender == Contender.JINTERFACE;
-      case ONE_WAY, PING_PONG -> ours || contender == Contender.BARE;
-      default -> false;
-    };
+    return this == ONE_WAY_CRITICAL || this == PING_PONG_CRITICAL || this == PING_PONG_POLLING;
   }
 
   boolean suits(Contender contender) {
@@ -169,7 +158,7 @@ enum Row {
     boolean ours = contender == Contender.STARLING;
     return kind.suits(contender)
         && switch (this) {
-          case REPLICATION_MANY -> ours;
+          case REPLICATION_MANY, PING_PONG_POLLING -> ours;
           case ONE_WAY_TLS, PING_PONG_TLS -> ours || contender == Contender.BEAM;
           // JGroups acknowledges all messages.
           case ONE_WAY_CRITICAL, PING_PONG_CRITICAL -> ours || contender == Contender.JGROUPS;

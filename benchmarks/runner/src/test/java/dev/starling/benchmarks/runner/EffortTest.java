@@ -14,15 +14,6 @@ class EffortTest {
   }
 
   @Test
-  void bothSidesOfACloseComparisonGetMoreSamples() {
-    assertEquals(9, effort.pairs(Row.TUPLE_DECODE, Contender.STARLING));
-    assertEquals(9, effort.pairs(Row.TUPLE_DECODE, Contender.JINTERFACE));
-    assertEquals(9, effort.pairs(Row.PING_PONG, Contender.STARLING));
-    assertEquals(9, effort.pairs(Row.PING_PONG, Contender.BARE));
-    assertEquals(3, effort.pairs(Row.PING_PONG, Contender.JINTERFACE));
-  }
-
-  @Test
   void theShortRunRepeatsNothing() {
     assertEquals(1, Effort.brief().pairs(Row.PING_PONG, Contender.STARLING));
   }

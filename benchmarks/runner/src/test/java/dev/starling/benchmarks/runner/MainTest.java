@@ -42,6 +42,11 @@ class MainTest {
     }
   }
 
+  @Test
+  void aQuickRunIsNeverWritten() {
+    assertThrows(ParameterException.class, parse("--quick --write")::effort);
+  }
+
   private static Main parse(String options) {
     return CommandLine.populateCommand(new Main(), ("--root . " + options).split(" ", -1));
   }

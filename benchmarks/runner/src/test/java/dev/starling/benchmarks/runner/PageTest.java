@@ -1,36 +1,62 @@
 package dev.starling.benchmarks.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PageTest {
-  private static final String BEGIN = "<!-- written by benchmarks/run: begin -->";
-  private static final String END = "<!-- written by benchmarks/run: end -->";
+  private static final String PAGE =
+      """
+      | a (1) | 1 | old, 2 |
+      | a (1) b | 1 | older, 2 |
+
+      - Commit old: one machine
+      - Commit older: another
+      """;
 
   @Test
-  void replacesOnlyTheTextBetweenTheMarkers() {
-    String page = "before\n" + BEGIN + "\nold\n" + END + "\nafter\n";
-    assertEquals("before\n" + BEGIN + "\nnew\n" + END + "\nafter\n", Page.replace(page, "new\n"));
+  void replacesOnlyTheMeasuredLinesAndTheirSetup() {
+    List<String> lines = List.of("| a (1) | $2 | new, 1 |", "| unpublished | 3 | new, 1 |");
+    String updated = Page.update(PAGE, lines, "new", "$1");
+
+    assertEquals(
+        """
+        | a (1) | $2 | new, 1 |
+        | a (1) b | 1 | older, 2 |
+
+        - Commit new: $1
+        - Commit older: another
+        """,
+        updated);
+    assertEquals(updated, Page.update(updated, lines, "new", "$1"));
   }
 
   @Test
-  void refusesPagesWithoutMarkers() {
-    assertThrows(IllegalArgumentException.class, () -> Page.replace(END + BEGIN, "new"));
-    assertThrows(IllegalArgumentException.class, () -> Page.replace(BEGIN, "new"));
+  void aRunWithoutPublishedLinesChangesNothing() {
+    assertEquals(PAGE, Page.update(PAGE, List.of("| unpublished | 3 | new, 1 |"), "new", "here"));
   }
 
   @Test
-  void theGeneratedPageHasMarkers() throws IOException {
-    String page = Files.readString(Path.of("..", "..", "docs", "reference", "performance.md"));
-    assertEquals(page, Page.replace(Page.replace(page, "other\n"), between(page)));
-  }
+  void eachPublishedLineBelongsToAMetric() throws IOException {
+    List<String> lines =
+        Files.readAllLines(Path.of("..", "..", Page.FILE)).stream()
+            .dropWhile(line -> !line.startsWith("| ---"))
+            .skip(1)
+            .takeWhile(line -> line.startsWith("|"))
+            .toList();
 
-  private static String between(String page) {
-    return page.substring(page.indexOf(BEGIN) + BEGIN.length() + 1, page.indexOf(END));
+    assertFalse(lines.isEmpty());
+    for (String line : lines) {
+      assertEquals(
+          1,
+          Arrays.stream(Metric.values()).map(Report::firstCell).filter(line::startsWith).count(),
+          line);
+    }
   }
 }

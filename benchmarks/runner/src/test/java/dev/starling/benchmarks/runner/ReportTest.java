@@ -46,6 +46,22 @@ class ReportTest {
   }
 
   @Test
+  void aPublishedLineNamesItsPeersCommitAndSamples() {
+    add(Metric.ONE_WAY, Contender.STARLING, 900, 1_200, 800);
+    add(Metric.ONE_WAY, Contender.JGROUPS, 300);
+    add(Metric.ONE_WAY, Contender.PEKKO, 200);
+    add(Metric.ONE_WAY, Contender.BARE, 1_000);
+    add(Metric.FAILOVER, Contender.HAZELCAST, 500);
+    Report report = new Report(measurements);
+
+    assertEquals(
+        "| messages of 100 B, one way, k/s | 900 (800–1,200) | Pekko 200; JGroups 300 |"
+            + " abc, 3 short |",
+        report.pageLine(Metric.ONE_WAY, "abc", true).orElseThrow());
+    assertTrue(report.pageLine(Metric.FAILOVER, "abc", false).isEmpty());
+  }
+
+  @Test
   void showsMissingMeasurements() {
     add(Metric.LIST_DECODE, Contender.STARLING, 1);
     add(Metric.PING_PONG_P50, Contender.BEAM, 1);

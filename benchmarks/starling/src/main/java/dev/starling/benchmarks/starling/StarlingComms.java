@@ -44,6 +44,7 @@ public final class StarlingComms implements Messenger {
             .name(receiver ? RECEIVER : SENDER)
             .cookie("benchmark")
             .epmdPort(settings.epmdPort())
+            .busyPolling(Boolean.getBoolean("starling.polling"))
             .start();
     started.comms().onMessage(message -> inbox.accept(message.body().as(byte[].class)));
     swarm = started;
