@@ -48,6 +48,8 @@ public final class TlsOptions {
   }
 
   /**
+   * Gives the builder the files.
+   *
    * @throws IllegalArgumentException if only some of the files are given
    */
   public void applyTo(SwarmBuilder builder) {
