@@ -1,7 +1,9 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Token;
+import dev.starling.swarm.internal.leader.VirtualSleep;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A time during which this node commands without interruption. It ends when another node takes
@@ -28,6 +30,21 @@ public interface CommanderTerm {
    * operation that must not continue after the term.
    */
   Duration remaining();
+
+  /**
+   * Pauses the calling thread as {@link Thread#sleep} does. In the test kit the pause takes virtual
+   * time, so that a task with a loop can be tested.
+   *
+   * @throws InterruptedException if the thread is interrupted, as that of the task is when the term
+   *     ends
+   */
+  default void sleep(Duration duration) throws InterruptedException {
+    if (Thread.currentThread() instanceof VirtualSleep virtual) {
+      virtual.sleepFor(duration);
+    } else {
+      TimeUnit.NANOSECONDS.sleep(TimeUnit.NANOSECONDS.convert(duration));
+    }
+  }
 
   /**
    * Closes a resource when the term ends, on a thread of its own. Resources are closed in reverse

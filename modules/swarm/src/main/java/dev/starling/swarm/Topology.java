@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * swarm.topology().whileCommander(term -> {
  *   while (term.isCurrent()) {
  *     System.out.println("only the commander prints this, token " + term.token());
- *     Thread.sleep(1_000);
+ *     term.sleep(Duration.ofSeconds(1));
  *   }
  * });
  * }</pre>

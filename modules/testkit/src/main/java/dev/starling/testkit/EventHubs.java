@@ -12,10 +12,12 @@ import dev.starling.testkit.world.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /** The listeners of each simulated process. */
@@ -36,6 +38,7 @@ final class EventHubs {
     final PendingCalls writes;
     final SplittableRandom ids;
     final CommanderTasks tasks;
+    private final Set<TaskThread> taskThreads = new LinkedHashSet<>();
     private final SimulatedProcess process;
     private final Runnable forget;
 
@@ -48,8 +51,12 @@ final class EventHubs {
       this.tasks =
           new CommanderTasks(
               () -> process.core().topology().snapshot(process.now()),
-              () -> process.now().nanos(),
-              Runnable::run,
+              () -> {
+                TaskThread.countClockReading();
+                return process.now().nanos();
+              },
+              // Not at once, because the caller holds a lock that the task may need.
+              task -> due.add(() -> TaskThread.begin(task, process, taskThreads)),
               Runnable::run,
               this::updateTasks);
       this.forget = forget;
@@ -89,6 +96,7 @@ final class EventHubs {
     @Override
     public void died() {
       forget.run();
+      List.copyOf(taskThreads).forEach(TaskThread::end);
       calls.end();
       writes.end();
       shared.close();

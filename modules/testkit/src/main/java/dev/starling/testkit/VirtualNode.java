@@ -144,7 +144,9 @@ public final class VirtualNode implements Swarm {
 
   /**
    * Returns the commander and the roles. A change is complete when the call returns. Tasks of
-   * {@link Topology#whileCommander} run synchronously, within {@code advance}, and must return.
+   * {@link Topology#whileCommander} run within {@code advance}, which waits until they return or
+   * call {@link dev.starling.swarm.CommanderTerm#sleep}. It throws an {@link AssertionError} if a
+   * task waits in real time instead, or loops without a pause.
    */
   @Override
   public Topology topology() {
