@@ -8,6 +8,8 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.erldist.internal.NettyVersion;
+import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.SwarmNode;
 import dev.starling.swarm.internal.SwarmSettings;
@@ -15,6 +17,8 @@ import dev.starling.swarm.internal.SwarmSettings.NamedStrategy;
 import dev.starling.swarm.internal.security.RightsInFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +92,9 @@ public final class SwarmBuilder {
   private long bufferMemory;
   private long storeMemory = Runtime.getRuntime().maxMemory() / 4;
 
-  SwarmBuilder() {}
+  SwarmBuilder() {
+    NettyVersion.require();
+  }
 
   /**
    * The node name, {@code name@host}. Other nodes must be able to reach the host part. Without
@@ -161,7 +168,23 @@ public final class SwarmBuilder {
 
   /** Same as {@link #tls(Path, Path, Path)}, with the mode {@link TlsMode#REQUIRE} or another. */
   public SwarmBuilder tls(Path certificate, Path key, Path authorities, TlsMode mode) {
-    this.tls = new SwarmSettings.Tls(certificate, key, authorities, mode);
+    this.tls =
+        new SwarmSettings.Tls(self -> new TlsFiles(self, certificate, key, authorities), mode);
+    return this;
+  }
+
+  /**
+   * Same as {@link #tls(Path, Path, Path, TlsMode)}, with the contents of key stores. The suppliers
+   * are called at the start and then every few seconds, on a thread that may block.
+   *
+   * @param own the key of this node and its chain of certificates
+   * @param authorities the certificate authorities that issue certificates to nodes
+   */
+  public SwarmBuilder tls(
+      Supplier<KeyStore.PrivateKeyEntry> own,
+      Supplier<List<X509Certificate>> authorities,
+      TlsMode mode) {
+    this.tls = new SwarmSettings.Tls(self -> new TlsFiles(self, own, authorities), mode);
     return this;
   }
 

@@ -27,6 +27,9 @@ public final class Logging {
    */
   private static final Logger NETTY = Logger.getLogger("io.netty");
 
+  /** Silent unless debugging, because {@link SwarmLog} writes the same problems as events. */
+  private static final Logger REACHING = Logger.getLogger("dev.starling.problems.reaching");
+
   private Logging() {}
 
   static void configure(Level level, Formatter formatter) {
@@ -35,7 +38,9 @@ public final class Logging {
     Logger root = Logger.getLogger("");
     root.addHandler(handler);
     root.setLevel(level);
-    NETTY.setLevel(level.intValue() < Level.INFO.intValue() ? null : Level.WARNING);
+    boolean debugging = level.intValue() < Level.INFO.intValue();
+    NETTY.setLevel(debugging ? null : Level.WARNING);
+    REACHING.setLevel(debugging ? null : Level.OFF);
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, error) ->
             LOG.log(

@@ -6,6 +6,7 @@ import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.internal.NettyVersion;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Reference;
@@ -70,6 +71,7 @@ public final class ErlNode implements AutoCloseable {
    *     {@code erl -sname}
    */
   public static ErlNodeBuilder builder(String name, Cookie cookie) {
+    NettyVersion.require();
     return new ErlNodeBuilder(name, cookie);
   }
 

@@ -1,22 +1,19 @@
 package dev.starling.erldist.tls;
 
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -25,17 +22,15 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 
 /**
- * The identity of a node in PEM files. Changed files are used for new connections; existing
- * connections continue. If the new files are not usable, the previous ones stay in use.
+ * The identity of a node in PEM files or key stores. Changed files are used for new connections;
+ * existing connections continue. If the new files are not usable, the previous ones stay in use.
  */
 public final class TlsFiles implements TlsIdentity {
   private static final System.Logger LOGGER = BackgroundLogger.of(TlsFiles.class.getName());
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
   private final NodeName self;
-  private final Path certificate;
-  private final Path key;
-  private final Path authorities;
+  private final KeySource source;
 
   private volatile Loaded loaded;
 
@@ -43,7 +38,7 @@ public final class TlsFiles implements TlsIdentity {
   private final RetryLog problems =
       new RetryLog(LOGGER, "the changed certificates are not used, the previous ones are");
 
-  private record Loaded(List<Object> versions, NodeKeyManager own, NodeTrustManager trusted) {}
+  private record Loaded(Object version, NodeKeyManager own, NodeTrustManager trusted) {}
 
   /**
    * Loads the files of the node {@code self}. Blocks.
@@ -56,27 +51,42 @@ public final class TlsFiles implements TlsIdentity {
    *     it expired, was issued by another authority, or is valid for other nodes
    */
   public TlsFiles(NodeName self, Path certificate, Path key, Path authorities) throws IOException {
+    this(self, new KeySource.InFiles(certificate, key, authorities));
+  }
+
+  /**
+   * Takes the identity of the node {@code self} from key stores. Each {@link #refresh} calls the
+   * suppliers again.
+   *
+   * @throws IOException if a supplier throws, or if other nodes would refuse the certificate
+   */
+  public TlsFiles(
+      NodeName self,
+      Supplier<KeyStore.PrivateKeyEntry> own,
+      Supplier<List<X509Certificate>> authorities)
+      throws IOException {
+    this(self, new KeySource.InStores(own, authorities));
+  }
+
+  private TlsFiles(NodeName self, KeySource source) throws IOException {
     this.self = self;
-    this.certificate = certificate;
-    this.key = key;
-    this.authorities = authorities;
+    this.source = source;
     this.loaded = load();
   }
 
   private Loaded load() throws IOException {
-    // Versions first: a file that changes while it is read is then read again.
-    List<Object> versions = versions();
-    PemFiles.KeyPairWithChain own = PemFiles.keyPair(certificate, key);
+    // The version first: a file that changes while it is read is then read again.
+    Object version = source.version();
+    KeySource.Keys keys = source.read();
+    PemFiles.KeyPairWithChain own = keys.own();
     try {
-      NodeTrustManager trusted =
-          NodeTrustManager.of(
-              PemFiles.certificates(authorities), PemFiles.revocationLists(authorities));
+      NodeTrustManager trusted = NodeTrustManager.of(keys.authorities(), keys.revoked());
       X509Certificate[] chain = own.chain().toArray(X509Certificate[]::new);
       trusted.checkClientTrusted(chain, own.key().getAlgorithm());
       NodeTrustManager.requireName(chain[0], self);
-      return new Loaded(versions, new NodeKeyManager(own), trusted);
+      return new Loaded(version, new NodeKeyManager(own), trusted);
     } catch (GeneralSecurityException e) {
-      throw new IOException(certificate + ": " + Causes.describe(e), e);
+      throw new IOException(source.name() + ": " + Causes.describe(e), e);
     }
   }
 
@@ -85,27 +95,16 @@ public final class TlsFiles implements TlsIdentity {
     return loaded.own().certificate();
   }
 
-  private List<Object> versions() throws IOException {
-    List<Object> versions = new ArrayList<>();
-    for (Path file : List.of(certificate, key, authorities)) {
-      if (Files.exists(file)) {
-        BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-        versions.add(List.of(now.lastModifiedTime(), now.size(), String.valueOf(now.fileKey())));
-      }
-    }
-    return versions;
-  }
-
   @Override
   public synchronized void refresh() {
-    if (Stream.of(certificate, key, authorities).anyMatch(InputFiles::isPipe)) {
+    if (!source.canBeReadAgain()) {
       return;
     }
     try {
-      if (!versions().equals(loaded.versions())) {
+      if (!source.version().equals(loaded.version())) {
         loaded = load();
         problems.succeeded();
-        LOGGER.log(Level.INFO, "new certificates from " + certificate + " are in use");
+        LOGGER.log(Level.INFO, "new certificates from " + source.name() + " are in use");
       }
     } catch (IOException e) {
       problems.failed(Causes.describe(e));

@@ -77,7 +77,7 @@ final class ErlNodeFactory {
 
   private static TlsFiles tlsFiles(NodeName name, SwarmSettings.Tls tls) {
     try {
-      return new TlsFiles(name, tls.certificate(), tls.key(), tls.authorities());
+      return tls.certificates().load(name);
     } catch (IOException e) {
       throw new SwarmException("tls: " + Causes.describe(e), e);
     }

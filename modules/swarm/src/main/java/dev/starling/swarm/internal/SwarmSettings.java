@@ -5,6 +5,8 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Fsync;
 import dev.starling.swarm.LeaseStore;
@@ -12,6 +14,7 @@ import dev.starling.swarm.Mesh;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.security.RightsInFile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,8 +56,14 @@ public record SwarmSettings(
     return "SwarmSettings";
   }
 
-  /** The files that {@code SwarmBuilder.tls} describes. */
-  public record Tls(Path certificate, Path key, Path authorities, TlsMode mode) {}
+  /** What {@code SwarmBuilder.tls} describes. */
+  public record Tls(Certificates certificates, TlsMode mode) {}
+
+  /** Loads the certificates of a node. */
+  @FunctionalInterface
+  public interface Certificates {
+    TlsFiles load(NodeName self) throws IOException;
+  }
 
   /** A discovery strategy, given by name. */
   public record NamedStrategy(String name, Map<String, String> options) {}

@@ -3,21 +3,32 @@ package dev.starling.swarm.internal.events;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Problem.Kind;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.internal.Throttle;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** Logs a problem once when it begins and once when it ends. */
 public final class ProblemLog {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.problems");
 
-  /** These are also reported as events. Logging them here would duplicate the event log. */
+  /** For problems that are also events, so that a program that logs events can silence it. */
+  private static final Logger REACHING = BackgroundLogger.of("dev.starling.problems.reaching");
+
   private static final Set<Kind> HAVE_EVENTS = Set.of(Kind.DISCOVERY, Kind.PEER, Kind.CANDIDATE);
 
-  private ProblemLog() {}
+  /** Anybody on the network can announce nodes that do not exist. */
+  private final Throttle candidates;
 
-  public static void log(List<Problem> before, List<Problem> now) {
+  public ProblemLog(LongSupplier nanoClock) {
+    candidates = new Throttle(50, Duration.ofSeconds(10), nanoClock);
+  }
+
+  /** Logs the difference between two lists of problems. */
+  public void log(List<Problem> before, List<Problem> now) {
     for (Problem problem : now) {
       if (!contains(before, problem)) {
         write(problem, Level.WARNING, "{0}: {1}", problem.subject(), problem.text());
@@ -37,7 +48,9 @@ public final class ProblemLog {
                 problem.kind() == wanted.kind() && problem.subject().equals(wanted.subject()));
   }
 
-  private static void write(Problem problem, Level level, String format, Object... arguments) {
-    LOG.log(HAVE_EVENTS.contains(problem.kind()) ? Level.DEBUG : level, format, arguments);
+  private void write(Problem problem, Level level, String format, Object... arguments) {
+    boolean isFlood = problem.kind() == Kind.CANDIDATE && !candidates.take();
+    Logger logger = HAVE_EVENTS.contains(problem.kind()) ? REACHING : LOG;
+    logger.log(isFlood ? Level.DEBUG : level, format, arguments);
   }
 }

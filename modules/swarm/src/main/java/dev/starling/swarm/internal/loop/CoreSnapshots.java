@@ -52,6 +52,7 @@ final class CoreSnapshots {
   volatile List<StrategyStatus> strategies = List.of();
 
   private final SwarmCore core;
+  private final ProblemLog problemLog = new ProblemLog(System::nanoTime);
   private @Nullable Commander commander;
   private long allowedNanos;
   private long updatedNanos;
@@ -108,7 +109,7 @@ final class CoreSnapshots {
     strategies = core.discovery().strategies();
     List<Problem> latest = core.problems().all();
     if (latest != problems) {
-      ProblemLog.log(problems, latest);
+      problemLog.log(problems, latest);
       problems = latest;
     }
   }

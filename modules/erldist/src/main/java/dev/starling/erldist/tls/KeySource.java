@@ -1,0 +1,100 @@
+package dev.starling.erldist.tls;
+
+import dev.starling.erldist.callback.InputFiles;
+import dev.starling.erldist.connection.Causes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.KeyStore;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Where the key and the certificates of a node come from. Methods may block. */
+sealed interface KeySource {
+  record Keys(
+      PemFiles.KeyPairWithChain own, List<X509Certificate> authorities, List<X509CRL> revoked) {}
+
+  /** Returns what messages call this source. */
+  String name();
+
+  Keys read() throws IOException;
+
+  boolean canBeReadAgain();
+
+  /** Returns a value that differs from earlier ones if the content has changed. */
+  Object version() throws IOException;
+
+  /** PEM files. */
+  record InFiles(Path certificate, Path key, Path authorities) implements KeySource {
+    @Override
+    public String name() {
+      return certificate.toString();
+    }
+
+    @Override
+    public Keys read() throws IOException {
+      return new Keys(
+          PemFiles.keyPair(certificate, key),
+          PemFiles.certificates(authorities),
+          PemFiles.revocationLists(authorities));
+    }
+
+    @Override
+    public boolean canBeReadAgain() {
+      return Stream.of(certificate, key, authorities).noneMatch(InputFiles::isPipe);
+    }
+
+    @Override
+    public Object version() throws IOException {
+      List<Object> versions = new ArrayList<>();
+      for (Path file : List.of(certificate, key, authorities)) {
+        if (Files.exists(file)) {
+          BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
+          versions.add(List.of(now.lastModifiedTime(), now.size(), String.valueOf(now.fileKey())));
+        }
+      }
+      return versions;
+    }
+  }
+
+  /** Key stores of the program. */
+  record InStores(
+      Supplier<KeyStore.PrivateKeyEntry> own, Supplier<List<X509Certificate>> authorities)
+      implements KeySource {
+    @Override
+    public String name() {
+      return "the key store";
+    }
+
+    @Override
+    public Keys read() throws IOException {
+      try {
+        KeyStore.PrivateKeyEntry entry = own.get();
+        List<X509Certificate> chain =
+            Stream.of(entry.getCertificateChain()).map(X509Certificate.class::cast).toList();
+        return new Keys(
+            new PemFiles.KeyPairWithChain(entry.getPrivateKey(), chain),
+            List.copyOf(authorities.get()),
+            List.of());
+      } catch (RuntimeException e) {
+        throw new IOException(Causes.describe(e), e);
+      }
+    }
+
+    @Override
+    public boolean canBeReadAgain() {
+      return true;
+    }
+
+    @Override
+    public Object version() throws IOException {
+      Keys keys = read();
+      return List.of(keys.own().chain(), keys.authorities());
+    }
+  }
+}
