@@ -1,8 +1,11 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.BeamAddress;
+import dev.starling.core.api.BeamPid;
 import dev.starling.core.api.Value;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -22,8 +25,10 @@ import java.util.function.Consumer;
  * them: do not build them from user input. An Elixir module has the prefix {@code Elixir.}.
  *
  * <p>Each handler receives its messages in order, one at a time, on {@link
- * SwarmBuilder#listenerExecutor}. If more than 10,000 wait for it, it loses messages. Messages that
- * contain a pid, a reference or a function cannot be converted, and are logged and dropped.
+ * SwarmBuilder#listenerExecutor}. If more than 10,000 wait for it, it loses messages.
+ *
+ * <p>Calls and messages can contain any term. Read a pid as a {@link BeamPid}. A reference, port or
+ * function is an opaque value, which can be compared and sent back.
  */
 public interface Beam {
   /**
@@ -73,4 +78,54 @@ public interface Beam {
    * Call this when the node starts: other nodes are known a moment after that.
    */
   PubSub pubSub(String name);
+
+  /**
+   * Calls a server by its pid, or by a {@code :global} or {@code :via} name. Requests and messages
+   * to one address keep their order. Also fails if no process has the name.
+   *
+   * @param timeout for the look-up of a name, and again for the answer
+   */
+  default CompletionStage<Value> call(BeamAddress server, Value request, Duration timeout) {
+    throw new UnsupportedOperationException("call");
+  }
+
+  /** Same as {@link #send(BeamAddress, Value)}, like {@code GenServer.cast}. */
+  default CompletionStage<Void> cast(BeamAddress server, Value request) {
+    throw new UnsupportedOperationException("cast");
+  }
+
+  /** Sends a message to a pid or a name. Fails if a look-up finds nothing in five seconds. */
+  default CompletionStage<Void> send(BeamAddress process, Value message) {
+    throw new UnsupportedOperationException("send");
+  }
+
+  /** Returns the pid that has a name, like {@code GenServer.whereis}. Waits up to five seconds. */
+  default CompletionStage<Optional<BeamPid>> whereis(BeamAddress process) {
+    throw new UnsupportedOperationException("whereis");
+  }
+
+  /** Same as {@link #monitor(String, String, Consumer)}, for a pid. */
+  default Subscription monitor(BeamPid process, Consumer<? super Value> ended) {
+    throw new UnsupportedOperationException("monitor");
+  }
+
+  /**
+   * Starts a server on this node. BEAM nodes call it with {@code GenServer.call({name, node},
+   * request)}.
+   *
+   * @throws IllegalArgumentException if the name is taken
+   */
+  default BeamServer.Running serve(String name, BeamServer server) {
+    throw new UnsupportedOperationException("serve");
+  }
+
+  /**
+   * Returns a {@code Phoenix.Presence} as an Elixir node sees it.
+   *
+   * @param module such as {@code ShopWeb.Presence}
+   * @param pubSub its option {@code pubsub_server}, such as {@code Shop.PubSub}
+   */
+  default Presence presence(String node, String module, String pubSub) {
+    throw new UnsupportedOperationException("presence");
+  }
 }

@@ -8,9 +8,6 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The constructor and the components of a record class. */
@@ -27,15 +24,27 @@ final class RecordType {
    * A component of the record.
    *
    * @param key its name as text
+   * @param snakeCase its name as Elixir spells it
    * @param type its type if the record is declared without type arguments
    * @param generic its declared type if the record has type parameters, otherwise null
    */
-  record Component(String name, Value key, JavaType type, @Nullable Type generic, Method accessor) {
+  record Component(
+      String name,
+      Value key,
+      String snakeCase,
+      JavaType type,
+      @Nullable Type generic,
+      Method accessor) {
     static Component of(RecordComponent declared) {
+      String snakeCase = ElixirForms.snakeCase(declared.getName());
+      boolean isTaken =
+          Arrays.stream(declared.getDeclaringRecord().getRecordComponents())
+              .anyMatch(other -> other.getName().equals(snakeCase));
       boolean isGeneric = declared.getDeclaringRecord().getTypeParameters().length > 0;
       return new Component(
           declared.getName(),
           Value.of(declared.getName()),
+          isTaken ? declared.getName() : snakeCase,
           JavaType.of(declared.getGenericType()),
           isGeneric ? declared.getGenericType() : null,
           declared.getAccessor());
@@ -49,22 +58,36 @@ final class RecordType {
       return type.kind == JavaType.Kind.OPTIONAL;
     }
 
-    /** Returns its key as {@code map} has it, text or an atom; text if it has neither. */
-    Value keyIn(Value.Dictionary map) {
-      return map.entries().containsKey(key) ? key : ValueMapper.keyIn(map, name);
+    /** Returns its key as {@code map} has it, text or an atom in either spelling; or null. */
+    @Nullable Value keyIn(Value.Dictionary map) {
+      if (map.entries().containsKey(key)) {
+        return key;
+      }
+      Value found = ValueMapper.keyIn(map, name);
+      if (!map.entries().containsKey(found)) {
+        found = ValueMapper.keyIn(map, snakeCase);
+      }
+      return map.entries().containsKey(found) ? found : null;
     }
 
     /** Returns its value in {@code map}; null if there is none. */
     @Nullable Value in(Value.Dictionary map) {
       Value found = map.entries().get(key);
-      return found != null ? found : map.entries().get(ValueMapper.keyIn(map, name));
+      return found != null ? found : map.entries().get(keyIn(map));
     }
   }
 
   private final Class<?> type;
   private final Constructor<?> constructor;
-  private final Map<String, Component> byName;
   private final List<Component> components;
+
+  /** The module that {@link ElixirStruct} names. */
+  final @Nullable Value struct;
+
+  /** The first element of the tuples that the record is read from. */
+  final Value tag;
+
+  final boolean isTuple;
 
   private RecordType(Class<?> type) {
     this.type = type;
@@ -79,7 +102,16 @@ final class RecordType {
     open(constructor);
     components = Arrays.stream(declared).map(Component::of).toList();
     components.forEach(component -> open(component.accessor()));
-    byName = components.stream().collect(Collectors.toMap(Component::name, Function.identity()));
+    ElixirStruct asStruct = type.getAnnotation(ElixirStruct.class);
+    ElixirTuple asTuple = type.getAnnotation(ElixirTuple.class);
+    if (asStruct != null && asTuple != null) {
+      throw new ValueException(
+          type.getName() + " has @ElixirStruct and @ElixirTuple; accepted: one of them");
+    }
+    struct = asStruct == null ? null : ElixirForms.module(asStruct.value());
+    isTuple = asTuple != null;
+    tag =
+        Value.atom(asTuple == null ? ElixirForms.snakeCase(type.getSimpleName()) : asTuple.value());
   }
 
   /**
@@ -103,8 +135,32 @@ final class RecordType {
     return components;
   }
 
-  boolean has(@Nullable String name) {
-    return name != null && byName.containsKey(name);
+  /** Returns whether a component is read from this key of {@code map}, or is named like it. */
+  boolean has(Value key, Value.Dictionary map) {
+    String name = ScalarType.textOf(key);
+    for (Component component : components) {
+      if (component.name.equals(name)
+          || (component.snakeCase.equals(name) && key.equals(component.keyIn(map)))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether the value is a struct, and not the one that the record declares. */
+  boolean isOtherStruct(Value.Dictionary map) {
+    Value module = struct == null ? null : map.entries().get(ElixirForms.STRUCT);
+    return module instanceof Value.Symbol && !module.equals(struct);
+  }
+
+  /** Returns a value for each component if {@code value} is the tagged tuple; otherwise null. */
+  @Nullable List<Value> inTuple(@Nullable Value value) {
+    if (value instanceof Value.Tuple tuple) {
+      List<Value> all = tuple.elements();
+      boolean fits = all.size() == components.size() + 1 && all.get(0).equals(tag);
+      return fits ? all.subList(1, all.size()) : null;
+    }
+    return components.isEmpty() && tag.equals(value) ? List.of() : null;
   }
 
   @Nullable Object get(Component component, Object record) {

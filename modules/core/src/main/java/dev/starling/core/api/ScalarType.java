@@ -75,6 +75,7 @@ record ScalarType(
         ScalarType::toBytes,
         bytes -> new Value.Bytes((byte[]) bytes),
         false);
+    add(BeamPid.class, "a pid", BeamPid::in, pid -> ((BeamPid) pid).toValue(), false);
     text(String.class, "text", text -> text);
     text(
         Character.class,

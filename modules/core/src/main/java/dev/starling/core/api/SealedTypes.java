@@ -38,9 +38,16 @@ final class SealedTypes {
     if (leaf.kind == JavaType.Kind.ENUM) {
       return ValueMapper.constant(leaf.raw, value) != null;
     }
-    return leaf.kind == JavaType.Kind.RECORD
-        && value instanceof Value.Dictionary map
-        && RecordType.of(leaf.raw).components().stream()
+    if (leaf.kind != JavaType.Kind.RECORD) {
+      return false;
+    }
+    RecordType type = RecordType.of(leaf.raw);
+    if (!(value instanceof Value.Dictionary map)) {
+      return type.inTuple(value) != null;
+    }
+    return !type.isTuple
+        && !type.isOtherStruct(map)
+        && type.components().stream()
             .allMatch(component -> component.isOptional() || component.in(map) != null);
   }
 
@@ -54,9 +61,21 @@ final class SealedTypes {
                 .filter(leaf -> leaf.raw.getSimpleName().equals(ScalarType.textOf(tag)))
                 .toList();
     if (found.size() > 1 && tag == null && value instanceof Value.Dictionary map) {
-      found = found.stream().filter(leaf -> hasExactly(leaf, map)).toList();
+      List<JavaType> named = found.stream().filter(leaf -> isNamedLike(leaf, map)).toList();
+      found =
+          named.isEmpty() ? found.stream().filter(leaf -> hasExactly(leaf, map)).toList() : named;
+    } else if (found.size() > 1 && tag == null) { // An enum constant and a tag with one name.
+      found = found.stream().filter(leaf -> leaf.kind == JavaType.Kind.ENUM).toList();
     }
     return found.size() == 1 ? found.get(0) : null;
+  }
+
+  /** Returns whether a struct is the one that a record declares, or has its simple name. */
+  private static boolean isNamedLike(JavaType leaf, Value.Dictionary map) {
+    String struct = ElixirForms.structName(map);
+    return struct != null
+        && (RecordType.of(leaf.raw).struct != null
+            || ("." + struct).endsWith("." + leaf.raw.getSimpleName()));
   }
 
   private static boolean hasExactly(JavaType leaf, Value.Dictionary map) {

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code Object}, and a missing type argument</td><td>read as {@code String}, {@code Boolean}, {@code Double}, {@code List}, {@code Map}, or the first of {@code Integer}, {@code Long} and {@code BigInteger} that fits</td></tr>
  * </table>
  *
+ * <p>Reading also accepts Elixir's forms, which {@link #elixir} lists.
+ *
  * <p>A {@link TypeRef} converts generic types, and a {@link Codec} any other class.
  *
  * <p>Null is accepted for all types except primitive ones. A record can be read from a map that has
@@ -99,6 +101,41 @@ public sealed interface Value extends ValueReader {
   /** Same as {@link #from(Object)} for a record, which becomes a map. */
   static Dictionary from(Record record) {
     return ValueWriter.LENIENT.writeRecord(record, JavaType.ANY, null, 0);
+  }
+
+  /**
+   * Same as {@link #from(Object)}, in the forms that Elixir programs expect.
+   *
+   * <table>
+   * <caption>Java types and their forms in Elixir</caption>
+   * <tr><th>Java</th><th>Elixir</th></tr>
+   * <tr><td>record</td><td>map with {@code snake_case} atom keys; see {@link ElixirStruct} and {@link ElixirTuple}</td></tr>
+   * <tr><td>enum</td><td>atom in lower case</td></tr>
+   * <tr><td>{@code Instant}, {@code OffsetDateTime}; {@code ZonedDateTime}</td><td>{@code DateTime} in UTC; in its zone</td></tr>
+   * <tr><td>{@code LocalDate}, {@code LocalTime}, {@code LocalDateTime}</td><td>{@code Date}, {@code Time}, {@code NaiveDateTime}</td></tr>
+   * <tr><td>{@code BigDecimal}</td><td>{@code Decimal}</td></tr>
+   * <tr><td>{@code Set}</td><td>{@code MapSet}</td></tr>
+   * <tr><td>{@code Map}</td><td>map, whose keys are text, atoms for enums, or integers</td></tr>
+   * <tr><td>{@link BeamPid}</td><td>pid</td></tr>
+   * </table>
+   *
+   * <p>Times are cut to microseconds. {@link #as} reads all these forms, and reads records and maps
+   * from keyword lists, too.
+   *
+   * @throws ValueException as {@link #from(Object)}
+   */
+  static Value elixir(@Nullable Object object) {
+    return ValueWriter.ELIXIR.write(object, JavaType.ANY, null, 0);
+  }
+
+  /**
+   * Same as {@link #elixir}, for a record or a map that becomes a keyword list. Its keys become
+   * atoms, which a BEAM node never frees: do not take them from user input.
+   *
+   * @throws ValueException also for any other object
+   */
+  static Value keywords(Object recordOrMap) {
+    return ElixirForms.keywords(elixir(recordOrMap));
   }
 
   static Value list(Value... elements) {

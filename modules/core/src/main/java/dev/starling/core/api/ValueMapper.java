@@ -64,7 +64,7 @@ final class ValueMapper {
         }
         yield value;
       }
-      case SCALAR -> readScalar(value, Objects.requireNonNull(type.scalar));
+      case SCALAR -> readScalar(value, type);
       case ENUM -> readConstant(value, type.raw);
       case OPTIONAL -> Optional.ofNullable(read(value, type.argument(0), depth));
       case RECORD -> readRecord(value, type, depth);
@@ -123,6 +123,11 @@ final class ValueMapper {
         return constant;
       }
     }
+    for (Object constant : type.getEnumConstants()) {
+      if (!(value instanceof Value.Text) && ElixirForms.atom((Enum<?>) constant).equals(value)) {
+        return constant;
+      }
+    }
     return null;
   }
 
@@ -144,10 +149,14 @@ final class ValueMapper {
     return array;
   }
 
-  private static Object readScalar(Value value, ScalarType scalar) {
+  private static Object readScalar(Value value, JavaType type) {
+    ScalarType scalar = Objects.requireNonNull(type.scalar);
     Object object = null;
     try {
-      object = scalar.read().apply(value);
+      object =
+          value instanceof Value.Dictionary
+              ? ElixirScalars.read(value, type.raw)
+              : scalar.read().apply(value);
     } catch (RuntimeException e) {
       throw unexpected(value, scalar.accepted(), e);
     }
@@ -158,8 +167,8 @@ final class ValueMapper {
   }
 
   private static Object readRecord(Value value, JavaType declared, int depth) {
-    Value.Dictionary map = readMap(value, depth);
     RecordType type = RecordType.of(declared.raw);
+    Value.Dictionary map = readFields(value, type, depth);
     @Nullable Object[] arguments = new @Nullable Object[type.components().size()];
     for (int i = 0; i < arguments.length; i++) {
       RecordType.Component component = type.components().get(i);
@@ -170,6 +179,24 @@ final class ValueMapper {
       }
     }
     return type.create(arguments);
+  }
+
+  /** Returns the fields of a map, a struct, a keyword list or a tagged tuple. */
+  private static Value.Dictionary readFields(Value value, RecordType type, int depth) {
+    List<Value> elements = type.inTuple(value);
+    if (elements != null) {
+      List<Value> keys = type.components().stream().map(RecordType.Component::key).toList();
+      return readMap(Value.map(keys, elements), depth);
+    } else if (type.isTuple && !(value instanceof Value.Dictionary)) {
+      throw unexpected(
+          value,
+          "a tuple of " + describe(type.tag) + " and " + type.components().size() + " elements");
+    }
+    Value.Dictionary map = readMap(value, depth);
+    if (type.struct != null && type.isOtherStruct(map)) {
+      throw unexpected(value, "a struct of " + describe(type.struct));
+    }
+    return map;
   }
 
   private static @Nullable Object readComponent(@Nullable Value found, JavaType type, int depth) {
@@ -188,15 +215,19 @@ final class ValueMapper {
     } else if (value instanceof Value.Dictionary map) {
       return map;
     }
-    throw unexpected(value, "a map");
+    Value.Dictionary keywords = ElixirForms.keywordsAsMap(value);
+    if (keywords == null) {
+      throw unexpected(value, "a map");
+    }
+    return keywords;
   }
 
-  /** Returns the elements of a list or a tuple; null for other values. */
+  /** Returns the elements of a list, a tuple or a {@code MapSet}; null for other values. */
   static @Nullable List<Value> elementsOf(Value value) {
     if (value instanceof Value.Sequence list) {
       return list.elements();
     }
-    return value instanceof Value.Tuple tuple ? tuple.elements() : null;
+    return value instanceof Value.Tuple tuple ? tuple.elements() : ElixirForms.setElements(value);
   }
 
   static List<@Nullable Object> readElements(Value value, JavaType type, int depth) {
@@ -225,14 +256,22 @@ final class ValueMapper {
         .entries()
         .forEach(
             (key, element) -> {
-              String name = ScalarType.textOf(key);
+              boolean isTyped = isTypedKey(key, keyType);
+              String name = isTyped ? ValueWriter.writeKey(key) : ScalarType.textOf(key);
               if (name == null) {
                 throw unexpected(key, "a key that is text");
               }
               Object object = at(name, () -> read(element, type, depth + 1));
-              objects.put(readKey(name, keyType), object);
+              objects.put(isTyped ? read(key, keyType, 0) : readKey(name, keyType), object);
             });
     return objects;
+  }
+
+  /** Elixir has integers and atoms as keys, where JSON has text. */
+  private static boolean isTypedKey(Value key, JavaType type) {
+    return key instanceof Value.Int
+        ? type.scalar != null && type.scalar.isInteger()
+        : key instanceof Value.Symbol && type.kind == JavaType.Kind.ENUM;
   }
 
   /** Converts text to the key of a map. */
@@ -242,7 +281,7 @@ final class ValueMapper {
       return read(Value.of(text), type, 0);
     }
     try {
-      return readScalar(new Value.Int(new BigInteger(text)), scalar);
+      return readScalar(new Value.Int(new BigInteger(text)), type);
     } catch (NumberFormatException e) {
       throw unexpected(Value.of(text), scalar.accepted(), e);
     }
@@ -290,7 +329,12 @@ final class ValueMapper {
     } else if (value instanceof Value.Bytes bytes) {
       return bytes.length() + " bytes";
     } else if (value instanceof Value.Dictionary map) {
-      return "a map with " + map.entries().size() + " keys";
+      String struct = ElixirForms.structName(map);
+      return struct != null
+          ? "the struct " + struct
+          : "a map with " + map.entries().size() + " keys";
+    } else if (BeamPid.in(value) != null) {
+      return "a pid";
     }
     return value instanceof Value.Tuple ? "a tuple" : "a list";
   }

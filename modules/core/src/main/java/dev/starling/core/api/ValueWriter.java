@@ -5,6 +5,7 @@ import static dev.starling.core.api.ValueMapper.at;
 import dev.starling.core.api.JavaType.Kind;
 import java.lang.reflect.Array;
 import java.math.BigInteger;
+import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,7 +22,25 @@ enum ValueWriter {
   LENIENT,
 
   /** Refuses objects that cannot be read back as their declared type. */
-  STRICT;
+  STRICT,
+
+  /** Same as {@link #LENIENT}, in the forms that Elixir programs expect. */
+  ELIXIR,
+
+  /** Same as {@link #STRICT}, in the forms that Elixir programs expect. */
+  STRICT_ELIXIR;
+
+  private boolean isStrict() {
+    return this == STRICT || this == STRICT_ELIXIR;
+  }
+
+  private boolean isElixir() {
+    return this == ELIXIR || this == STRICT_ELIXIR;
+  }
+
+  private ValueWriter inElixir() {
+    return isStrict() ? STRICT_ELIXIR : ELIXIR;
+  }
 
   /**
    * Converts an object to a value.
@@ -32,13 +51,15 @@ enum ValueWriter {
   Value write(@Nullable Object object, JavaType declared, @Nullable Value previous, int depth) {
     if (object == null) {
       return Value.NULL;
-    } else if (this == STRICT) {
+    } else if (!isElixir() && previous != null && hasElixirForm(previous, object)) {
+      return inElixir().write(object, declared, previous, depth);
+    } else if (isStrict()) {
       checkReadable(object, declared);
     }
     if (object instanceof Value value) {
       return value;
     } else if (object instanceof Enum<?> constant) {
-      return Value.of(constant.name());
+      return isElixir() ? ElixirForms.atom(constant) : Value.of(constant.name());
     }
     ScalarType scalar = ScalarType.ofObject(object);
     if (scalar != null) {
@@ -47,7 +68,14 @@ enum ValueWriter {
       throw ValueMapper.tooDeep();
     } else if (object instanceof Optional<?> optional) {
       return write(optional.orElse(null), declared.argument(0), previous, depth + 1);
+    } else if ((object instanceof Record || object instanceof Map) && isKeywords(previous)) {
+      Value map = write(object, declared, ElixirForms.keywordsAsMap(previous), depth);
+      return map instanceof Value.Dictionary ? ElixirForms.keywords(map) : map;
     } else if (object instanceof Record record) {
+      RecordType type = RecordType.of(record.getClass());
+      if (type.isTuple || type.inTuple(previous) != null) {
+        return inElixir().writeTuple(record, declared, depth);
+      }
       return declared.kind == Kind.SEALED
           ? writeSubtype(record, declared, previous, depth)
           : writeRecord(record, declared, previous, depth);
@@ -61,6 +89,40 @@ enum ValueWriter {
       return CrdtValues.write(object, part -> write(part, declared.argument(0), null, depth + 3));
     }
     throw ValueMapper.unsupported(object.getClass());
+  }
+
+  /**
+   * Returns whether only Elixir has this form for such an object. The replacement of such a value
+   * keeps the form, so that the Elixir program can still read it.
+   */
+  private static boolean hasElixirForm(Value previous, @Nullable Object object) {
+    if (object instanceof Enum<?> constant) {
+      return previous instanceof Value.Symbol atom
+          && ValueMapper.constant(constant.getDeclaringClass(), Value.of(atom.name())) == null;
+    } else if (object instanceof Collection<?> all) {
+      return ElixirForms.isStruct(previous, "MapSet")
+          || (previous instanceof Value.Sequence list
+              && !list.elements().isEmpty()
+              && !all.isEmpty()
+              && !(all instanceof Set)
+              && hasElixirForm(list.elements().get(0), all.iterator().next()));
+    } else if (object instanceof Record record && !(object instanceof Value)) {
+      return isKeywords(previous)
+          || (previous instanceof Value.Dictionary map
+              && RecordType.of(record.getClass()).components().stream()
+                  .anyMatch(
+                      component ->
+                          component.keyIn(map) instanceof Value.Symbol atom
+                              && !atom.name().equals(component.name())));
+    }
+    return object != null
+        && ElixirForms.structName(previous) != null
+        && ScalarType.ofObject(object) != null;
+  }
+
+  private static boolean isKeywords(@Nullable Value value) {
+    Value.Dictionary map = ElixirForms.keywordsAsMap(value);
+    return map != null && !map.entries().isEmpty();
   }
 
   private static void checkReadable(Object object, JavaType declared) {
@@ -103,10 +165,11 @@ enum ValueWriter {
         || object instanceof Map;
   }
 
-  private static Value writeScalar(Object object, ScalarType scalar) {
+  private Value writeScalar(Object object, ScalarType scalar) {
     try {
-      return scalar.write().apply(object);
-    } catch (IllegalArgumentException e) {
+      Value struct = isElixir() ? ElixirScalars.write(object) : null;
+      return struct != null ? struct : scalar.write().apply(object);
+    } catch (IllegalArgumentException | DateTimeException e) {
       throw new ValueException(String.valueOf(e.getMessage()), e);
     }
   }
@@ -120,47 +183,84 @@ enum ValueWriter {
       throw ValueMapper.unexpected(value, "a map or a record of the application");
     }
     RecordType type = RecordType.of(record.getClass());
+    if (type.isTuple) {
+      throw new ValueException(
+          record.getClass().getSimpleName() + " is a tuple, not a map; use Value.elixir");
+    } else if (!isElixir()
+        && (type.struct != null || (previous != null && hasElixirForm(previous, record)))) {
+      return inElixir().writeRecord(record, declared, previous, depth);
+    } else if (previous instanceof Value.Dictionary map && type.isOtherStruct(map)) {
+      return writeRecord(record, declared, null, depth);
+    }
     List<Value> keys = new ArrayList<>();
     List<Value> values = new ArrayList<>();
     if (previous instanceof Value.Dictionary map) {
       map.entries()
           .forEach(
               (key, value) -> {
-                if (!type.has(ScalarType.textOf(key))) {
+                if (!type.has(key, map)
+                    && !(type.struct != null && key.equals(ElixirForms.STRUCT))) {
                   keys.add(key);
                   values.add(value);
                 }
               });
     }
     for (RecordType.Component component : type.components()) {
-      Value key = previous instanceof Value.Dictionary map ? component.keyIn(map) : component.key();
-      keys.add(key);
-      try {
-        values.add(
-            write(
-                type.get(component, record),
-                component.typeIn(declared),
-                valueIn(previous, key),
-                depth + 1));
-      } catch (ValueException e) {
-        throw e.under(component.name());
+      Value key = previous instanceof Value.Dictionary map ? component.keyIn(map) : null;
+      if (key == null) {
+        key = isElixir() ? Value.atom(component.snakeCase()) : component.key();
       }
+      keys.add(key);
+      values.add(writeComponent(record, type, component, declared, valueIn(previous, key), depth));
+    }
+    if (type.struct != null) {
+      keys.add(ElixirForms.STRUCT); // Last, since the first field identifies an element of a list.
+      values.add(type.struct);
     }
     return Value.map(keys, values);
+  }
+
+  private Value writeTuple(Record record, JavaType declared, int depth) {
+    RecordType type = RecordType.of(record.getClass());
+    JavaType own =
+        declared.kind == Kind.SEALED ? leafOf(record, SealedTypes.leaves(declared)) : declared;
+    List<Value> elements = new ArrayList<>(List.of(type.tag));
+    for (RecordType.Component component : type.components()) {
+      elements.add(writeComponent(record, type, component, own, null, depth));
+    }
+    return elements.size() == 1 ? type.tag : new Value.Tuple(elements);
+  }
+
+  private Value writeComponent(
+      Record record,
+      RecordType type,
+      RecordType.Component component,
+      JavaType declared,
+      @Nullable Value previous,
+      int depth) {
+    try {
+      return write(type.get(component, record), component.typeIn(declared), previous, depth + 1);
+    } catch (ValueException e) {
+      throw e.under(component.name());
+    }
+  }
+
+  private static JavaType leafOf(Record record, List<JavaType> leaves) {
+    return leaves.stream()
+        .filter(leaf -> leaf.raw == record.getClass())
+        .findFirst()
+        .orElse(JavaType.ANY);
   }
 
   /** Keeps nothing of a previous value of another subtype. */
   private Value writeSubtype(Record record, JavaType sealed, @Nullable Value previous, int depth) {
     List<JavaType> leaves = SealedTypes.leaves(sealed);
-    JavaType own =
-        leaves.stream()
-            .filter(leaf -> leaf.raw == record.getClass())
-            .findFirst()
-            .orElse(JavaType.ANY);
+    JavaType own = leafOf(record, leaves);
     JavaType before = previous == null ? null : SealedTypes.find(leaves, previous);
     boolean same = before != null && before.raw == own.raw;
     Value.Dictionary map = writeRecord(record, own, same ? previous : null, depth);
     if (own.kind == Kind.RECORD
+        && RecordType.of(own.raw).struct == null
         && !map.entries().containsKey(SealedTypes.TAG)
         && SealedTypes.fitting(leaves, map).size() > 1) {
       List<Value> keys = new ArrayList<>(map.entries().keySet());
@@ -169,7 +269,7 @@ enum ValueWriter {
       values.add(0, Value.of(own.raw.getSimpleName()));
       map = Value.map(keys, values);
     }
-    if (this == STRICT && (own.kind != Kind.RECORD || SealedTypes.find(leaves, map) == null)) {
+    if (isStrict() && (own.kind != Kind.RECORD || SealedTypes.find(leaves, map) == null)) {
       throw SealedTypes.notFound(leaves, map);
     }
     return map;
@@ -209,14 +309,18 @@ enum ValueWriter {
     }
     if (collection instanceof Set) {
       values.sort(ValueOrder::compare);
+      if (isElixir()) {
+        return ElixirForms.set(values);
+      }
     }
     return new Value.Sequence(values);
   }
 
   /** Returns the part of a value that a type has room for; the value if it does not fit. */
-  private static Value known(Value value, JavaType type, int depth) {
+  private Value known(Value value, JavaType type, int depth) {
     try {
-      return LENIENT.write(ValueMapper.read(value, type, depth), type, null, depth);
+      ValueWriter lenient = isElixir() ? ELIXIR : LENIENT;
+      return lenient.write(ValueMapper.read(value, type, depth), type, null, depth);
     } catch (ValueException e) {
       return value;
     }
@@ -228,10 +332,10 @@ enum ValueWriter {
     map.forEach(
         (key, value) -> {
           String text = writeKey(key);
-          if (this == STRICT && !(key instanceof String || key instanceof Value)) {
+          if (isStrict() && !(key instanceof String || key instanceof Value)) {
             checkKey(key, text, declared.argument(0));
           }
-          Value found = ValueMapper.keyIn(previous, text);
+          Value found = keyFor(key, text, previous);
           keys.add(found);
           values.add(
               at(
@@ -239,6 +343,17 @@ enum ValueWriter {
                   () -> write(value, declared.argument(1), valueIn(previous, found), depth + 1)));
         });
     return Value.map(keys, values);
+  }
+
+  private Value keyFor(@Nullable Object key, String text, @Nullable Value previous) {
+    if (key instanceof Enum || key instanceof Number || key instanceof Value) {
+      Value typed = ELIXIR.write(key, JavaType.ANY, null, 0);
+      if ((typed instanceof Value.Int || typed instanceof Value.Symbol)
+          && (isElixir() || valueIn(previous, typed) != null)) {
+        return typed;
+      }
+    }
+    return ValueMapper.keyIn(previous, text);
   }
 
   private static void checkKey(Object key, String text, JavaType declared) {

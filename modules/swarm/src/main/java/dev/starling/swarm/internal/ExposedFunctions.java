@@ -64,6 +64,6 @@ final class ExposedFunctions {
             () -> implementation.call(call.node(), ValueCodec.fromTerms(call.arguments())),
             executor)
         .thenCompose(answer -> answer)
-        .thenApply(ValueCodec::toTerm);
+        .thenApply(ValueCodec::toMessage);
   }
 }

@@ -28,6 +28,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.beam.BeamErrors;
 import dev.starling.swarm.internal.beam.BeamView;
 import dev.starling.swarm.internal.disk.DiskJournal;
 import dev.starling.swarm.internal.leader.Departure;
@@ -261,11 +262,10 @@ public final class SwarmNode implements Swarm {
                     .reach(to)
                     .thenCompose(done -> parts.node.rpc(to, module, function, terms, timeout)),
                 parts.executor::executeInternal)
-            .thenApply(ValueCodec::fromTerm)
+            .thenApply(ValueCodec::fromMessage)
             .exceptionally(
                 error -> {
-                  throw new SwarmException(
-                      module + ":" + function + " on " + to + ": " + Causes.describe(error), error);
+                  throw BeamErrors.failure(module + ":" + function + " on " + to, error);
                 });
     return OffloadedFuture.of(answer, parts.executor);
   }

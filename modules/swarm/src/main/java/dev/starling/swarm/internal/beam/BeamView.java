@@ -1,11 +1,12 @@
 package dev.starling.swarm.internal.beam;
 
+import dev.starling.core.api.BeamAddress;
+import dev.starling.core.api.BeamPid;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.OffloadedFuture;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.node.ProcessGroups;
@@ -13,20 +14,22 @@ import dev.starling.erldist.node.ProcessHandler;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
-import dev.starling.erldist.term.Terms;
 import dev.starling.swarm.Beam;
+import dev.starling.swarm.BeamServer;
+import dev.starling.swarm.Presence;
 import dev.starling.swarm.PubSub;
 import dev.starling.swarm.Subscription;
-import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.events.FailureLog;
 import dev.starling.swarm.internal.events.ListenerExecutor;
 import dev.starling.swarm.internal.security.Permissions;
+import dev.starling.swarm.internal.wire.OpaqueTerms;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -42,6 +45,7 @@ public final class BeamView implements Beam {
   private final ListenerExecutor executor;
   private final Permissions permissions;
   private final long maxWaitingBytes;
+  private final Addresses addresses;
   private final FailureLog unreadable =
       new FailureLog(BackgroundLogger.of("dev.starling.messages"), Level.WARNING, System::nanoTime);
   private final Map<String, PubSub> pubSubs = new ConcurrentHashMap<>();
@@ -67,44 +71,103 @@ public final class BeamView implements Beam {
     this.executor = executor;
     this.permissions = permissions;
     this.maxWaitingBytes = maxWaitingBytes;
+    this.addresses = new Addresses(node, connect, executor::executeInternal);
   }
 
   @Override
   public CompletionStage<Value> call(String to, String server, Value request, Duration timeout) {
-    Term term = ValueCodec.toTerm(request);
+    Term term = ValueCodec.toMessage(request);
     return result(
         server + " on " + to,
         OffloadedFuture.of(
                 connect.apply(to).thenCompose(done -> node.call(server, to, term, timeout)),
                 executor::executeInternal)
-            .thenApply(ValueCodec::fromTerm));
+            .thenApply(ValueCodec::fromMessage));
   }
 
   @Override
   public CompletionStage<Void> cast(String to, String server, Value request) {
-    Term term = ValueCodec.toTerm(request);
+    Term term = ValueCodec.toMessage(request);
     return result(
         server + " on " + to, connect.apply(to).thenAccept(done -> node.cast(server, to, term)));
   }
 
   @Override
   public CompletionStage<Void> send(String to, String process, Value message) {
-    Term term = ValueCodec.toTerm(message);
+    Term term = ValueCodec.toMessage(message);
     return result(
         process + " on " + to, connect.apply(to).thenAccept(done -> node.send(process, to, term)));
+  }
+
+  @Override
+  public CompletionStage<Value> call(BeamAddress server, Value request, Duration timeout) {
+    Term term = ValueCodec.toMessage(request);
+    return result(
+        Addresses.describe(server),
+        OffloadedFuture.of(
+                addresses
+                    .inOrder(server, timeout, pid -> node.call(pid, term, timeout))
+                    .thenCompose(answer -> answer),
+                executor::executeInternal)
+            .thenApply(ValueCodec::fromMessage));
+  }
+
+  @Override
+  public CompletionStage<Void> cast(BeamAddress server, Value request) {
+    return send(server, Value.tuple(Value.atom("$gen_cast"), request));
+  }
+
+  @Override
+  public CompletionStage<Void> send(BeamAddress process, Value message) {
+    Term term = ValueCodec.toMessage(message);
+    return result(
+        Addresses.describe(process),
+        addresses
+            .inOrder(process, Addresses.LOOKUP_TIMEOUT, pid -> node.send(pid, term))
+            .thenAccept(sent -> {}));
+  }
+
+  @Override
+  public CompletionStage<Optional<BeamPid>> whereis(BeamAddress process) {
+    return result(
+        Addresses.describe(process),
+        addresses
+            .find(process, Addresses.LOOKUP_TIMEOUT)
+            .thenApply(found -> found.map(OpaqueTerms::fromPid)));
+  }
+
+  @Override
+  public BeamServer.Running serve(String name, BeamServer server) {
+    return new JavaServer(name, server, permissions, executor.listeners(), maxWaitingBytes)
+        .start(node);
+  }
+
+  @Override
+  public Presence presence(String source, String module, String pubSub) {
+    return new PhoenixPresence(node, connect, executor, source, module, pubSub);
   }
 
   private <T> CompletionStage<T> result(String what, CompletionStage<T> stage) {
     return OffloadedFuture.of(
         stage.exceptionally(
             error -> {
-              throw new SwarmException(what + ": " + Causes.describe(error), error);
+              throw BeamErrors.failure(what, error);
             }),
         executor);
   }
 
   @Override
   public Subscription monitor(String to, String process, Consumer<? super Value> ended) {
+    return watch(to, watcher -> watcher.monitor(process, to), ended);
+  }
+
+  @Override
+  public Subscription monitor(BeamPid process, Consumer<? super Value> ended) {
+    return watch(process.node(), watcher -> watcher.monitor(OpaqueTerms.toPid(process)), ended);
+  }
+
+  private Subscription watch(
+      String to, Consumer<LocalProcess> start, Consumer<? super Value> ended) {
     LocalProcess watcher =
         node.spawn(
             new ProcessHandler() {
@@ -113,21 +176,12 @@ public final class BeamView implements Beam {
 
               @Override
               public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
-                executor.execute(() -> ended.accept(value(reason)));
+                executor.execute(() -> ended.accept(ValueCodec.fromMessage(reason)));
                 self.exit(Atom.of("normal"));
               }
             });
-    var unused = connect.apply(to).whenComplete((done, error) -> watcher.monitor(process, to));
+    var unused = connect.apply(to).whenComplete((done, error) -> start.accept(watcher));
     return () -> watcher.exit(Atom.of("normal"));
-  }
-
-  /** Reasons often contain pids and stack traces. Such a reason is converted to text. */
-  private static Value value(Term reason) {
-    try {
-      return ValueCodec.fromTerm(reason);
-    } catch (IllegalArgumentException e) {
-      return Value.of(Terms.toErlang(reason));
-    }
   }
 
   @Override
@@ -151,7 +205,7 @@ public final class BeamView implements Beam {
 
   @Override
   public int broadcast(String group, Value message) {
-    return groups().send(Atom.of(group), ValueCodec.toTerm(message));
+    return groups().send(Atom.of(group), ValueCodec.toMessage(message));
   }
 
   @Override
@@ -192,7 +246,7 @@ public final class BeamView implements Beam {
       @Override
       public void message(LocalProcess self, Term message) {
         try {
-          Value body = ValueCodec.fromTerm(message);
+          Value body = ValueCodec.fromMessage(message);
           queue.emit(new MessageReceived(System.currentTimeMillis(), 0, name, null, false, body));
         } catch (IllegalArgumentException e) {
           unreadable.record("a message to " + name + " is dropped: " + e.getMessage(), e);

@@ -108,6 +108,7 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
   public void broadcast(String topic, Value message) {
     groups.send(
         Atom.of(group),
-        TupleTerm.of(FORWARD, BinaryTerm.utf8(topic), ValueCodec.toTerm(message), Atom.of(MODULE)));
+        TupleTerm.of(
+            FORWARD, BinaryTerm.utf8(topic), ValueCodec.toMessage(message), Atom.of(MODULE)));
   }
 }

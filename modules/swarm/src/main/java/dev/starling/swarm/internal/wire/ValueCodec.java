@@ -23,6 +23,15 @@ public final class ValueCodec {
   private static final Atom BYTES = Atom.of("$bytes");
   private static final Atom TUPLE = Atom.of("$tuple");
 
+  private enum Form {
+    /** Shared data, for BEAM nodes. */
+    DATA,
+    /** A call or message, for BEAM nodes. Can hold {@link OpaqueTerms}. */
+    MESSAGE,
+    /** Any value, for Starling nodes. */
+    EXACT
+  }
+
   private ValueCodec() {}
 
   /**
@@ -32,8 +41,21 @@ public final class ValueCodec {
    *     too deeply
    */
   public static Term toTerm(Value value) {
+    return toCheckedTerm(value, Form.DATA);
+  }
+
+  /**
+   * Converts a part of a call or message, and restores all that {@link #fromMessage} has wrapped.
+   *
+   * @throws IllegalArgumentException as {@link #toTerm}
+   */
+  public static Term toMessage(Value value) {
+    return toCheckedTerm(value, Form.MESSAGE);
+  }
+
+  private static Term toCheckedTerm(Value value, Form form) {
     try {
-      return toTerm(value, false);
+      return toTerm(value, form);
     } catch (StackOverflowError e) {
       throw tooDeep();
     }
@@ -44,10 +66,10 @@ public final class ValueCodec {
    * are tagged, and so are tuples that look like a tag.
    */
   public static Term toExactTerm(Value value) {
-    return toTerm(value, true);
+    return toTerm(value, Form.EXACT);
   }
 
-  private static Term toTerm(Value value, boolean exact) {
+  private static Term toTerm(Value value, Form form) {
     if (value instanceof Value.Null) {
       return Atom.NIL;
     } else if (value instanceof Value.Bool bool) {
@@ -57,23 +79,27 @@ public final class ValueCodec {
     } else if (value instanceof Value.Real real) {
       return FloatTerm.of(real.value());
     } else if (value instanceof Value.Text text) {
-      return exact ? BinaryTerm.utf8(text.value()) : checkedUtf8(text.value());
+      return form == Form.EXACT ? BinaryTerm.utf8(text.value()) : checkedUtf8(text.value());
     } else if (value instanceof Value.Bytes bytes) {
       BinaryTerm binary = BinaryTerm.wrap(bytes.toByteArray());
-      return exact ? TupleTerm.of(BYTES, binary) : binary;
+      return form == Form.EXACT ? TupleTerm.of(BYTES, binary) : binary;
     } else if (value instanceof Value.Symbol symbol) {
       return Atom.of(symbol.name());
     } else if (value instanceof Value.Sequence sequence) {
-      return new ListTerm(toTerms(sequence.elements(), exact));
+      return new ListTerm(toTerms(sequence.elements(), form));
     } else if (value instanceof Value.Tuple tuple) {
-      List<Term> elements = toTerms(tuple.elements(), exact);
-      if (exact && !elements.isEmpty() && isMark(elements.get(0))) {
+      Term restored = form == Form.EXACT ? null : OpaqueTerms.restore(tuple, form == Form.MESSAGE);
+      if (restored != null) {
+        return restored;
+      }
+      List<Term> elements = toTerms(tuple.elements(), form);
+      if (form == Form.EXACT && !elements.isEmpty() && isMark(elements.get(0))) {
         elements.add(0, TUPLE);
       }
       return new TupleTerm(elements);
     }
     Map<Value, Value> entries = ((Value.Dictionary) value).entries();
-    return exact ? toExactMap(entries) : toMap(entries);
+    return form == Form.EXACT ? toExactMap(entries) : toMap(entries, form);
   }
 
   private static MapTerm toExactMap(Map<Value, Value> entries) {
@@ -87,9 +113,9 @@ public final class ValueCodec {
   }
 
   /** Text and bytes can become the same key; the later one wins. */
-  private static MapTerm toMap(Map<Value, Value> entries) {
+  private static MapTerm toMap(Map<Value, Value> entries, Form form) {
     Map<Term, Term> terms = new TreeMap<>(Terms.KEY_ORDER);
-    entries.forEach((key, element) -> terms.put(toTerm(key, false), toTerm(element, false)));
+    entries.forEach((key, element) -> terms.put(toTerm(key, form), toTerm(element, form)));
     return new MapTerm(terms);
   }
 
@@ -106,17 +132,9 @@ public final class ValueCodec {
     return term.equals(BYTES) || term.equals(TUPLE);
   }
 
-  /**
-   * Converts values to terms.
-   *
-   * @throws IllegalArgumentException as {@link #toTerm}
-   */
+  /** Same as {@link #toMessage}, for the arguments of a function. */
   public static List<Term> toTerms(List<Value> values) {
-    try {
-      return toTerms(values, false);
-    } catch (StackOverflowError e) {
-      throw tooDeep();
-    }
+    return values.stream().map(ValueCodec::toMessage).toList();
   }
 
   private static IllegalArgumentException tooDeep() {
@@ -124,10 +142,10 @@ public final class ValueCodec {
         "a value is nested deeper than the limit of " + Terms.MAX_DEPTH);
   }
 
-  private static List<Term> toTerms(List<Value> values, boolean exact) {
+  private static List<Term> toTerms(List<Value> values, Form form) {
     List<Term> terms = new ArrayList<>(values.size() + 1);
     for (Value value : values) {
-      terms.add(toTerm(value, exact));
+      terms.add(toTerm(value, form));
     }
     return terms;
   }
@@ -139,7 +157,12 @@ public final class ValueCodec {
    *     or improper list
    */
   public static Value fromTerm(Term term) {
-    return fromTerm(term, false);
+    return fromTerm(term, Form.DATA);
+  }
+
+  /** Converts a part of a call or message, which can be any term. */
+  public static Value fromMessage(Term term) {
+    return fromTerm(term, Form.MESSAGE);
   }
 
   /**
@@ -148,10 +171,10 @@ public final class ValueCodec {
    * @throws IllegalArgumentException as {@link #fromTerm}, and if a tag is invalid
    */
   public static Value fromExactTerm(Term term) {
-    return fromTerm(term, true);
+    return fromTerm(term, Form.EXACT);
   }
 
-  private static Value fromTerm(Term term, boolean exact) {
+  private static Value fromTerm(Term term, Form form) {
     if (term instanceof Atom atom) {
       return Value.atom(atom.name());
     } else if (term instanceof IntegerTerm integer) {
@@ -159,19 +182,23 @@ public final class ValueCodec {
     } else if (term instanceof FloatTerm real) {
       return new Value.Real(real.value());
     } else if (term instanceof BinaryTerm binary) {
-      return fromBinary(binary, exact);
+      return fromBinary(binary, form);
     } else if (term instanceof ListTerm list) {
-      return new Value.Sequence(fromTerms(list.elements(), exact));
+      return new Value.Sequence(fromTerms(list.elements(), form));
     } else if (term instanceof TupleTerm tuple) {
-      return fromTuple(tuple, exact);
+      return form == Form.MESSAGE && OpaqueTerms.looksWrapped(tuple)
+          ? OpaqueTerms.wrap(tuple)
+          : fromTuple(tuple, form);
     } else if (term instanceof MapTerm map) {
       List<Value> keys = new ArrayList<>(map.size());
       List<Value> values = new ArrayList<>(map.size());
       for (int i = 0; i < map.size(); i++) {
-        keys.add(fromTerm(map.keyAt(i), exact));
-        values.add(fromTerm(map.valueAt(i), exact));
+        keys.add(fromTerm(map.keyAt(i), form));
+        values.add(fromTerm(map.valueAt(i), form));
       }
       return Value.map(keys, values);
+    } else if (form == Form.MESSAGE) {
+      return OpaqueTerms.wrap(term);
     }
     throw new IllegalArgumentException(
         "a "
@@ -179,27 +206,28 @@ public final class ValueCodec {
             + " is not a value; accepted: atoms, numbers, binaries, lists, tuples and maps");
   }
 
+  /** Same as {@link #fromMessage}, for the arguments of a function. */
   public static List<Value> fromTerms(List<Term> terms) {
-    return fromTerms(terms, false);
+    return fromTerms(terms, Form.MESSAGE);
   }
 
-  private static List<Value> fromTerms(List<Term> terms, boolean exact) {
+  private static List<Value> fromTerms(List<Term> terms, Form form) {
     List<Value> values = new ArrayList<>(terms.size());
     for (Term term : terms) {
-      values.add(fromTerm(term, exact));
+      values.add(fromTerm(term, form));
     }
     return values;
   }
 
-  private static Value fromTuple(TupleTerm tuple, boolean exact) {
-    if (exact && tuple.arity() > 0 && tuple.get(0).equals(BYTES)) {
+  private static Value fromTuple(TupleTerm tuple, Form form) {
+    if (form == Form.EXACT && tuple.arity() > 0 && tuple.get(0).equals(BYTES)) {
       if (tuple.arity() == 2 && tuple.get(1) instanceof BinaryTerm binary) {
         return new Value.Bytes(binary.toByteArray());
       }
       throw new IllegalArgumentException("a tuple tagged '$bytes' must be {'$bytes', Binary}");
     }
-    List<Value> elements = fromTerms(tuple.elements(), exact);
-    boolean marked = exact && tuple.arity() > 0 && tuple.get(0).equals(TUPLE);
+    List<Value> elements = fromTerms(tuple.elements(), form);
+    boolean marked = form == Form.EXACT && tuple.arity() > 0 && tuple.get(0).equals(TUPLE);
     if (marked && (tuple.arity() == 1 || !isMark(tuple.get(1)))) {
       throw new IllegalArgumentException(
           "a tuple tagged '$tuple' must contain a tuple that needs the tag");
@@ -207,11 +235,11 @@ public final class ValueCodec {
     return new Value.Tuple(marked ? elements.subList(1, elements.size()) : elements);
   }
 
-  private static Value fromBinary(BinaryTerm binary, boolean exact) {
+  private static Value fromBinary(BinaryTerm binary, Form form) {
     String text = binary.text();
     if (text != null) {
       return Value.of(text);
-    } else if (exact) {
+    } else if (form == Form.EXACT) {
       throw new IllegalArgumentException("text is not UTF-8");
     }
     return new Value.Bytes(binary.toByteArray());

@@ -1,0 +1,147 @@
+package dev.starling.core.api;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Converts times and decimal numbers from and to Elixir's structs. */
+final class ElixirScalars {
+  private static final Value ISO = ElixirForms.module("Calendar.ISO");
+  private static final ZoneId UTC = ZoneId.of("Etc/UTC");
+  private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern("zzz", Locale.US);
+
+  private ElixirScalars() {}
+
+  /**
+   * Returns null if the value is not the struct for this type. Throws a runtime exception if its
+   * fields are invalid.
+   */
+  static @Nullable Object read(Value value, Class<?> type) {
+    String struct = ElixirForms.structName(value);
+    if (struct == null) {
+      return null;
+    }
+    return switch (struct) {
+      case "Decimal" -> type == BigDecimal.class ? decimal(value) : null;
+      case "Date" -> type == LocalDate.class ? date(value) : null;
+      case "Time" -> type == LocalTime.class ? time(value) : null;
+      case "NaiveDateTime" -> type == LocalDateTime.class ? date(value).atTime(time(value)) : null;
+      case "DateTime" -> dateTime(value, type);
+      default -> null;
+    };
+  }
+
+  private static BigDecimal decimal(Value struct) {
+    BigDecimal size =
+        new BigDecimal(
+            struct.get("coef").as(BigInteger.class), Math.negateExact(number(struct, "exp")));
+    return number(struct, "sign") < 0 ? size.negate() : size;
+  }
+
+  private static LocalDate date(Value struct) {
+    if (!struct.get("calendar").equals(ISO)) {
+      throw new IllegalArgumentException("the calendar is not Calendar.ISO");
+    }
+    return LocalDate.of(number(struct, "year"), number(struct, "month"), number(struct, "day"));
+  }
+
+  private static LocalTime time(Value struct) {
+    int micros = struct.get("microsecond").asList(int.class).get(0);
+    return LocalTime.of(
+        number(struct, "hour"),
+        number(struct, "minute"),
+        number(struct, "second"),
+        Math.multiplyExact(micros, 1_000));
+  }
+
+  private static @Nullable Object dateTime(Value struct, Class<?> type) {
+    int offset = Math.addExact(number(struct, "utc_offset"), number(struct, "std_offset"));
+    OffsetDateTime time =
+        OffsetDateTime.of(date(struct), time(struct), ZoneOffset.ofTotalSeconds(offset));
+    if (type == ZonedDateTime.class) {
+      return time.atZoneSameInstant(ZoneId.of(struct.text("time_zone")));
+    } else if (type == Instant.class) {
+      return time.toInstant();
+    }
+    return type == OffsetDateTime.class ? time : null;
+  }
+
+  private static int number(Value struct, String field) {
+    return struct.get(field).as(int.class);
+  }
+
+  /** Returns null if Elixir has no struct for this object. */
+  static @Nullable Value write(Object object) {
+    if (object instanceof BigDecimal number) {
+      return ElixirForms.struct(
+          "Decimal",
+          Map.of(
+              "sign", Value.of(number.signum() < 0 ? -1 : 1),
+              "coef", new Value.Int(number.unscaledValue().abs()),
+              "exp", Value.of(-(long) number.scale())));
+    } else if (object instanceof LocalDate date) {
+      return ElixirForms.struct("Date", fields(date));
+    } else if (object instanceof LocalTime time) {
+      return ElixirForms.struct("Time", fields(time));
+    } else if (object instanceof LocalDateTime time) {
+      return ElixirForms.struct("NaiveDateTime", fields(time));
+    } else if (object instanceof Instant instant) {
+      return dateTime(instant.atZone(UTC));
+    } else if (object instanceof OffsetDateTime time) {
+      return dateTime(time.atZoneSameInstant(UTC));
+    } else if (object instanceof ZonedDateTime time) {
+      // Elixir has no zones that are only an offset.
+      boolean named = ZoneId.getAvailableZoneIds().contains(time.getZone().getId());
+      return dateTime(named ? time : time.withZoneSameInstant(UTC));
+    }
+    return null;
+  }
+
+  private static Value dateTime(ZonedDateTime time) {
+    int standard = time.getZone().getRules().getStandardOffset(time.toInstant()).getTotalSeconds();
+    Map<String, Value> fields = fields(time.toLocalDateTime());
+    fields.put("time_zone", Value.of(time.getZone().getId()));
+    fields.put("zone_abbr", Value.of(time.getZone().equals(UTC) ? "UTC" : ZONE.format(time)));
+    fields.put("utc_offset", Value.of(standard));
+    fields.put("std_offset", Value.of(time.getOffset().getTotalSeconds() - standard));
+    return ElixirForms.struct("DateTime", fields);
+  }
+
+  private static Map<String, Value> fields(LocalDateTime time) {
+    Map<String, Value> fields = new HashMap<>(fields(time.toLocalDate()));
+    fields.putAll(fields(time.toLocalTime()));
+    return fields;
+  }
+
+  private static Map<String, Value> fields(LocalDate date) {
+    return Map.of(
+        "calendar", ISO,
+        "year", Value.of(date.getYear()),
+        "month", Value.of(date.getMonthValue()),
+        "day", Value.of(date.getDayOfMonth()));
+  }
+
+  private static Map<String, Value> fields(LocalTime time) {
+    int micros = time.getNano() / 1_000;
+    int digits = micros == 0 ? 0 : micros % 1_000 == 0 ? 3 : 6;
+    return Map.of(
+        "calendar", ISO,
+        "hour", Value.of(time.getHour()),
+        "minute", Value.of(time.getMinute()),
+        "second", Value.of(time.getSecond()),
+        "microsecond", new Value.Tuple(List.of(Value.of(micros), Value.of(digits))));
+  }
+}

@@ -1,0 +1,157 @@
+package dev.starling.swarm.internal.beam;
+
+import dev.starling.core.api.BeamPid;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Value;
+import dev.starling.erldist.bytes.MemoryBudget;
+import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.node.From;
+import dev.starling.erldist.node.GenServer;
+import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TermMemory;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.BeamServer;
+import dev.starling.swarm.internal.events.FailureLog;
+import dev.starling.swarm.internal.security.Permissions;
+import dev.starling.swarm.internal.wire.OpaqueTerms;
+import dev.starling.swarm.internal.wire.ValueCodec;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+
+/** The process of a {@link BeamServer}. Passes its messages on in order, off the event loop. */
+final class JavaServer implements GenServer {
+  private static final int MAX_WAITING = 10_000;
+  private static final Atom GEN_CALL = Atom.of("$gen_call");
+
+  /** Each message counts as this share of the memory at least, which limits their number. */
+  private final long minBytes;
+
+  private final String name;
+  private final BeamServer server;
+  private final Permissions permissions;
+  private final Executor inOrder;
+  private final MemoryBudget waiting;
+  private final FailureLog failures =
+      new FailureLog(BackgroundLogger.of("dev.starling.messages"), Level.WARNING, System::nanoTime);
+
+  private volatile boolean closed;
+
+  JavaServer(
+      String name, BeamServer server, Permissions permissions, Executor executor, long maxBytes) {
+    this.name = name;
+    this.server = server;
+    this.permissions = permissions;
+    this.inOrder = new BoundedExecutor(executor, 1, Integer.MAX_VALUE);
+    this.waiting = new MemoryBudget(maxBytes);
+    this.minBytes = maxBytes / MAX_WAITING;
+  }
+
+  BeamServer.Running start(ErlNode node) {
+    LocalProcess process = node.spawn(this);
+    BeamServer.Running running =
+        new BeamServer.Running() {
+          @Override
+          public BeamPid pid() {
+            return OpaqueTerms.fromPid(process.pid());
+          }
+
+          @Override
+          public void close() {
+            closed = true;
+            process.unregister(name);
+            process.exit(Atom.of("normal"));
+          }
+        };
+    try {
+      process.register(name);
+    } catch (RuntimeException e) {
+      running.close();
+      throw e;
+    }
+    return running;
+  }
+
+  @Override
+  public void messageFrom(String node, LocalProcess self, Term message) {
+    boolean isCall =
+        message instanceof TupleTerm tuple && tuple.arity() == 3 && tuple.get(0).equals(GEN_CALL);
+    if (isCall || permissions.refusal(node, Right.SEND) == null) {
+      GenServer.super.messageFrom(node, self, message);
+    }
+  }
+
+  @Override
+  public void handleCall(LocalProcess self, From from, Term request) {
+    String refusal = permissions.refusal(from.node(), Right.CALL);
+    if (refusal != null) {
+      from.reply(BeamErrors.errorReply(refusal));
+      return;
+    }
+    Consumer<Throwable> failed =
+        error -> {
+          Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+          log(error);
+          from.reply(BeamErrors.errorReply(String.valueOf(cause)));
+        };
+    enqueue(
+        request,
+        value ->
+            server
+                .handleCall(OpaqueTerms.fromPid(from.pid()), value)
+                .thenAccept(reply -> from.reply(ValueCodec.toMessage(reply)))
+                .exceptionally(
+                    error -> {
+                      failed.accept(error);
+                      return null;
+                    }),
+        failed);
+  }
+
+  @Override
+  public void handleCast(LocalProcess self, Term request) {
+    enqueue(request, server::handleCast, this::log);
+  }
+
+  @Override
+  public void handleInfo(LocalProcess self, Term message) {
+    enqueue(message, server::handleInfo, this::log);
+  }
+
+  @Override
+  public void terminated(LocalProcess self, Term reason) {
+    inOrder.execute(() -> run(reason, server::terminated, this::log));
+  }
+
+  private void enqueue(Term message, Consumer<Value> handler, Consumer<Throwable> failed) {
+    long bytes = Math.max(minBytes, TermMemory.bytes(message));
+    if (!waiting.reserve(bytes)) {
+      failed.accept(new RejectedExecutionException("too many messages wait for " + name));
+      return;
+    }
+    inOrder.execute(
+        () -> {
+          waiting.release(bytes);
+          run(message, handler, failed);
+        });
+  }
+
+  private void run(Term message, Consumer<Value> handler, Consumer<Throwable> failed) {
+    try {
+      if (!closed) {
+        handler.accept(ValueCodec.fromMessage(message));
+      }
+    } catch (Throwable t) {
+      failed.accept(t);
+    }
+  }
+
+  private void log(Throwable error) {
+    failures.record("the server " + name + " has not handled a message", error);
+  }
+}
