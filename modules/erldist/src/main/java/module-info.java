@@ -11,6 +11,7 @@ module dev.starling.erldist {
   requires io.netty.handler;
   requires io.netty.transport.classes.epoll;
   requires io.netty.transport.unix.common;
+  requires java.logging;
   requires java.naming;
   requires static transitive org.jspecify;
 

@@ -27,8 +27,10 @@ public final class BackgroundLogger implements System.Logger {
 
   private final System.Logger logger;
   private final Executor writer;
+  private final boolean namesSource;
 
   BackgroundLogger(System.Logger logger, Executor writer) {
+    this.namesSource = SourcedEntry.isNeededFor(logger);
     this.logger = logger;
     this.writer = writer;
   }
@@ -71,7 +73,10 @@ public final class BackgroundLogger implements System.Logger {
   public void log(
       Level level, @Nullable ResourceBundle bundle, @Nullable String text, @Nullable Throwable t) {
     if (isLoggable(level)) {
-      write(() -> logger.log(level, bundle, printable(text), t));
+      write(
+          namesSource
+              ? SourcedEntry.of(getName(), level, bundle, printable(text), null, t)
+              : () -> logger.log(level, bundle, printable(text), t));
     }
   }
 
@@ -90,7 +95,10 @@ public final class BackgroundLogger implements System.Logger {
             : Arrays.stream(parameters)
                 .map(each -> each instanceof String text ? printable(text) : each)
                 .toArray();
-    write(() -> logger.log(level, bundle, printable(format), safe));
+    write(
+        namesSource
+            ? SourcedEntry.of(getName(), level, bundle, printable(format), safe, null)
+            : () -> logger.log(level, bundle, printable(format), safe));
   }
 
   private static @Nullable String printable(@Nullable String text) {
