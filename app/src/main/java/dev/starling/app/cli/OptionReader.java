@@ -58,19 +58,21 @@ final class OptionReader {
     origins.clear();
     withSecret.clear();
     CommandLine command = root;
+    CommandLine accepting = root;
     List<String> path = new ArrayList<>();
     List<String> others = new ArrayList<>();
     List<String> files = new ArrayList<>();
     for (int i = 0; i < arguments.length; i++) {
       String argument = arguments[i];
       CommandLine next = others.isEmpty() ? command.getSubcommands().get(argument) : null;
-      OptionSpec option = find(command, argument);
+      OptionSpec option = find(accepting, argument);
       if (argument.equals("--")) {
         others.addAll(Arrays.asList(arguments).subList(i, arguments.length));
         break;
       } else if (next != null) {
         moveTo(next);
         command = next;
+        accepting = withAcceptedOptions(next);
         path.add(argument);
       } else if (isFile(command, argument)) {
         files.add(argument.substring(1));
@@ -83,10 +85,15 @@ final class OptionReader {
       } else if (isFlag(option)) {
         given.add(new Setting(option, "true", ""));
       } else {
-        given.add(new Setting(option, following(command, option, arguments, ++i), ""));
+        given.add(new Setting(option, following(command, accepting, option, arguments, ++i), ""));
       }
     }
-    addAbsent(given, fromFiles(command, files));
+    addAbsent(given, fromFiles(command, accepting, files));
+    if (!accepting.equals(command)) {
+      CommandLine called = command;
+      given.removeIf(setting -> find(called, setting.option().longestName()) == null);
+      moveTo(called);
+    }
     addAbsent(given, fromEnvironment(command));
     for (String warning : UnknownVariables.warnings(root, environment)) {
       warn(command, warning);
@@ -169,8 +176,8 @@ final class OptionReader {
   }
 
   private static String following(
-      CommandLine command, OptionSpec option, String[] arguments, int at) {
-    if (at == arguments.length || find(command, arguments[at]) != null) {
+      CommandLine command, CommandLine accepting, OptionSpec option, String[] arguments, int at) {
+    if (at == arguments.length || find(accepting, arguments[at]) != null) {
       throw new ParameterException(
           command,
           "%s: its value (%s) is missing%s"
@@ -186,11 +193,12 @@ final class OptionReader {
     return arguments[at];
   }
 
-  private static List<Setting> fromFiles(CommandLine command, List<String> files) {
+  private static List<Setting> fromFiles(
+      CommandLine command, CommandLine accepting, List<String> files) {
     List<Setting> settings = new ArrayList<>();
     for (String file : files) {
       try {
-        settings.addAll(fromFile(command, file));
+        settings.addAll(OptionFile.read(file, accepting));
       } catch (IOException | IllegalArgumentException e) {
         throw new ParameterException(command, String.valueOf(e.getMessage()), e);
       }
@@ -198,20 +206,11 @@ final class OptionReader {
     return settings;
   }
 
-  /** The doctor reads the file of a node, and skips the options that do not concern it. */
-  private static List<Setting> fromFile(CommandLine command, String file) throws IOException {
-    if (!(command.getCommand() instanceof DoctorCommand)) {
-      return OptionFile.read(file, command);
-    }
-    List<Setting> settings = new ArrayList<>();
-    CommandLine node = Cli.commandLine(Map.of(), "node").getSubcommands().get("node");
-    for (Setting setting : OptionFile.read(file, Objects.requireNonNull(node))) {
-      OptionSpec option = find(command, setting.option().longestName());
-      if (option != null) {
-        settings.add(new Setting(option, setting.value(), setting.origin()));
-      }
-    }
-    return settings;
+  /** The doctor accepts the options of a node, and skips those that do not concern it. */
+  private static CommandLine withAcceptedOptions(CommandLine command) {
+    return command.getCommand() instanceof DoctorCommand
+        ? Objects.requireNonNull(Cli.commandLine(Map.of(), "node").getSubcommands().get("node"))
+        : command;
   }
 
   /** Ignores empty variables, since many tools cannot omit a variable. */

@@ -116,4 +116,13 @@ class DoctorCommandTest {
     Run run = doctor(gossipPort, "--cookie", "right");
     assertTrue(run.out().contains("ok     found       b@127.0.0.1\n"), run.out());
   }
+
+  @Test
+  void acceptsTheCommandLineOfANode() {
+    String ofNode = "--voters 3 --lease=1s --cookie right --http 127.0.0.1:1 --data-dir /nowhere";
+    Run run = doctor(gossipPort, ofNode.split(" ", -1));
+    assertTrue(run.out().contains("ok     found       b@127.0.0.1\n"), run.out() + run.err());
+    assertEquals(2, doctor(gossipPort, "--voter", "3").exitCode());
+    assertEquals(2, doctor(gossipPort, "--voters").exitCode());
+  }
 }
