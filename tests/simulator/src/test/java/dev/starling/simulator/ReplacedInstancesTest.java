@@ -81,4 +81,26 @@ class ReplacedInstancesTest {
       assertEquals("young", service.commander());
     }
   }
+
+  @Test
+  void anInstanceThatLeavesIsNobodysProblem() {
+    Service service = threeVoters(1);
+    List<String> running = new ArrayList<>(List.of("a", "b", "c"));
+    for (String old : List.of("a", "b", "c")) {
+      service.start(old + "2").stop(old);
+      running.remove(old);
+      running.add(old + "2");
+      for (int second = 0; second < 10; second++) {
+        for (String host : running) {
+          assertEquals(
+              List.of(),
+              service.world.requireProcess(host).core().problems().all().stream()
+                  // A node that has never met an instance cannot know that it has left.
+                  .filter(problem -> problem.subject().compareTo(old) >= 0)
+                  .toList());
+        }
+        service.await(1);
+      }
+    }
+  }
 }

@@ -86,6 +86,7 @@ public final class Connector implements Timed {
   private final RandomGenerator random;
   private final Effects effects;
   private final DialQueue queue = new DialQueue();
+  private final Departures departures = new Departures();
   private final Candidates candidates;
   private final DialSelection selection;
 
@@ -229,6 +230,7 @@ public final class Connector implements Timed {
 
   /** A connected node became a member. */
   public void handleJoined(String node) {
+    departures.remove(node);
     Candidate candidate = candidates.get(node);
     if (candidate != null) {
       candidate.listed = true;
@@ -285,13 +287,14 @@ public final class Connector implements Timed {
     if (failure != DialFailure.SUPERSEDED) {
       failedDials++;
     }
+    boolean expected = failure == DialFailure.SUPERSEDED || departures.explains(now, node, failure);
     String strategy = candidate.strategy;
-    if (strategy != null && failure != candidate.lastFailure && failure != DialFailure.SUPERSEDED) {
+    if (strategy != null && failure != candidate.lastFailure && !expected) {
       effects.emit(new SwarmEvent.DiscoveryFailed(now.epochMillis(), strategy, node, detail));
     }
     candidate.lastFailure = failure;
     boolean isStranger = candidate.isStranger() && !candidate.sightedForever;
-    if (failure != DialFailure.SUPERSEDED
+    if (!expected
         && !candidate.remembered
         && !candidate.unneeded
         && (!isStranger || candidate.attempts >= LASTING_FAILURES)) {
@@ -324,8 +327,13 @@ public final class Connector implements Timed {
     left = true;
   }
 
-  /** A node has left the swarm. It is not dialed again unless a strategy reports it. */
+  /**
+   * A node has left the swarm. It is not dialed again unless a strategy reports it, and its absence
+   * is no problem for {@link Departures#GRACE}.
+   */
   public void handleLeft(Now now, String node) {
+    departures.add(now, node);
+    effects.noLongerFailing(node);
     Candidate candidate = candidates.get(node);
     if (candidate != null) {
       candidate.unneeded = false;

@@ -377,6 +377,38 @@ class ConnectorTest {
   }
 
   @Test
+  void aNodeThatLeftIsAProblemOnlyIfItIsStillReportedAfterTheGrace() {
+    for (Duration holds : List.of(FOREVER, HOUR)) {
+      bench = new ConnectorBench(5);
+      bench.steadyMember(B);
+      bench.connector.handleLeft(bench.now(), B);
+      bench.sighted(B, holds);
+      bench.failFor(B, Departures.GRACE.minus(SECOND));
+      assertTrue(bench.dials.size() > 4);
+      assertEquals(Set.of(), bench.failing);
+      assertEquals(List.of(), bench.events);
+
+      bench.failFor(B, Duration.ofMinutes(2));
+      assertEquals(Set.of(B), bench.failing);
+    }
+  }
+
+  @Test
+  void aNodeThatLeftAndReturnsWithAnotherCookieOrFailsAgainIsAProblemAtOnce() {
+    bench.sighted(B, FOREVER);
+    bench.steadyMember(B);
+    bench.connector.handleLeft(bench.now(), B);
+    bench.advance(SECOND);
+    bench.fail(B, DialFailure.REJECTED);
+    assertEquals(Set.of(B), bench.failing);
+
+    bench.steadyMember(B);
+    bench.connector.handleDisconnected(bench.now(), B);
+    bench.failFor(B, SECOND);
+    assertEquals(Set.of(B), bench.failing);
+  }
+
+  @Test
   void aRequestedNodeIsDialedImmediatelyAndOnce() {
     assertTrue(bench.connector.handleRequested(bench.now(), B));
     bench.advance();
