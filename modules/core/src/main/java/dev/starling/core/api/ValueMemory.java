@@ -3,7 +3,10 @@ package dev.starling.core.api;
 /**
  * Estimates the heap that a value occupies, for everything that is bounded in bytes. The sizes are
  * those of a JVM with compressed references, which is the default below 32 GB.
+ *
+ * @deprecated This helper is public only for other parts of Starling.
  */
+@Deprecated
 public final class ValueMemory {
   private ValueMemory() {}
 

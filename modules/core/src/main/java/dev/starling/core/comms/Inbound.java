@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Received messages, and messages of this node to itself. Tracks critical ones until they are
  * handled.
  */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class Inbound {
   static final int MAX_SENDERS = 5_120;
 

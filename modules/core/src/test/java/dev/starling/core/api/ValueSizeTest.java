@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 class ValueSizeTest {
   private static final List<UnaryOperator<Value>> CONTAINERS =
       List.of(

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A large term in external term format. The time to encode a term grows with its size, so the
  * sending thread does it, not the event loop.
  */
+@SuppressWarnings("deprecation") // TermSize is deprecated only for applications.
 public final class EncodedTerm {
   /** Terms of more than this many bytes are large. */
   public static final int LARGE_BYTES = 16 * 1024;

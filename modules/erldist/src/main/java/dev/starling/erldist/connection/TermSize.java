@@ -16,7 +16,10 @@ import java.math.BigInteger;
 /**
  * Distinguishes large terms from small ones without encoding them. It adds up the minimum size of
  * each part and stops at the limit, so a large term costs no more than one of the limit's size.
+ *
+ * @deprecated This helper is public only for other parts of Starling.
  */
+@Deprecated
 public final class TermSize {
   private static final int INTEGER_BYTES = 2;
   private static final int TAG_AND_LENGTH_BYTES = 5;

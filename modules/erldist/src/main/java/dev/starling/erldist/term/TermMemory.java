@@ -2,7 +2,12 @@ package dev.starling.erldist.term;
 
 import java.math.BigInteger;
 
-/** Estimates the heap memory of a term, for queues that are bounded in bytes. */
+/**
+ * Estimates the heap memory of a term, for queues that are bounded in bytes.
+ *
+ * @deprecated This helper is public only for other parts of Starling.
+ */
+@Deprecated
 public final class TermMemory {
   /** The approximate size of an object with a few fields, and of the reference to it. */
   private static final int OBJECT_BYTES = 32;

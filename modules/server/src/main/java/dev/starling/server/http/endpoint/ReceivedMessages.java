@@ -11,6 +11,7 @@ import java.util.List;
  * Keeps the latest messages that this node received, bounded by number and memory. Does not keep a
  * message that alone exceeds the memory bound. Thread-safe.
  */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class ReceivedMessages {
   static final int MAX_MESSAGES = 1_000;
 

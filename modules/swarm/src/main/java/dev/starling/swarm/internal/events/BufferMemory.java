@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes the total
  */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public record BufferMemory(long bytes) {
   /** Estimated size of an event without its values. */
   private static final int EVENT_BYTES = 256;

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Implements {@link Comms}: passes messages to the core, and reads its latest snapshot. */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class CommsView implements Comms {
   private final CoreAccess loop;
   private final String self;

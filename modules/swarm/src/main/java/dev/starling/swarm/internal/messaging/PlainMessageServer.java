@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 
 /** The process {@code swarm_comms}, which receives {@code {swarm_msg, Body}} from BEAM nodes. */
+@SuppressWarnings("deprecation") // TermSize is deprecated only for applications.
 public final class PlainMessageServer implements ProcessHandler {
   private final BiConsumer<String, Value> receiver;
   private final StarlingServer.Refused refusals;

@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Overlay}: passes writes to the core, and reads its latest snapshot. */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class OverlayView implements Overlay {
   private static final Value ID = Value.of("id");
 
