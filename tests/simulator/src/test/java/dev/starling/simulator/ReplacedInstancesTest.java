@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -83,23 +84,16 @@ class ReplacedInstancesTest {
   }
 
   @Test
-  void anInstanceThatLeavesIsNobodysProblem() {
-    Service service = threeVoters(1);
-    List<String> running = new ArrayList<>(List.of("a", "b", "c"));
-    for (String old : List.of("a", "b", "c")) {
-      service.start(old + "2").stop(old);
-      running.remove(old);
-      running.add(old + "2");
-      for (int second = 0; second < 10; second++) {
-        for (String host : running) {
-          assertEquals(
-              List.of(),
-              service.world.requireProcess(host).core().problems().all().stream()
-                  // A node that has never met an instance cannot know that it has left.
-                  .filter(problem -> problem.subject().compareTo(old) >= 0)
-                  .toList());
-        }
-        service.await(1);
+  void anInstanceThatHasLeftIsNoProblemWhileDiscoveryStillListsIt() {
+    Service service = threeVoters(1).start("d");
+    assertEquals(List.of(), service.stop("a"));
+    for (int poll = 0; poll < 7; poll++) {
+      for (String host : List.of("b", "c", "d")) {
+        service.on(
+            host,
+            (core, now) ->
+                core.connector().handleDiscovered(now, "dns", 9, "a", Duration.ofSeconds(30)));
+        assertEquals(List.of(), service.world.requireProcess(host).core().problems().all());
       }
     }
   }
