@@ -19,6 +19,8 @@ module dev.starling.swarm {
       dev.starling.testkit;
   exports dev.starling.swarm.internal.leader to
       dev.starling.testkit;
+  exports dev.starling.swarm.internal.lock to
+      dev.starling.testkit;
   exports dev.starling.swarm.internal.loop to
       dev.starling.testkit;
   exports dev.starling.swarm.internal.messaging to

@@ -4,6 +4,7 @@ import dev.starling.core.Sessions.Session;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Right;
+import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.overlay.TacticalOverlay;
@@ -41,6 +42,7 @@ public final class Lifecycle {
   private final Connector connector;
   private final TacticalOverlay overlay;
   private final TopologyManager topology;
+  private final LockManager locks;
   private final Problems problems;
   private final ElectionOptions options;
   private final boolean durable;
@@ -74,6 +76,7 @@ public final class Lifecycle {
     this.connector = protocols.connector();
     this.overlay = protocols.overlay();
     this.topology = protocols.topology();
+    this.locks = protocols.locks();
     this.problems = problems;
     this.options = options;
     this.durable = durable;
@@ -172,11 +175,12 @@ public final class Lifecycle {
   public void handleLeaving(Now now) {
     leaving = topology.participation(now);
     leaving.enter(now, Stage.LEAVING);
+    locks.client(now).handleLeaving(now);
   }
 
-  /** Returns whether another node could command at once, or none will. */
+  /** Returns whether the locks are back, and another node could command at once or none will. */
   public boolean mayEndTasks() {
-    return leaving != null && !leaving.preparesSuccessor();
+    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle();
   }
 
   /** The tasks of the commander have ended, so another node may command. */
@@ -197,7 +201,13 @@ public final class Lifecycle {
   /** Ends the handover, and returns what it has missed, each in one line. */
   public List<String> finish(Now now) {
     Participation own = topology.participation(now);
-    List<String> missed = unfinished(own).stream().map(Unfinished::text).toList();
+    List<String> missed = new ArrayList<>(unfinished(own).stream().map(Unfinished::text).toList());
+    List<String> held = locks.client(now).unreturned();
+    if (!held.isEmpty()) {
+      missed.add(
+          "%d of its locks, such as \"%s\": their leases are open, or no commander has confirmed their end. Others wait until they have run out"
+              .formatted(held.size(), held.get(0)));
+    }
     own.enter(now, Stage.GONE);
     return missed;
   }

@@ -7,8 +7,10 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Profile;
@@ -52,6 +54,7 @@ public final class SessionManager implements Timed {
   private final TacticalOverlay overlay;
   private final CommsManager comms;
   private final TopologyManager topology;
+  private final LockManager locks;
   private final PartialView view;
   private final long intervalNanos;
   private final String self;
@@ -84,6 +87,7 @@ public final class SessionManager implements Timed {
     this.comms = protocols.comms();
     this.twins = new Twins(self, monitor.members(), sessions, transport, problems);
     this.topology = protocols.topology();
+    this.locks = protocols.locks();
     this.intervalNanos = config.health().pingInterval().toNanos();
   }
 
@@ -264,6 +268,11 @@ public final class SessionManager implements Timed {
     public void handle(ViewMessage message) {
       view.handleMessage(now, session.node(), message);
     }
+
+    @Override
+    public void handle(LockMessage message) {
+      locks.handleMessage(now, session.node(), message);
+    }
   }
 
   /** Handles one message of the session itself. */
@@ -366,6 +375,9 @@ public final class SessionManager implements Timed {
       session.sharesTopology = true;
       topology.handleConnected(now, node);
     }
+    if (session.member && session.supports(Feature.LOCKS)) {
+      locks.handleConnected(now, node);
+    }
     if (session.member
         && session.supports(Feature.VIEWS)
         && PartialView.mayTakePart(session.rights)) {
@@ -447,6 +459,7 @@ public final class SessionManager implements Timed {
     overlay.handleDisconnected(now, node);
     comms.handleDisconnected(now, node);
     topology.handleDisconnected(now, node);
+    locks.handleDisconnected(now, node);
     view.handleDisconnected(node);
   }
 

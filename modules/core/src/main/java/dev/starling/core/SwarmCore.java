@@ -9,6 +9,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Route;
+import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
@@ -70,6 +71,7 @@ public final class SwarmCore implements Timed {
   private final TacticalOverlay overlay;
   private final CommsManager comms;
   private final TopologyManager topology;
+  private final LockManager locks;
   private final PartialView view;
   private final LinkSampler links;
   private final Sessions peers = new Sessions();
@@ -80,8 +82,8 @@ public final class SwarmCore implements Timed {
   private final WriteMajority majority;
 
   /**
-   * Everything with timers, in the order in which it advances. Only the topology is missing, which
-   * {@link #handle} advances after each input.
+   * Everything with timers, in the order in which it advances. Only the topology and the locks are
+   * missing, which {@link #handle} advances after each input.
    */
   private final List<Timed> timed;
 
@@ -155,9 +157,13 @@ public final class SwarmCore implements Timed {
             random,
             new Effects());
     comms.preferRelays(topology::isRelay);
+    this.locks =
+        new LockManager(
+            self, kept.locks(), durability, topology::mandate, random::nextLong, new LockEffects());
+    topology.keep(locks);
 
     this.links = new LinkSampler(monitor.members(), comms);
-    Protocols protocols = new Protocols(connector, monitor, overlay, comms, topology);
+    Protocols protocols = new Protocols(connector, monitor, overlay, comms, topology, locks);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
     this.incarnation =
         new OwnIncarnation(
@@ -218,6 +224,7 @@ public final class SwarmCore implements Timed {
     }
     topology.participation(now).setRefused(now, sessions.isRefusedTwin());
     topology.advance(now);
+    locks.update(now);
     lifecycle.update(now);
     overlay.settle(now);
     memoryWarning.update(now, overlay.memory());
@@ -240,7 +247,7 @@ public final class SwarmCore implements Timed {
     if (sessions.hasLeft()) {
       return Long.MAX_VALUE;
     }
-    long until = topology.untilNextNanos(now);
+    long until = Math.min(topology.untilNextNanos(now), locks.untilNextNanos(now));
     for (Timed each : timed) {
       until = Math.min(until, each.untilNextNanos(now));
     }
@@ -292,6 +299,11 @@ public final class SwarmCore implements Timed {
     return topology;
   }
 
+  /** Returns the named locks. */
+  public LockManager locks() {
+    return locks;
+  }
+
   /** Returns the component that decides when this node is ready, and when it may end. */
   public Lifecycle lifecycle() {
     return lifecycle;
@@ -317,7 +329,7 @@ public final class SwarmCore implements Timed {
 
   /** Returns the complete state that the journal contains. */
   private StateJournal.Image image() {
-    return new StateJournal.Image(incarnation.micros(), vote, overlay.staged());
+    return new StateJournal.Image(incarnation.micros(), vote, overlay.staged(), locks.image());
   }
 
   /**
@@ -475,6 +487,23 @@ public final class SwarmCore implements Timed {
     @Override
     public void higherIncarnationSeen(Now now, long seen) {
       incarnation.raiseAbove(now, seen);
+    }
+  }
+
+  private final class LockEffects extends Effects implements LockManager.Effects {
+    @Override
+    public boolean mayLock() {
+      return sessions.ownRights().contains(Right.WRITE);
+    }
+
+    @Override
+    public boolean lacksLocks(String node) {
+      return peers.supports(node, Feature.TOPOLOGY) && !peers.supports(node, Feature.LOCKS);
+    }
+
+    @Override
+    public void connect(Now now, String node) {
+      view.connect(now, node);
     }
   }
 

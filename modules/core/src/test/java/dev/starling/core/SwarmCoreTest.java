@@ -74,7 +74,8 @@ class SwarmCoreTest {
                     "packed_ranges",
                     "comms",
                     "batches",
-                    "topology"))),
+                    "topology",
+                    "locks"))),
         bench.sentTo(B));
   }
 

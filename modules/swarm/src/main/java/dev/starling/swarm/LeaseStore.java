@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Keeps the commander's lease outside of the swarm, for example in the Kubernetes API. A store only
- * has to compare and set one record; the node decides when to take, renew and release the lease.
+ * Keeps the commander's lease and the {@linkplain NamedLock locks} outside of the swarm, for
+ * example in the Kubernetes API. A store only has to compare and set one record; the node decides
+ * when to take, renew and release the lease.
  *
  * <p>A node calls the methods on a thread of its own, one at a time. They may block up to their
  * timeout. The message of an exception appears in {@link Swarm#problems}, so it names the cause and

@@ -1,6 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Codec;
+import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.SharedKind;
@@ -106,6 +107,26 @@ public interface Swarm extends AutoCloseable {
   /** Returns the number of maps, sets or counters that have an entry. Takes constant time. */
   default int count(SharedKind kind) {
     return names(kind).size();
+  }
+
+  /**
+   * Returns the lock with this name. Takes nothing yet.
+   *
+   * @param name 1 to 128 bytes of UTF-8 without control characters
+   * @throws IllegalArgumentException if {@code name} is not usable
+   */
+  default NamedLock lock(String name) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no locks");
+  }
+
+  /**
+   * Asks the commander for all locks of the swarm that are not free.
+   *
+   * @return sorted by name; fails with a {@link dev.starling.core.api.LockException} as {@link
+   *     NamedLock#tryAcquire} does
+   */
+  default CompletionStage<List<HeldLock>> locks() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no locks");
   }
 
   /** Returns the message service, which sends and receives messages by priority. */

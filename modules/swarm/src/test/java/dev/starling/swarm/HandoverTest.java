@@ -231,7 +231,7 @@ class HandoverTest {
         return Optional.empty();
       }
       String version = Long.toString(Long.parseLong(lease.version()) + 1);
-      lease = new StoredLease(version, next.holder(), next.term(), next.duration());
+      lease = next.withVersion(version);
       return Optional.of(lease);
     }
   }

@@ -4,11 +4,13 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.leader.CommanderTasks;
+import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
+import dev.starling.testkit.world.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -19,6 +21,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 
 /** The listeners of each simulated process. */
 final class EventHubs {
@@ -39,12 +42,13 @@ final class EventHubs {
     final SplittableRandom ids;
     final CommanderTasks tasks;
     private final Set<TaskThread> taskThreads = new LinkedHashSet<>();
+    final Locks locks;
     private final SimulatedProcess process;
     private final Runnable forget;
 
-    Listeners(SimulatedProcess process, VirtualCalls calls, Runnable forget) {
+    Listeners(SimulatedProcess process, EventHubs hubs, Runnable forget) {
       this.process = process;
-      this.calls = calls;
+      this.calls = new VirtualCalls(process, hubs);
       this.writes =
           new PendingCalls(() -> new SwarmException(process.node() + " has ended"), Runnable::run);
       this.ids = new SplittableRandom(process.creation());
@@ -60,6 +64,23 @@ final class EventHubs {
               Runnable::run,
               this::updateTasks);
       this.forget = forget;
+      this.locks =
+          new Locks(new ProcessAccess(process, hubs), process::now, writes, this::advanceUntilDone);
+    }
+
+    /** The core ends each request about a lock by its deadline. */
+    private boolean advanceUntilDone(CompletableFuture<?> future) {
+      if (Thread.currentThread() instanceof TaskThread task) {
+        task.sleepUntil(future::isDone);
+      }
+      World world = process.world();
+      while (!future.isDone()
+          && !process.isPaused()
+          && !process.isHandling()
+          && !world.eventQueue().isRunning()) {
+        world.advance(Duration.ofMillis(1));
+      }
+      return future.isDone();
     }
 
     private void updateTasks() {
@@ -99,6 +120,7 @@ final class EventHubs {
       List.copyOf(taskThreads).forEach(TaskThread::end);
       calls.end();
       writes.end();
+      locks.end();
       shared.close();
     }
   }
@@ -137,6 +159,10 @@ final class EventHubs {
     return listeners(process).tasks;
   }
 
+  Locks locksOf(SimulatedProcess process) {
+    return listeners(process).locks;
+  }
+
   VirtualCalls callsOf(SimulatedProcess process) {
     return listeners(process).calls;
   }
@@ -153,9 +179,7 @@ final class EventHubs {
   }
 
   Observer observe(SimulatedProcess process) {
-    Listeners listeners =
-        new Listeners(
-            process, new VirtualCalls(process, this), () -> all.remove(process.creation()));
+    Listeners listeners = new Listeners(process, this, () -> all.remove(process.creation()));
     listeners.shared.load(process.core().overlay().snapshot());
     all.put(process.creation(), listeners);
     return listeners;

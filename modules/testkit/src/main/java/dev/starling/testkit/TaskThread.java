@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs a task of a simulated commander. This thread and the simulation take turns, so only one of
@@ -94,6 +95,21 @@ final class TaskThread extends Thread implements VirtualSleep {
     }
     if (Thread.interrupted()) {
       throw new InterruptedException();
+    }
+  }
+
+  /** Lets virtual time pass until a condition holds. An interrupt stays pending. */
+  void sleepUntil(BooleanSupplier condition) {
+    boolean interrupted = false;
+    while (!condition.getAsBoolean()) {
+      try {
+        sleepFor(Duration.ofMillis(1));
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      super.interrupt();
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.SharedKind;
@@ -9,6 +10,7 @@ import dev.starling.core.api.Value;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Monitor;
+import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
@@ -136,6 +138,18 @@ public final class VirtualNode implements Swarm {
     return shared().count(kind);
   }
 
+  /** Methods of the lock and its leases that block advance the virtual time of the whole swarm. */
+  @Override
+  public NamedLock lock(String name) {
+    return hubs.locksOf(process()).lock(name);
+  }
+
+  /** Completes within {@link VirtualSwarm#advance}. */
+  @Override
+  public CompletionStage<List<HeldLock>> locks() {
+    return hubs.locksOf(process()).list();
+  }
+
   private SharedData shared() {
     SimulatedProcess process = process();
     return new SharedData(
@@ -241,6 +255,7 @@ public final class VirtualNode implements Swarm {
     if (process == null) {
       return Handover.COMPLETE;
     }
+    hubs.locksOf(process).giveUpOwn();
     Shutdown shutdown = new Shutdown(process, hubs.tasksOf(process)::end);
     while (!shutdown.isOver()
         && !process.isPaused()
@@ -252,15 +267,15 @@ public final class VirtualNode implements Swarm {
   }
 
   /**
-   * Shuts the node down cleanly. Has no effect if it does not run. In a swarm with voters this is
-   * {@link #leave}; otherwise it takes no virtual time.
+   * Shuts the node down cleanly. Has no effect if it does not run. With voters or open leases this
+   * is {@link #leave}; otherwise it takes no virtual time.
    */
   @Override
   public void close() {
     SimulatedProcess process = world.process(name);
     if (process != null
         && !process.isPaused()
-        && !process.core().topology().voterNames().isEmpty()) {
+        && !(process.core().topology().voterNames().isEmpty() && process.core().locks().isIdle())) {
       leave();
     } else if (process != null) {
       hubs.tasksOf(process).end();

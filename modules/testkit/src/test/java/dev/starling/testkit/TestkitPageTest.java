@@ -10,10 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compiles and runs the example in {@code docs/guides/testkit.md}. */
+/** Compiles and runs the examples that use the test kit. */
 class TestkitPageTest {
   private static final Pattern PRINTED = Pattern.compile("System\\.out\\.println\\(.*\\); // (.*)");
 
@@ -21,12 +22,13 @@ class TestkitPageTest {
   private static final String LIST =
       "$0 public static final java.util.List<Object> OUT = new java.util.ArrayList<>();";
 
-  @Test
-  void printsTheDocumentedOutput(@TempDir Path folder) throws Exception {
-    String page = Files.readString(Path.of("..", "..", "docs", "guides", "testkit.md"));
+  @ParameterizedTest
+  @CsvSource({"testkit.md, PartitionExample", "locks.md, LockExample"})
+  void printsTheDocumentedOutput(String guide, String name, @TempDir Path folder) throws Exception {
+    String page = Files.readString(Path.of("..", "..", "docs", "guides", guide));
     String source = page.split("```java\n", -1)[1].split("```", -1)[0];
     List<String> expected = PRINTED.matcher(source).results().map(line -> line.group(1)).toList();
-    Path file = folder.resolve("PartitionExample.java");
+    Path file = folder.resolve(name + ".java");
     Files.writeString(
         file,
         source.replace("System.out.println", "OUT.add").replaceFirst("public class .*", LIST));
@@ -35,7 +37,7 @@ class TestkitPageTest {
 
     URL[] path = {folder.toUri().toURL()};
     try (URLClassLoader loader = new URLClassLoader(path, getClass().getClassLoader())) {
-      Class<?> example = loader.loadClass("PartitionExample");
+      Class<?> example = loader.loadClass(name);
       example.getMethod("main", String[].class).invoke(null, (Object) new String[0]);
       assertFalse(expected.isEmpty());
       assertEquals(expected.toString(), example.getField("OUT").get(null).toString());

@@ -35,7 +35,9 @@ public enum Feature {
   /** Takes part in elections. */
   TOPOLOGY,
   /** Replicates the records of members, and connects to only a few nodes of a large swarm. */
-  VIEWS;
+  VIEWS,
+  /** Grants, stores and takes named locks. */
+  LOCKS;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 

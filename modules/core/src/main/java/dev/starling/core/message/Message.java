@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
  * swarm} demands its format on the wire, or throws when the first node starts.
  */
 public sealed interface Message
-    permits SessionMessage, OverlayMessage, CommsMessage, TopologyMessage, ViewMessage {
+    permits SessionMessage,
+        OverlayMessage,
+        CommsMessage,
+        TopologyMessage,
+        ViewMessage,
+        LockMessage {
   /**
    * Returns the feature without which a node does not understand this message; null if all Starling
    * nodes understand it.
@@ -41,5 +46,7 @@ public sealed interface Message
     void handle(TopologyMessage message);
 
     void handle(ViewMessage message);
+
+    void handle(LockMessage message);
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.core.port;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.Vote;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
@@ -24,6 +25,9 @@ public interface StateJournal {
   /** The last vote of this node. It replaces the previous one. */
   record Voted(Vote vote) implements Entry {}
 
+  /** The next version of the table of locks. */
+  record Locks(LockChanges changes) implements Entry {}
+
   /** Changes of the shared state. After a crash, either all of them are found or none. */
   record Changes(List<Delta<OverlayKey, Value.Dictionary>> deltas) implements Entry {
     public Changes {
@@ -44,9 +48,19 @@ public interface StateJournal {
    * @param incarnation the highest incarnation of this node
    * @param vote its last vote
    * @param store the shared state
+   * @param locks its copy of the table of locks
    */
-  record Image(long incarnation, Vote vote, CausalStore<OverlayKey, Value.Dictionary> store) {
+  record Image(
+      long incarnation,
+      Vote vote,
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      LockChanges locks) {
     public static final Image EMPTY = new Image(0, Vote.NONE, CausalStore.empty());
+
+    /** Creates an image without locks. */
+    public Image(long incarnation, Vote vote, CausalStore<OverlayKey, Value.Dictionary> store) {
+      this(incarnation, vote, store, LockChanges.NONE);
+    }
 
     /** Returns this image with an entry applied. */
     public Image with(Entry entry) {
@@ -55,11 +69,13 @@ public interface StateJournal {
         for (Delta<OverlayKey, Value.Dictionary> delta : changes.deltas()) {
           after = after.apply(delta);
         }
-        return new Image(incarnation, vote, after);
+        return new Image(incarnation, vote, after, locks);
       } else if (entry instanceof Voted promised) {
-        return new Image(incarnation, promised.vote(), store);
+        return new Image(incarnation, promised.vote(), store, locks);
       } else if (entry instanceof IncarnationChanged changed) {
-        return new Image(Math.max(incarnation, changed.incarnation()), vote, store);
+        return new Image(Math.max(incarnation, changed.incarnation()), vote, store, locks);
+      } else if (entry instanceof Locks next) {
+        return new Image(incarnation, vote, store, locks.with(next.changes()));
       }
       return this;
     }

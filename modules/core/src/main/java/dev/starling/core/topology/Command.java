@@ -134,7 +134,7 @@ final class Command {
       return false;
     }
     settled = next == null;
-    if (next == null || !isConfirmed(voters, next)) {
+    if (next == null || !isConfirmed(voters, next) || !electorate.locks.mayChangeVoters(own.term)) {
       return false;
     }
     electorate.voter.adopt(now, next);

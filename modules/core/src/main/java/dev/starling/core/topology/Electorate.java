@@ -43,6 +43,8 @@ final class Electorate {
   /** Whether this node leaves, and a commander has said that its vote is not needed. */
   boolean dismissed;
 
+  LockKeeper locks = LockKeeper.NONE;
+
   private long incarnation;
   private @Nullable Token highest;
   private Profile.Stage stage = Profile.Stage.JOINING;

@@ -105,6 +105,10 @@ final class LeaseElection implements Election {
       failure = written != null || !isOwn(lease) ? null : failure;
     }
     failure = failedToWrite ? failure : null;
+    if (before == null || !before.version().equals(lease.version())) {
+      boolean own = held != null && confirmed && isOwn(lease) && lease.term() == held.term();
+      electorate.locks.handleRecord(now, lease.locks(), own);
+    }
     if (held == null || !isOwn(lease) || lease.term() != held.term()) {
       held = null;
     } else if (written == null) {
@@ -122,6 +126,11 @@ final class LeaseElection implements Election {
         effects.send(peer.node, new VoteMessage.TermReleased(written.term()));
       }
     }
+  }
+
+  /** The locks have changed, and cannot wait for the next renewal. */
+  void writeSoon(Now now) {
+    nextNanos = failure == null ? now.nanos() : nextNanos;
   }
 
   /** The store could not be reached, or has refused. A write may have happened nevertheless. */
@@ -224,7 +233,12 @@ final class LeaseElection implements Election {
     sentNanos = now.nanos();
     nextNanos = now.nanos() + electorate.renewNanos;
     writing =
-        new StoredLease(before.version(), holder, term, Duration.ofNanos(electorate.leaseNanos));
+        new StoredLease(
+            before.version(),
+            holder,
+            term,
+            Duration.ofNanos(electorate.leaseNanos),
+            electorate.locks.toRecord(now));
     store.write(writing);
   }
 

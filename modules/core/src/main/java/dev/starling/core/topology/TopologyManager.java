@@ -64,6 +64,7 @@ public final class TopologyManager implements Timed {
   private BooleanSupplier searchPending = () -> false;
   private BooleanSupplier searchFailing = () -> false;
   private Predicate<String> mayLead = node -> true;
+  private LockKeeper locks = LockKeeper.NONE;
   private @Nullable Running running;
 
   private final ConnectedMembers connected;
@@ -78,6 +79,7 @@ public final class TopologyManager implements Timed {
     final TopologySnapshots snapshots;
     final Participation participation;
     final VoterAdmin admin;
+    final Mandate mandate;
     LeaderView view = LeaderView.NOBODY;
 
     /** Whether there was an input since the last decision. */
@@ -109,6 +111,8 @@ public final class TopologyManager implements Timed {
       snapshots = new TopologySnapshots(electorate, election, members, health);
       participation = new Participation(now, electorate, election, this::changed);
       admin = new VoterAdmin(electorate, election, participation, shown, effects);
+      mandate = new Mandate(electorate, election, shown, participation, () -> urgent = true);
+      electorate.locks = locks;
     }
 
     private void changed(Now now) {
@@ -176,6 +180,16 @@ public final class TopologyManager implements Timed {
   public void searchWhile(BooleanSupplier isPending, BooleanSupplier isFailing) {
     searchPending = isPending;
     searchFailing = isFailing;
+  }
+
+  /** Sets the named locks, which must outlast commanders and voters. */
+  public void keep(LockKeeper keeper) {
+    locks = keeper;
+  }
+
+  /** Returns what the named locks need from the election. */
+  public Mandate mandate(Now now) {
+    return running(now).mandate;
   }
 
   /** Sets which nodes may vote, command and assign roles. All others are observers. */

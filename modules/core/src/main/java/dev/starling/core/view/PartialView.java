@@ -89,6 +89,13 @@ public final class PartialView implements Timed {
     demand.pin(node);
   }
 
+  /** Opens a connection to a member, or keeps it open for a while. */
+  public void connect(Now now, String node) {
+    if (active != null) {
+      active.connect(now, node);
+    }
+  }
+
   /** A node could not be connected. */
   public void handleDialFailed(String node) {
     demand.unpin(node);

@@ -1,6 +1,7 @@
 package dev.starling.core.view;
 
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.lock.LockManager;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.TacticalOverlay;
@@ -12,4 +13,5 @@ public record Protocols(
     NodeMonitor monitor,
     TacticalOverlay overlay,
     CommsManager comms,
-    TopologyManager topology) {}
+    TopologyManager topology,
+    LockManager locks) {}

@@ -30,6 +30,7 @@ final class CoreRules {
           "dev.starling.core.overlay",
           "dev.starling.core.comms",
           "dev.starling.core.topology",
+          "dev.starling.core.lock",
           "dev.starling.core.view",
           "dev.starling.core");
 

@@ -129,8 +129,7 @@ public final class KubernetesLeases implements LeaseStore {
     }
     StoredLease written = accept(response).lease();
     if (written.version().equals(lease.version())
-        || !written.equals(
-            new StoredLease(written.version(), lease.holder(), lease.term(), lease.duration()))) {
+        || !written.equals(lease.withVersion(written.version()))) {
       throw new IOException(
           "the API server stored something else than was written; does an admission webhook change"
               + " leases?");

@@ -48,6 +48,8 @@ record LeaseObject(StoredLease lease, int transitions) {
    */
   private static final String REPLACES = "starling.dev/replaces";
 
+  private static final String LOCKS = "starling.dev/locks";
+
   private static final JsonFactory JSON = new JsonFactory();
 
   /** The API server accepts exactly six decimals. */
@@ -88,6 +90,9 @@ record LeaseObject(StoredLease lease, int transitions) {
       json.writeStringProperty(TERM, Long.toString(next.term()));
       json.writeStringProperty(DURATION, next.duration().toString());
       json.writeStringProperty(REPLACES, lease.version());
+      if (!next.locks().isEmpty() || !lease.locks().isEmpty()) {
+        json.writeStringProperty(LOCKS, next.locks());
+      }
       json.writeEndObject();
       json.writeEndObject();
       json.writeObjectPropertyStart("spec");
@@ -158,7 +163,8 @@ record LeaseObject(StoredLease lease, int transitions) {
       if (!exact && standard.compareTo(duration) > 0) {
         duration = standard;
       }
-      return new StoredLease(version, holder, term(), duration);
+      return new StoredLease(
+          version, holder, term(), duration, annotations.getOrDefault(LOCKS, ""));
     }
 
     private long term() throws IOException {

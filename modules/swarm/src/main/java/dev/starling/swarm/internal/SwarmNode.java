@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Rights;
@@ -15,6 +16,7 @@ import dev.starling.swarm.Comms;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Monitor;
+import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
@@ -222,6 +224,16 @@ public final class SwarmNode implements Swarm {
   }
 
   @Override
+  public NamedLock lock(String name) {
+    return views.locks.lock(name);
+  }
+
+  @Override
+  public CompletionStage<List<HeldLock>> locks() {
+    return views.locks.list();
+  }
+
+  @Override
   public Comms comms() {
     return views.comms;
   }
@@ -315,6 +327,7 @@ public final class SwarmNode implements Swarm {
     boolean interrupted = Thread.interrupted();
     Handover handover = new Handover(List.of("anything, because closing the node has failed"));
     try {
+      views.locks.giveUpOwn();
       handover = departure.handOver(this::refuseCalls);
       handover.missed().forEach(what -> LOG.log(System.Logger.Level.WARNING, MISSED + what));
       stop();
@@ -351,6 +364,8 @@ public final class SwarmNode implements Swarm {
     }
     views.calls.end();
     parts.beamViews.calls.end();
+    views.locks.end();
+    parts.beamViews.locks.end();
     if (parts.disk != null) {
       parts.disk.close();
     }

@@ -9,6 +9,7 @@ import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.events.HealthView;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.leader.TopologyView;
+import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.CommsView;
@@ -30,6 +31,7 @@ final class SwarmViews {
   final Overlay overlay;
   final SharedData shared;
   final Comms comms;
+  final Locks locks;
 
   SwarmViews(
       String self,
@@ -45,6 +47,7 @@ final class SwarmViews {
     this.overlay = new OverlayView(loop, events, calls);
     this.shared = new SharedData(loop, events, calls);
     this.comms = new CommsView(loop, self, inbox, calls);
+    this.locks = new Locks(loop, CoreLoop::now, calls, Locks.Waiting.REAL);
   }
 
   /**
@@ -54,6 +57,6 @@ final class SwarmViews {
    */
   LocalSwarm toLocalSwarm(String self, Permissions permissions, Executor executor) {
     return new LocalSwarm(
-        self, monitor, topology, overlay, shared, comms, events, permissions, executor);
+        self, monitor, topology, overlay, shared, comms, locks, events, permissions, executor);
   }
 }

@@ -10,6 +10,7 @@ import dev.starling.core.topology.VoterAdmin;
 import dev.starling.testkit.check.TermChecker;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.LeaseServer;
+import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.Shutdown;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -37,6 +38,22 @@ public final class DeploymentScenario {
   /** The longest pause of the job in a step without faults. */
   private static final Duration HANDOVER = Duration.ofMillis(250);
 
+  /** What the instances do besides the job of the commander. */
+  interface Service {
+    /** A process starts. */
+    default Observer start(SimulatedProcess process) {
+      return new Observer() {};
+    }
+
+    /** A step without faults begins or ends. */
+    default void setFaultless(boolean faultless) {}
+
+    /** What only the voters or the lease store knew may be lost now. */
+    default void forgetState() {}
+  }
+
+  private final int steps;
+  private final Service service;
   private final SplittableRandom random;
   private final TermChecker checker = new TermChecker();
   private final World world;
@@ -50,6 +67,12 @@ public final class DeploymentScenario {
 
   /** Creates a scenario; {@link #run} starts it. */
   public DeploymentScenario(long seed, boolean printed) {
+    this(seed, printed, STEPS, new Service() {});
+  }
+
+  DeploymentScenario(long seed, boolean printed, int steps, Service service) {
+    this.steps = steps;
+    this.service = service;
     random = new SplittableRandom(seed);
     boolean stored = random.nextInt(5) == 0;
     voters = stored ? 1 : 3 + random.nextInt(3) * random.nextInt(2);
@@ -64,7 +87,7 @@ public final class DeploymentScenario {
                 TopologyConfig.DEFAULT.withQuorum(stored ? Quorum.ONE : Quorum.majorityOf(voters)),
                 disks,
                 false,
-                List.of(checker::observe)));
+                List.of(service::start, checker::observe)));
     leases = stored ? new LeaseServer(world, seed) : null;
     world.setLeases(leases);
     SplittableRandom names = random.split();
@@ -100,7 +123,7 @@ public final class DeploymentScenario {
   public void run() {
     startInstances(Math.min(MAX_INSTANCES, voters + random.nextInt(3)));
     settle();
-    for (int step = 0; step < STEPS; step++) {
+    for (int step = 0; step < steps; step++) {
       switch (random.nextInt(12)) {
         case 0 -> withoutFault(this::surge);
         case 1 -> withoutFault(this::rollingRestart);
@@ -123,8 +146,10 @@ public final class DeploymentScenario {
 
   private void withoutFault(Runnable step) {
     checker.takeLongestGap();
+    service.setFaultless(true);
     step.run();
     settle();
+    service.setFaultless(false);
     Duration gap = checker.takeLongestGap();
     longestHandover = Collections.max(List.of(longestHandover, gap));
     if (gap.compareTo(HANDOVER) > 0) {
@@ -244,6 +269,9 @@ public final class DeploymentScenario {
     } else {
       all.forEach(orchestrator::kill);
     }
+    if (!disks && leases == null) {
+      service.forgetState();
+    }
     world.advance(millis(3_000));
     boolean inOrder = random.nextBoolean();
     for (String host : all) {
@@ -327,6 +355,7 @@ public final class DeploymentScenario {
           });
     } else if (random.nextInt(3) == 0) {
       leases.delete();
+      service.forgetState();
     } else {
       leases.touch();
       leases.setLostAnswers(random.nextDouble(0.3));
@@ -339,6 +368,7 @@ public final class DeploymentScenario {
     if (!world.advanceUntil(this::isSettled, Duration.ofSeconds(80))
         && orchestrator.instances().stream().allMatch(this::reportsLostMajority)) {
       resets++;
+      service.forgetState();
       admin(shuffled().get(0), VoterAdmin::reset);
     }
   }

@@ -24,7 +24,7 @@ public final class Disks {
   private final WorldSettings settings;
   private final SplittableRandom random;
   private final Map<String, DataDirectory> directories = new HashMap<>();
-  private final Map<String, Vote> votes = new HashMap<>();
+  private final Map<String, StateJournal.Image> votes = new HashMap<>();
   private final Map<String, StateJournal.Image> saved = new HashMap<>();
   private final List<Consumer<String>> lossListeners = new ArrayList<>();
   private boolean forgettingOld;
@@ -47,10 +47,13 @@ public final class Disks {
    */
   Content open(String node, StateJournal.Image image) throws JournalException {
     if (settings.persistentVotes()) {
-      Vote vote = votes.getOrDefault(node, Vote.NONE);
+      StateJournal.Image kept = votes.computeIfAbsent(node, first -> StateJournal.Image.EMPTY);
       return new Content(
-          new StateJournal.Image(image.incarnation(), vote, image.store()),
-          new VoteJournal(world, random, kept -> votes.put(node, kept)));
+          new StateJournal.Image(image.incarnation(), kept.vote(), image.store(), kept.locks()),
+          new VoteJournal(
+              world,
+              random,
+              entry -> votes.computeIfPresent(node, (name, before) -> before.with(entry))));
     }
     if (!settings.persistentState()) {
       return new Content(image, null);

@@ -53,7 +53,7 @@ public final class LeaseServer {
   }
 
   private StoredLease store(StoredLease next) {
-    lease = new StoredLease("v" + ++versions, next.holder(), next.term(), next.duration());
+    lease = next.withVersion("v" + ++versions);
     return lease;
   }
 

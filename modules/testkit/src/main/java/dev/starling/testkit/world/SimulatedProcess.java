@@ -61,6 +61,7 @@ public final class SimulatedProcess implements Transport {
   private boolean handling;
   private boolean turning;
 
+  private double clockRate = 1;
   private long pings;
   private boolean timerMissed;
   private boolean dead;
@@ -203,7 +204,13 @@ public final class SimulatedProcess implements Transport {
   }
 
   public Now now() {
-    return new Now(originNanos + world.nowNanos(), clock.millis());
+    long nowNanos = world.nowNanos();
+    return new Now(originNanos + nowNanos + (long) (nowNanos * (clockRate - 1)), clock.millis());
+  }
+
+  /** Sets the speed of the monotonic clock, in seconds per second. Only before the first input. */
+  public void setClockRate(double rate) {
+    clockRate = rate;
   }
 
   /** Returns the number of pings sent to Starling nodes. */
@@ -400,7 +407,9 @@ public final class SimulatedProcess implements Transport {
       timer.cancel();
     } else {
       long lateNanos = random.nextLong(TIMER_LATE_NANOS) + randomDelayNanos();
-      timer.set(turns.firstFrom(world.nowNanos() + Math.max(untilNanos + lateNanos, 0)));
+      timer.set(
+          turns.firstFrom(
+              world.nowNanos() + Math.max((long) (untilNanos / clockRate) + lateNanos, 0)));
     }
   }
 

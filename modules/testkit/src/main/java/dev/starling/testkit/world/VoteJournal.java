@@ -1,20 +1,19 @@
 package dev.starling.testkit.world;
 
-import dev.starling.core.message.Vote;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores votes and nothing else, on a disk that survives every crash. Each write takes a random
- * time; if the process dies meanwhile, its last vote may or may not be stored.
+ * Stores votes and locks, and nothing else, on a disk that survives every crash. Each write takes a
+ * random time; if the process dies meanwhile, its last entry may or may not be stored.
  */
 final class VoteJournal implements ProcessJournal {
   private static final long MOST_NANOS = 5_000_000;
 
   private final World world;
   private final SplittableRandom random;
-  private final Consumer<Vote> disk;
+  private final Consumer<Entry> disk;
   private @Nullable SimulatedProcess process;
   private long writtenNanos;
   private long acknowledgedNanos;
@@ -22,9 +21,9 @@ final class VoteJournal implements ProcessJournal {
   /**
    * Creates the journal of a process that has not started.
    *
-   * @param disk receives each stored vote
+   * @param disk receives each stored entry
    */
-  VoteJournal(World world, SplittableRandom random, Consumer<Vote> disk) {
+  VoteJournal(World world, SplittableRandom random, Consumer<Entry> disk) {
     this.world = world;
     this.random = random;
     this.disk = disk;
@@ -43,7 +42,7 @@ final class VoteJournal implements ProcessJournal {
   @Override
   public void add(long number, Entry entry) {
     SimulatedProcess owner = process;
-    if (owner == null || !(entry instanceof Voted promised)) {
+    if (owner == null || !(entry instanceof Voted || entry instanceof Locks)) {
       return;
     }
     writtenNanos = Math.max(writtenNanos, world.nowNanos() + random.nextLong(MOST_NANOS));
@@ -54,7 +53,7 @@ final class VoteJournal implements ProcessJournal {
             writtenNanos,
             () -> {
               if (!owner.isDead()) {
-                disk.accept(promised.vote());
+                disk.accept(entry);
               }
             });
     world

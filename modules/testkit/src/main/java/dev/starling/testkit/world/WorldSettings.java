@@ -12,8 +12,8 @@ import java.util.function.Function;
  * @param staticHosts whether every node knows all names from the start instead of learning them
  *     from heartbeats
  * @param printed whether to print each step to standard output
- * @param persistentVotes whether votes, and nothing else, are stored on a disk that survives every
- *     crash
+ * @param persistentVotes whether votes and locks, and nothing else, are stored on a disk that
+ *     survives every crash
  * @param persistentState whether nodes store their state on disks with faults
  * @param observers created for each process that starts
  */

@@ -5,6 +5,7 @@ import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.state.SharedData;
 import java.util.concurrent.Executor;
@@ -25,6 +26,7 @@ public record LocalSwarm(
     Overlay overlay,
     SharedData shared,
     Comms comms,
+    Locks locks,
     EventHub events,
     Permissions permissions,
     Executor executor) {}

@@ -49,7 +49,8 @@ final class ImageRepair {
             // The node then counts as a voter that lost its votes, and asks the others before it
             // votes.
             isVoteValid ? image.vote() : Vote.NONE,
-            store);
+            store,
+            image.locks());
   }
 
   private CausalStore<OverlayKey, Value.Dictionary> repair(

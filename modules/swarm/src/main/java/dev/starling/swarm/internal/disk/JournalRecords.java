@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.disk;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Vote;
@@ -80,6 +81,8 @@ public final class JournalRecords {
       return List.of(incarnation(started.incarnation()));
     } else if (entry instanceof StateJournal.Voted promised) {
       return promise(promised.vote());
+    } else if (entry instanceof StateJournal.Locks locks) {
+      return locks(locks.changes());
     } else if (entry instanceof StateJournal.Superseded) {
       throw new IllegalArgumentException("superseded state is not part of the journal");
     }
@@ -100,6 +103,10 @@ public final class JournalRecords {
     return VoteRecords.encode(promise).stream().map(this::bytes).toList();
   }
 
+  private List<byte[]> locks(LockChanges changes) {
+    return changes.term() == 0 ? List.of() : List.of(bytes(LockRecords.encode(changes)));
+  }
+
   private byte[] incarnation(long incarnation) {
     return bytes(TupleTerm.of(LIFE, IntegerTerm.of(incarnation)));
   }
@@ -109,8 +116,11 @@ public final class JournalRecords {
     return () ->
         new Iterator<>() {
           private final Iterator<byte[]> first =
-              Stream.concat(
-                      Stream.of(incarnation(image.incarnation())), promise(image.vote()).stream())
+              Stream.of(
+                      List.of(incarnation(image.incarnation())),
+                      promise(image.vote()),
+                      locks(image.locks()))
+                  .flatMap(List::stream)
                   .iterator();
           private final Queue<OverlayMessage.Range> pieces = new ArrayDeque<>();
           private int from;
@@ -322,11 +332,14 @@ public final class JournalRecords {
     public void add(byte[] record) {
       TupleTerm tuple = pair(record);
       Term content = tuple.get(1);
+      LockChanges locks = LockRecords.decode(tuple);
       if (tuple.get(0).equals(LIFE)
           && content instanceof IntegerTerm incarnation
           && incarnation.isLong()) {
         parts.clear();
         image = image.with(new StateJournal.IncarnationChanged(incarnation.small()));
+      } else if (locks != null) {
+        image = image.with(new StateJournal.Locks(locks));
       } else if (VoteRecords.reads(tuple.get(0))) {
         image =
             image.with(
@@ -361,7 +374,9 @@ public final class JournalRecords {
       }
       range.writes().forEach(target::add);
       if (range.next() == 0) {
-        image = new StateJournal.Image(image.incarnation(), image.vote(), target.toStore());
+        image =
+            new StateJournal.Image(
+                image.incarnation(), image.vote(), target.toStore(), image.locks());
         assembly = null;
         vector = VersionVector.EMPTY;
       }

@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class VoteRecords {
   private static final Atom PROMISE = Atom.of("promise");
-  private static final Atom ALIVE = Atom.of("alive");
+  static final Atom ALIVE = Atom.of("alive");
   private static final Atom VOTER = Atom.of("voter");
   private static final Atom NONE = Atom.of("none");
   private static final IntegerTerm FORMAT = IntegerTerm.of(1);

@@ -430,7 +430,8 @@ public final class CoreLoop implements CoreAccess {
     }
   }
 
-  private static Now now() {
+  /** Reads the clocks of the core. */
+  public static Now now() {
     return new Now(System.nanoTime(), System.currentTimeMillis());
   }
 }

@@ -18,7 +18,8 @@ public final class MessageTypes {
                   OverlayCodec.TYPES,
                   CommsCodec.TYPES,
                   TopologyCodec.TYPES,
-                  ViewCodec.TYPES)
+                  ViewCodec.TYPES,
+                  LockCodec.TYPES)
               .flatMap(List::stream)
               .toList());
 

@@ -45,7 +45,8 @@ class MessageTypesTest {
     Set<String> kinds = new HashSet<>();
     MessageTypes.all().forEach(type -> kinds.add(type.kind().name()));
     Set<String> examples = new HashSet<>();
-    for (String page : List.of("starling", "overlay", "topology", "comms", "relays", "views")) {
+    for (String page :
+        List.of("starling", "overlay", "topology", "comms", "relays", "views", "locks")) {
       for (byte[] example : MessageCodecTest.examples(page + ".md").values()) {
         TupleTerm message = (TupleTerm) MessageCodecTest.decode(example);
         examples.add(((Atom) message.get(2)).name());

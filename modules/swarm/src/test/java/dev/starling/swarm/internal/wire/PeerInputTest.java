@@ -37,7 +37,7 @@ class PeerInputTest {
 
   /** Fields in which any number is valid. */
   private static final Set<String> ANY =
-      Set.of("digest", "vector_digest", "exchange", "body", "versions", "voters");
+      Set.of("digest", "vector_digest", "exchange", "body", "versions", "voters", "claim");
 
   private static MessageCodec.Decoded receive(Term term) {
     return MessageCodec.receive(term, NOW_MILLIS);
@@ -47,7 +47,8 @@ class PeerInputTest {
   @Test
   void everyNumberInAMessageHasAValidRange() throws Exception {
     int changed = 0;
-    for (String page : List.of("starling", "overlay", "topology", "comms", "relays", "views")) {
+    for (String page :
+        List.of("starling", "overlay", "topology", "comms", "relays", "views", "locks")) {
       for (Map.Entry<String, byte[]> example : MessageCodecTest.examples(page + ".md").entrySet()) {
         TupleTerm term = (TupleTerm) MessageCodecTest.decode(example.getValue());
         MapTerm fields = (MapTerm) term.get(3);

@@ -1,0 +1,29 @@
+package dev.starling.core.lock;
+
+import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
+
+import dev.starling.core.port.Now;
+
+/**
+ * The end of a lease on both clocks of its holder. The wall clock counts too, because many systems
+ * stop the monotonic one while the machine is suspended.
+ */
+public record Deadline(long nanos, long epochMillis) {
+  static Deadline after(Now start, long millis) {
+    return new Deadline(start.nanos() + millis * NANOS_PER_MILLI, start.epochMillis() + millis + 1);
+  }
+
+  /** Returns the nanoseconds until the first of the two clocks reaches it; 0 if one has. */
+  public long leftNanos(Now now) {
+    long millis = Math.min(epochMillis - now.epochMillis(), Long.MAX_VALUE / NANOS_PER_MILLI);
+    return millis <= 0 ? 0 : Math.max(0, Math.min(nanos - now.nanos(), millis * NANOS_PER_MILLI));
+  }
+
+  Deadline orEarlier(Now now, Deadline other) {
+    return other.leftNanos(now) < leftNanos(now) ? other : this;
+  }
+
+  Deadline orLater(Now now, Deadline other) {
+    return other.leftNanos(now) > leftNanos(now) ? other : this;
+  }
+}

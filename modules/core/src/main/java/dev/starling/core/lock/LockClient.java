@@ -1,0 +1,397 @@
+package dev.starling.core.lock;
+
+import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.LockException.Reason;
+import dev.starling.core.api.Token;
+import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage.Action;
+import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.LockMessage.Request;
+import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases and requests of this node. It repeats each request until a commander answers, and
+ * counts a lease from when it <b>sent</b> the request, so no delay can make it last too long.
+ */
+public final class LockClient {
+  /** A renewal lasts for this many leases of the commander, which is enough for an election. */
+  static final int LEASES = 3;
+
+  static final int MAX_CLAIMS = 4_096;
+  private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
+
+  private final Mandate mandate;
+  private final LockManager.Effects effects;
+  private final BiConsumer<String, Request> send;
+  private final LongSupplier ids;
+  private final Map<Long, Claim> claims = new LinkedHashMap<>();
+  private final Alarm alarm = new Alarm();
+
+  /** The commander that has the last request of each claim. */
+  private @Nullable Commander asked;
+
+  private boolean leaving;
+
+  LockClient(
+      Mandate mandate,
+      LockManager.Effects effects,
+      BiConsumer<String, Request> send,
+      LongSupplier ids) {
+    this.mandate = mandate;
+    this.effects = effects;
+    this.send = send;
+    this.ids = ids;
+  }
+
+  /**
+   * Asks for a lock. If it is granted, the holder hears of it before the caller.
+   *
+   * @param waitNanos 0 to fail if it is taken
+   */
+  public Claim acquire(
+      Now now, LockTerms terms, long waitNanos, Claim.Holder holder, Claim.Caller caller) {
+    Action action = waitNanos > 0 ? Action.WAIT : Action.TRY;
+    Claim claim = new Claim(now, ids.getAsLong(), action, terms, holder);
+    claim.waitNanos = now.nanos() + waitNanos;
+    if (leaving) {
+      caller.failed(leavingFailure());
+    } else if (!effects.mayLock()) {
+      caller.failed(
+          new LockException(
+              Reason.NOT_ALLOWED, "this node may not take locks: it lacks the right \"write\""));
+    } else if (add(now, claim, caller) && waitNanos > 0) {
+      claim.patienceNanos = now.nanos() + Math.max(waitNanos, MIN_PATIENCE_NANOS);
+      alarm.setWithin(now, claim.untilNextNanos(now));
+    }
+    return claim;
+  }
+
+  /** Asks for the table. */
+  public void list(Now now, Claim.Caller caller) {
+    LockTerms none = new LockTerms("", "", 0, 0);
+    add(now, new Claim(now, ids.getAsLong(), Action.LIST, none, null), caller);
+  }
+
+  private boolean add(Now now, Claim claim, Claim.Caller caller) {
+    if (claims.size() >= MAX_CLAIMS) {
+      caller.failed(
+          new LockException(
+              Reason.FULL, "this node already holds or waits for " + MAX_CLAIMS + " locks"));
+      return false;
+    }
+    claims.put(claim.id, claim);
+    ask(now, claim, claim.action, caller);
+    return true;
+  }
+
+  /** Replaces the holding times of a lease. */
+  public void extend(Now now, Claim claim, long minMillis, long maxMillis, Claim.Caller caller) {
+    expire(now, claim);
+    if (!claim.isHeld() || !claims.containsKey(claim.id)) {
+      caller.done(null);
+      return;
+    }
+    // The new maximum may be shorter, and may take effect without an answer.
+    Deadline shortest = Deadline.after(now, LockTable.withoutMargin(maxMillis));
+    claim.hold(token(claim), end(claim).orEarlier(now, shortest));
+    claim.terms = new LockTerms(claim.terms.name(), claim.terms.owner(), minMillis, maxMillis);
+    ask(now, claim, Action.EXTEND, caller);
+  }
+
+  /**
+   * Ends a lease or a request.
+   *
+   * @param used whether a program has seen the lease, so that its minimum holding time applies
+   */
+  public void release(Now now, Claim claim, boolean used, Claim.Caller caller) {
+    if (!claims.containsKey(claim.id)) {
+      caller.done(null);
+      return;
+    }
+    if (claim.isHeld() || claim.isAcquiring()) {
+      claim.answerCallers(null);
+      giveUp(now, claim, used ? Action.RELEASE : Action.WITHDRAW);
+    }
+    ask(now, claim, claim.action, caller);
+  }
+
+  /** From now on the claim only frees what the table may have, for as long as that could last. */
+  private void giveUp(Now now, Claim claim, Action how) {
+    claim.action = how;
+    claim.end = Deadline.after(now, claim.terms.maxMillis() + leaseMillis());
+    claim.sendNanos = now.nanos();
+  }
+
+  private void ask(Now now, Claim claim, Action action, Claim.Caller caller) {
+    if (claim.callers.isEmpty()) {
+      claim.patienceNanos = now.nanos() + leaseMillis() * NANOS_PER_MILLI;
+    }
+    claim.callers.add(caller);
+    claim.action = action;
+    claim.sendNanos = now.nanos();
+    advance(now, claim);
+  }
+
+  void handleAnswer(Now now, Answer answer) {
+    Claim claim = claims.get(answer.claim());
+    if (claim == null || expire(now, claim)) {
+      return;
+    }
+    if (answer.result() == Result.TURN) {
+      claim.sendNanos = claim.action == Action.WAIT ? now.nanos() : claim.sendNanos;
+    } else if (answer.number() != claim.number) {
+      return;
+    } else if (!claim.isHeld() && !claim.isAcquiring()) {
+      claims.remove(claim.id);
+      claim.answerCallers(answer);
+    } else if (answer.result() == Result.DONE && answer.locks().entries().size() == 1) {
+      handleHeld(now, claim, answer);
+    } else if (claim.isHeld()) {
+      lose(claim, "the commander has no such lease any more");
+    } else {
+      handleRefused(now, claim, answer);
+    }
+    advance(now, claim);
+  }
+
+  private void handleHeld(Now now, Claim claim, Answer answer) {
+    Deadline end = Deadline.after(claim.sent, answer.validMillis());
+    if (claim.action == Action.RENEW) {
+      end = end.orLater(now, end(claim));
+    } else if (claim.terms.maxMillis() > 0) {
+      claim.limit = Deadline.after(claim.sent, claim.terms.maxMillis());
+    }
+    Deadline limit = claim.limit;
+    claim.action = Action.RENEW;
+    claim.sendNanos = claim.sent.nanos() + mandate.leaseNanos() / 2;
+    claim.hold(
+        answer.locks().entries().get(0).token(), limit == null ? end : end.orEarlier(now, limit));
+    claim.answerCallers(answer);
+  }
+
+  private void handleRefused(Now now, Claim claim, Answer answer) {
+    String name = "the lock \"" + claim.terms.name() + "\"";
+    if (answer.result() == Result.FULL) {
+      claims.remove(claim.id);
+      claim.failCallers(
+          new LockException(
+              Reason.FULL,
+              "there is no room for " + name + ": too many locks are held or waited for"));
+      return;
+    }
+    List<LockEntry> entries = answer.locks().entries();
+    claim.taken = name + (entries.isEmpty() ? " is awaited by others" : describe(entries.get(0)));
+    if (claim.action == Action.TRY) {
+      claims.remove(claim.id);
+      claim.failCallers(new LockException(Reason.TAKEN, claim.taken));
+    } else {
+      claim.patienceNanos = claim.waitNanos;
+      claim.sendNanos = now.nanos() + mandate.leaseNanos() / 2;
+    }
+  }
+
+  private static String describe(LockEntry entry) {
+    String holder =
+        entry.token().node() + (entry.owner().isEmpty() ? "" : " (" + entry.owner() + ")");
+    return entry.holdMillis() > 0
+        ? " is held by " + holder
+        : " stays taken for " + entry.minMillis() + " ms, the minimum holding time of " + holder;
+  }
+
+  /** A connection has begun, so a commander may have missed requests. */
+  void handleConnected(String node) {
+    if (asked != null && asked.node().equals(node)) {
+      asked = null;
+    }
+  }
+
+  /** Called after each input. */
+  void update(Now now) {
+    Commander commander = mandate.commander();
+    boolean changed = !Objects.equals(commander, asked);
+    asked = commander;
+    if (alarm.take(now) || (!claims.isEmpty() && (changed || mandate.isHopeless()))) {
+      for (Claim claim : List.copyOf(claims.values())) {
+        claim.sendNanos = changed ? now.nanos() : claim.sendNanos;
+        advance(now, claim);
+      }
+    }
+  }
+
+  private void advance(Now now, Claim claim) {
+    if (!claims.containsKey(claim.id) || expire(now, claim)) {
+      return;
+    }
+    LockException failure = claim.callers.isEmpty() ? null : failure(now, claim);
+    if (failure != null && !fail(now, claim, failure)) {
+      return;
+    }
+    if (now.nanos() - claim.sendNanos >= 0) {
+      send(now, claim);
+    }
+    alarm.setWithin(now, claim.untilNextNanos(now));
+  }
+
+  /** Returns whether the claim still has something to ask. */
+  private boolean fail(Now now, Claim claim, LockException failure) {
+    claim.failCallers(failure);
+    if (claim.action == Action.LIST || claim.number == 0) {
+      claims.remove(claim.id);
+      return false;
+    }
+    if (claim.isAcquiring()) {
+      giveUp(now, claim, Action.WITHDRAW);
+    }
+    return true;
+  }
+
+  private void send(Now now, Claim claim) {
+    claim.sendNanos = now.nanos() + mandate.leaseNanos();
+    Commander commander = mandate.commander();
+    if (commander == null) {
+      // An answer to the last request would be taken for one to the present action.
+      claim.number += claim.number == 0 ? 0 : 1;
+      return;
+    }
+    claim.sent = now;
+    LockTerms terms = claim.terms;
+    effects.connect(now, commander.node());
+    send.accept(
+        commander.node(),
+        new Request(
+            commander.token().term(),
+            claim.id,
+            ++claim.number,
+            claim.action,
+            terms.name(),
+            terms.owner(),
+            leaseMillis(),
+            terms.minMillis(),
+            terms.maxMillis()));
+  }
+
+  /** Returns why the callers cannot wait any longer; null if they can. */
+  private @Nullable LockException failure(Now now, Claim claim) {
+    Commander commander = mandate.commander();
+    if (commander != null && effects.lacksLocks(commander.node())) {
+      return new LockException(
+          Reason.UNSUPPORTED,
+          "the commander " + commander.node() + " runs a release without locks; upgrade it");
+    }
+    if (now.nanos() - claim.patienceNanos < 0 && !mandate.isHopeless()) {
+      return null;
+    }
+    return commander != null && claim.action == Action.WAIT && claim.taken != null
+        ? new LockException(Reason.TAKEN, claim.taken)
+        : new LockException(Reason.UNAVAILABLE, whyUnanswered());
+  }
+
+  private String whyUnanswered() {
+    Commander commander = mandate.commander();
+    return commander == null
+        ? "locks need a commander, and there is none: " + mandate.whyNoCommander()
+        : ("the commander %s has not answered in time. It needs a connection to this node, which"
+                + " must have the right \"write\" there, and a majority of voters that can store"
+                + " locks, or its lease store")
+            .formatted(commander.node());
+  }
+
+  /** Ends a claim whose time is over. Returns whether it has. */
+  private boolean expire(Now now, Claim claim) {
+    if (claim.end == null || claim.end.leftNanos(now) > 0 || !claims.containsKey(claim.id)) {
+      return false;
+    }
+    lose(claim, whyOver(claim));
+    return true;
+  }
+
+  private String whyOver(Claim claim) {
+    return claim.terms.maxMillis() > 0
+        ? "it has reached its maximum holding time"
+        : "it could not be renewed: " + whyUnanswered();
+  }
+
+  /** The program has seen a lease run out, perhaps just before its renewal. Returns the cause. */
+  public String lapse(Claim claim) {
+    if (claim.isHeld()) {
+      claims.remove(claim.id);
+      claim.answerCallers(null);
+    }
+    return whyOver(claim);
+  }
+
+  /** The program will not close a lease. One with a maximum stays until then. */
+  public void abandon(Now now, Claim claim) {
+    if (claim.terms.maxMillis() > 0) {
+      lapse(claim);
+    } else {
+      release(now, claim, true, Claim.Caller.NONE);
+    }
+  }
+
+  private void lose(Claim claim, String why) {
+    claims.remove(claim.id);
+    if (claim.isHeld()) {
+      claim.lose(why);
+    }
+    claim.answerCallers(null);
+  }
+
+  /** This node leaves. It keeps renewing its leases until the program has closed them. */
+  public void handleLeaving(Now now) {
+    leaving = true;
+    for (Claim claim : List.copyOf(claims.values())) {
+      if (claim.isAcquiring()) {
+        fail(now, claim, leavingFailure());
+        advance(now, claim);
+      } else if (claim.isHeld() && claim.terms.maxMillis() == 0) {
+        claim.lose("this node is leaving the swarm");
+      }
+    }
+  }
+
+  private static LockException leavingFailure() {
+    return new LockException(Reason.UNAVAILABLE, "this node is leaving the swarm");
+  }
+
+  /** Returns whether the program holds no lock, and waits for no answer. */
+  public boolean isIdle() {
+    return claims.values().stream().noneMatch(claim -> claim.isHeld() || !claim.callers.isEmpty());
+  }
+
+  /** Returns the names of the locks that this node has taken and not given back. */
+  public List<String> unreturned() {
+    return claims.values().stream()
+        .filter(claim -> claim.isHeld() || claim.action == Action.RELEASE)
+        .map(claim -> claim.terms.name())
+        .toList();
+  }
+
+  private long leaseMillis() {
+    return LEASES * mandate.leaseNanos() / NANOS_PER_MILLI;
+  }
+
+  private static Token token(Claim held) {
+    return Objects.requireNonNull(held.token);
+  }
+
+  private static Deadline end(Claim held) {
+    return Objects.requireNonNull(held.end);
+  }
+
+  long untilNextNanos(Now now) {
+    return alarm.untilNanos(now);
+  }
+}

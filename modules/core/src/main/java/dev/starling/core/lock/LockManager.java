@@ -1,0 +1,281 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.message.LockChanges;
+import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.MessageCheck;
+import dev.starling.core.overlay.Durability;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.topology.LockKeeper;
+import dev.starling.core.topology.Mandate;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's three parts in the named locks: it holds leases ({@link LockClient}), keeps a copy of
+ * the table ({@link LockTable}), and grants locks while it commands ({@link LockServer}). See
+ * {@code docs/protocols/locks.md}.
+ *
+ * <p>{@link #update} is due after the election has decided on each input, and after {@link
+ * #untilNextNanos}. Not thread-safe.
+ */
+public final class LockManager implements LockKeeper {
+  /** What the locks need from the rest of the node. */
+  public interface Effects extends ProtocolEffects {
+    /** Returns whether this node has the right to take locks. */
+    boolean mayLock();
+
+    /** Returns whether a connected member runs a release without locks. */
+    boolean lacksLocks(String node);
+
+    /** Opens a connection to a member of a large swarm, or keeps it open. */
+    void connect(Now now, String node);
+  }
+
+  private final String self;
+  private final Function<Now, Mandate> mandates;
+  private final LongSupplier ids;
+  private final Effects effects;
+  private final LockTable table;
+
+  /** The connected members that know locks. */
+  private final Set<String> members = new TreeSet<>();
+
+  /** Messages between the client and the server of this node. */
+  private final Queue<LockMessage> local = new ArrayDeque<>();
+
+  /** The table from the journal, until the first input gives it a time to count from. */
+  private LockChanges kept;
+
+  private @Nullable LockClient client;
+  private @Nullable LockServer server;
+  private boolean warned;
+
+  /**
+   * Creates the locks of a node that starts.
+   *
+   * @param kept the table in the journal
+   * @param ids gives random numbers
+   */
+  public LockManager(
+      String self,
+      LockChanges kept,
+      Durability durability,
+      Function<Now, Mandate> mandates,
+      LongSupplier ids,
+      Effects effects) {
+    this.self = self;
+    this.kept = kept;
+    this.mandates = mandates;
+    this.ids = ids;
+    this.effects = effects;
+    this.table = new LockTable(durability);
+  }
+
+  /** Returns the leases and requests of this node. */
+  public LockClient client(Now now) {
+    if (client == null) {
+      client = new LockClient(mandates.apply(now), effects, this::send, ids);
+      if (kept.term() > 0 && isPlausible(now, kept)) {
+        table.apply(now, kept);
+        // The next term must be higher, even if the wall clock was set back.
+        mandates.apply(now).outbid(kept.term());
+      }
+      kept = LockChanges.NONE;
+    }
+    return client;
+  }
+
+  private LockTable table(Now now) {
+    client(now);
+    return table;
+  }
+
+  /** Returns whether the program holds no lock, and waits for no answer. */
+  public boolean isIdle() {
+    return client == null || client.isIdle();
+  }
+
+  /** Returns the table for an image of the journal. */
+  public LockChanges image() {
+    return client == null ? kept : table.image();
+  }
+
+  /** Returns once why locks are not exclusive with the settings of this node; otherwise null. */
+  public @Nullable String takeWarning(Now now) {
+    Mandate mandate = mandates.apply(now);
+    boolean first = !warned;
+    warned = true;
+    String cure = "; set Quorum.majorityOf (--voters) or a lease store (--leases)";
+    return !first
+        ? null
+        : switch (mandate.mode()) {
+          case SENIORITY ->
+              "this swarm has no voters, so each side of a partition grants the same lock" + cure;
+          case OPEN ->
+              mandate.isDurable()
+                  ? null
+                  : "with quorumSize and no data directory, a restart can free a held lock" + cure;
+          case SEATS, STORE -> null;
+        };
+  }
+
+  /** A member with the feature {@code locks} is connected. */
+  public void handleConnected(Now now, String node) {
+    if (members.add(node)) {
+      client(now).handleConnected(node);
+    }
+  }
+
+  /** A connection ended. */
+  public void handleDisconnected(Now now, String node) {
+    if (members.remove(node) && server != null) {
+      server.handleDisconnected(now, node);
+    }
+  }
+
+  /** A member sent a message. */
+  public void handleMessage(Now now, String from, LockMessage message) {
+    if (members.contains(from)) {
+      message.passTo(new Received(now, from));
+    }
+  }
+
+  private void send(String node, LockMessage message) {
+    if (node.equals(self)) {
+      local.add(message);
+    } else if (members.contains(node)) {
+      effects.send(node, message);
+    }
+  }
+
+  /** Handles one message. */
+  private final class Received implements LockMessage.Handler {
+    private final Now now;
+    private final String from;
+
+    Received(Now now, String from) {
+      this.now = now;
+      this.from = from;
+    }
+
+    @Override
+    public void handle(LockMessage.Request request) {
+      if (server != null) {
+        server.handleRequest(from, request);
+      }
+    }
+
+    @Override
+    public void handle(LockMessage.Answer answer) {
+      client(now).handleAnswer(now, answer);
+    }
+
+    @Override
+    public void handle(LockMessage.Fetch fetch) {
+      send(from, new LockMessage.Copy(fetch.term(), table(now).whole(now)));
+    }
+
+    @Override
+    public void handle(LockMessage.Copy copy) {
+      if (server != null && server.replication.term == copy.term()) {
+        server.replication.handleCopy(now, from, copy.locks());
+      }
+    }
+
+    @Override
+    public void handle(LockMessage.Store store) {
+      LockChanges changes = store.locks();
+      long ownTerm = server == null ? 0 : server.replication.term;
+      if (changes.term() > ownTerm && table(now).accepts(changes)) {
+        server = null;
+        table.apply(now, changes);
+        table.store(
+            now, changes, version -> send(from, new LockMessage.Stored(changes.term(), version)));
+      } else if (table.term() > changes.term()) {
+        send(from, new LockMessage.Stored(table.term(), 0));
+      }
+    }
+
+    @Override
+    public void handle(LockMessage.Stored stored) {
+      if (server != null) {
+        server.replication.handleStored(from, stored);
+      }
+    }
+  }
+
+  /** Processes the inputs since the last call, and performs what is due. */
+  public void update(Now now) {
+    Mandate mandate = mandates.apply(now);
+    long term = mandate.ownTerm(now);
+    if (term == 0) {
+      server = null;
+    } else if (server == null || server.replication.term != term) {
+      Replication replication =
+          new Replication(now, term, self, mandate, table(now), members, effects);
+      server = new LockServer(now, replication, table, this::send);
+    }
+    client(now).update(now);
+    do {
+      for (LockMessage next = local.poll(); next != null; next = local.poll()) {
+        next.passTo(new Received(now, self));
+      }
+      if (server != null) {
+        server.update(now);
+      }
+    } while (!local.isEmpty());
+  }
+
+  /** Returns the nanoseconds until {@link #update} is due. */
+  public long untilNextNanos(Now now) {
+    return Math.min(
+        client == null ? Long.MAX_VALUE : client.untilNextNanos(now),
+        server == null ? Long.MAX_VALUE : server.untilNextNanos(now));
+  }
+
+  @Override
+  public boolean mayChangeVoters(long term) {
+    return server != null
+        && server.replication.term == term
+        && server.replication.mayChangeVoters();
+  }
+
+  @Override
+  public String toRecord(Now now) {
+    return table(now).term() == 0 ? "" : table.whole(now).text();
+  }
+
+  /** If the record was deleted or damaged, the table that this node saw last is the best one. */
+  @Override
+  public void handleRecord(Now now, String text, boolean own) {
+    LockChanges locks = text.isEmpty() ? null : parse(now, text);
+    if (!own) {
+      server = null;
+      if (locks != null) {
+        table(now).apply(now, locks);
+      }
+    } else if (server != null && locks != null) {
+      server.replication.handleRecord(locks);
+    }
+  }
+
+  private static @Nullable LockChanges parse(Now now, String text) {
+    try {
+      LockChanges locks = LockChanges.parse(text);
+      return isPlausible(now, locks) ? locks : null;
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  private static boolean isPlausible(Now now, LockChanges locks) {
+    return locks.whole()
+        && MessageCheck.fault(new LockMessage.Store(locks), now.epochMillis()) == null;
+  }
+}

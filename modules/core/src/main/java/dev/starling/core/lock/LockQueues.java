@@ -1,0 +1,86 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.port.Now;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Who waits for which lock, in the order of arrival. Only the commander knows that. */
+final class LockQueues {
+  static final int MAX_PLACES = 4_096;
+
+  /** The place of one waiter, which ends unless the waiter asks again. */
+  static final class Place {
+    final String node;
+    final long claim;
+    long endNanos;
+
+    /** Whether it was told since its last request that the lock is free. */
+    boolean called;
+
+    Place(String node, long claim) {
+      this.node = node;
+      this.claim = claim;
+    }
+  }
+
+  private final Map<String, Map<Long, Place>> queues = new TreeMap<>();
+  private int places;
+
+  /** Adds a waiter, or prolongs its place. Returns false if there is no room. */
+  boolean keep(String name, String node, long claim, long endNanos) {
+    Place place = queues.getOrDefault(name, Map.of()).get(claim);
+    if (place == null) {
+      if (places >= MAX_PLACES) {
+        return false;
+      }
+      places++;
+      place = new Place(node, claim);
+      queues.computeIfAbsent(name, first -> new LinkedHashMap<>()).put(claim, place);
+    }
+    place.endNanos = endNanos;
+    place.called = false;
+    return true;
+  }
+
+  void remove(String name, long claim) {
+    Map<Long, Place> queue = queues.get(name);
+    if (queue != null && queue.remove(claim) != null) {
+      places--;
+      if (queue.isEmpty()) {
+        queues.remove(name);
+      }
+    }
+  }
+
+  void removeIf(Predicate<Place> condition) {
+    for (Map.Entry<String, Map<Long, Place>> queue : new TreeMap<>(queues).entrySet()) {
+      for (Place place : List.copyOf(queue.getValue().values())) {
+        if (condition.test(place)) {
+          remove(queue.getKey(), place.claim);
+        }
+      }
+    }
+  }
+
+  @Nullable Place first(String name) {
+    Map<Long, Place> queue = queues.get(name);
+    return queue == null ? null : queue.values().iterator().next();
+  }
+
+  Set<String> names() {
+    return queues.keySet();
+  }
+
+  long untilFirstEndNanos(Now now) {
+    return queues.values().stream()
+        .flatMap(queue -> queue.values().stream())
+        .mapToLong(place -> place.endNanos - now.nanos())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,269 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.message.LockChanges;
+import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.Profile;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Keeps the table of one term on a majority of the voters, or in the lease store.
+ *
+ * <p><b>Invariant: a commander's table has every change that an earlier one has confirmed.</b> A
+ * commander confirms a change only while it commands, so before the next one begins, and only when
+ * a majority has stored it. The next one reads a majority, and takes the latest table by term and
+ * version. It confirms nothing until a majority has that table in its own term, so that no
+ * unconfirmed change of an earlier term can come back. The voters change by one seat, and only when
+ * a majority of the present ones has all confirmed changes. So the majorities overlap, as in the
+ * logless reconfiguration of Schultz, Zhou, Dardik and Tripakis (2021).
+ *
+ * <p>With a lease store the table is part of the commander's record, and moves with the term.
+ */
+final class Replication {
+  /** What this commander knows of the copy of one connected member. */
+  private static final class Copy {
+    boolean fetched;
+
+    /** The last version that it was sent, and has stored; 0 for none of this term. */
+    long sent;
+
+    long stored;
+
+    /** Whether it has answered since the last retry. */
+    boolean moved = true;
+  }
+
+  final long term;
+  private final String self;
+  private final Mandate mandate;
+  private final LockTable table;
+  private final Set<String> members;
+  private final LockManager.Effects effects;
+  private final Map<String, Copy> copies = new TreeMap<>();
+  private final Copy own = new Copy();
+  private boolean recovered;
+  private long confirmed;
+  private long retryNanos;
+
+  /** Whether the election waits for {@link #mayChangeVoters}. */
+  private boolean awaited;
+
+  /**
+   * Begins a term.
+   *
+   * @param members the connected members that know locks
+   */
+  Replication(
+      Now now,
+      long term,
+      String self,
+      Mandate mandate,
+      LockTable table,
+      Set<String> members,
+      LockManager.Effects effects) {
+    this.term = term;
+    this.self = self;
+    this.mandate = mandate;
+    this.table = table;
+    this.members = members;
+    this.effects = effects;
+    this.retryNanos = now.nanos() + mandate.leaseNanos() / 4;
+    own.fetched = true;
+    // The election has asked before this term had its locks.
+    awaited = mandate.mode() == Profile.Mode.SEATS;
+  }
+
+  /** Returns whether the table has all that earlier commanders have confirmed. */
+  boolean isRecovered() {
+    return recovered;
+  }
+
+  /** Returns the last version that counts. */
+  long confirmed() {
+    return confirmed;
+  }
+
+  boolean mayChangeVoters() {
+    awaited = !isSafe();
+    return !awaited;
+  }
+
+  private boolean isSafe() {
+    return recovered && (table.term() == 0 || isStored(Math.max(1, confirmed)));
+  }
+
+  private boolean isStored(long version) {
+    return mandate.isQuorum(node -> copyOf(node).stored >= version);
+  }
+
+  private Copy copyOf(String node) {
+    Copy copy = node.equals(self) ? own : copies.get(node);
+    return copy == null ? new Copy() : copy;
+  }
+
+  /** The next process under that name may have another table. */
+  void handleDisconnected(String node) {
+    copies.remove(node);
+  }
+
+  void handleCopy(Now now, String from, LockChanges locks) {
+    if (!recovered && locks.whole()) {
+      copyOf(from).fetched = true;
+      if (locks.isAfter(table.term(), table.version())) {
+        table.apply(now, locks);
+        table.store(now, locks, version -> {});
+      }
+    }
+  }
+
+  void handleStored(String from, LockMessage.Stored stored) {
+    if (stored.term() > term) {
+      mandate.outbid(stored.term());
+    } else if (stored.term() == term) {
+      stored(copyOf(from), stored.version());
+    }
+  }
+
+  private void stored(Copy copy, long version) {
+    copy.stored = Math.max(copy.stored, Math.min(version, copy.sent));
+    copy.moved = true;
+  }
+
+  /** The lease store has a table that this node has written. */
+  void handleRecord(LockChanges locks) {
+    confirmed = locks.term() == term ? Math.max(confirmed, locks.version()) : confirmed;
+  }
+
+  /** Changes entries. The change counts once {@link #confirmed} has reached its version. */
+  void write(Now now, List<LockEntry> entries) {
+    if (table.term() != term) {
+      rewrite(now);
+    }
+    spread(now, table.next(entries));
+  }
+
+  /** Writes the whole table again, so that all copies count from the times that are left. */
+  void rewrite(Now now) {
+    long version = table.term() == term ? table.version() + 1 : 1;
+    spread(now, new LockChanges(term, version, true, table.whole(now).entries()));
+  }
+
+  private void spread(Now now, LockChanges changes) {
+    table.apply(now, changes);
+    if (mandate.mode() == Profile.Mode.STORE) {
+      mandate.handleLocksChanged(now);
+      return;
+    }
+    copies.forEach(
+        (node, copy) -> {
+          if (changes.whole() || copy.sent == changes.version() - 1) {
+            send(node, copy, changes);
+          }
+        });
+    store(now, changes);
+  }
+
+  private void send(String node, Copy copy, LockChanges changes) {
+    copy.moved |= copy.stored == copy.sent;
+    copy.sent = changes.version();
+    effects.send(node, new LockMessage.Store(changes));
+  }
+
+  private void store(Now now, LockChanges changes) {
+    own.moved |= own.stored == own.sent;
+    own.sent = changes.version();
+    table.store(now, changes, version -> stored(own, version));
+  }
+
+  /** Follows the voters, and finds out what counts. Called after each input. */
+  void update(Now now) {
+    if (!recovered || table.term() != 0) {
+      updateCopies(now);
+    }
+    if (!recovered && hasReadEnough()) {
+      recover(now);
+    }
+    if (mandate.mode() != Profile.Mode.STORE) {
+      while (table.term() == term && confirmed < table.version() && isStored(confirmed + 1)) {
+        confirmed++;
+      }
+    }
+    if (awaited && isSafe()) {
+      awaited = false;
+      mandate.handleLocksChanged(now);
+    }
+  }
+
+  private void updateCopies(Now now) {
+    boolean retry = now.nanos() - retryNanos >= 0;
+    if (retry) {
+      retryNanos = now.nanos() + mandate.leaseNanos() / 4;
+    }
+    for (String node : members) {
+      if (!mandate.keepsLocks(node)) {
+        copies.remove(node);
+        continue;
+      }
+      boolean first = copies.putIfAbsent(node, new Copy()) == null;
+      Copy copy = copyOf(node);
+      boolean again = retry && isStuck(copy);
+      if (!recovered && (first || (again && !copy.fetched))) {
+        effects.send(node, new LockMessage.Fetch(term));
+      } else if (recovered && (first || (again && copy.stored < table.version()))) {
+        send(node, copy, table.whole(now));
+      }
+    }
+    if (retry && isStuck(own) && own.stored < own.sent) {
+      store(now, table.whole(now));
+    }
+  }
+
+  private static boolean isStuck(Copy copy) {
+    boolean stuck = !copy.moved;
+    copy.moved = false;
+    return stuck;
+  }
+
+  private boolean hasReadEnough() {
+    return switch (mandate.mode()) {
+      case STORE -> true;
+      case SEATS, OPEN -> mandate.isQuorum(node -> copyOf(node).fetched);
+      case SENIORITY ->
+          copies.keySet().stream().allMatch(node -> copyOf(node).fetched || !mandate.hears(node));
+    };
+  }
+
+  private void recover(Now now) {
+    if (table.term() >= term) {
+      // Tokens must rise, also after a commander whose clock was ahead.
+      mandate.outbid(table.term() + 1);
+      return;
+    }
+    recovered = true;
+    // Only the last commander knew the renewals, and it may have confirmed one a moment ago.
+    for (LockEntry entry : table.whole(now).entries()) {
+      if (entry.leaseMillis() > 0) {
+        table.renew(now, entry.withTimes(entry.leaseMillis(), entry.minMillis()));
+      }
+    }
+    if (table.term() != 0) {
+      rewrite(now);
+    } else {
+      // Nothing is sent or stored until the first lock is granted.
+      copies.clear();
+    }
+  }
+
+  long untilNextNanos(Now now) {
+    boolean behind = !recovered || own.stored < own.sent;
+    for (Copy copy : copies.values()) {
+      behind |= copy.stored < copy.sent;
+    }
+    return behind ? retryNanos - now.nanos() : Long.MAX_VALUE;
+  }
+}

@@ -1,0 +1,96 @@
+package dev.starling.core.message;
+
+import dev.starling.core.api.Token;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * One lock in the table. Its times count from when the entry is sent or stored, so that no clocks
+ * are compared. An entry without any time left removes the lock.
+ *
+ * @param token the term of the grant, its version in that term, and the holder's node
+ * @param claim the random number by which the holder names its lease
+ * @param number of the holder's last request that has changed this entry
+ * @param leaseMillis how long each renewal lasts; 0 if renewals do not prolong the lease
+ * @param holdMillis how long the lease still lasts
+ * @param minMillis how much of the minimum holding time is left
+ */
+public record LockEntry(
+    String name,
+    String owner,
+    Token token,
+    long claim,
+    long number,
+    long leaseMillis,
+    long holdMillis,
+    long minMillis) {
+  /** The longest time of a lock, 366 days. */
+  public static final long MAX_MILLIS = 366 * 86_400_000L;
+
+  private static final int MAX_TEXT_BYTES = 128;
+  private static final int MAX_NODE_BYTES = 255;
+
+  /** The most that the numbers and separators of a line of {@link LockChanges} take. */
+  private static final int NUMBER_BYTES = 120;
+
+  /**
+   * Checks the texts and times.
+   *
+   * @throws IllegalArgumentException if one is not usable
+   */
+  public LockEntry {
+    checkName(name);
+    checkOwner(owner);
+    checkText("node", token.node(), 1, MAX_NODE_BYTES);
+    if (Math.min(leaseMillis, Math.min(holdMillis, minMillis)) < 0
+        || Math.max(leaseMillis, Math.max(holdMillis, minMillis)) > MAX_MILLIS) {
+      throw new IllegalArgumentException("a time of a lock is out of range");
+    }
+  }
+
+  /** Throws an {@link IllegalArgumentException} if a text is not usable as the name of a lock. */
+  public static void checkName(String name) {
+    checkText("name", name, 1, MAX_TEXT_BYTES);
+  }
+
+  /** Throws an {@link IllegalArgumentException} if a text is not usable to describe a holder. */
+  public static void checkOwner(String owner) {
+    checkText("owner", owner, 0, MAX_TEXT_BYTES);
+  }
+
+  private static void checkText(String field, String text, int least, int most) {
+    if (text.length() < least
+        || text.length() > most
+        || bytes(text) > most
+        || text.codePoints()
+            .anyMatch(
+                c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE)) {
+      throw new IllegalArgumentException(
+          "the %s of a lock must be %d to %d bytes of UTF-8 without control characters"
+              .formatted(field, least, most));
+    }
+  }
+
+  private static int bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8).length;
+  }
+
+  /** Returns the room that this entry takes in the table, whatever its times are. */
+  public int bytes() {
+    return bytes(name) + bytes(owner) + bytes(token.node()) + NUMBER_BYTES;
+  }
+
+  /** Returns when the lock is free. */
+  public long freeMillis() {
+    return Math.max(holdMillis, minMillis);
+  }
+
+  /** Returns this entry with other times left. */
+  public LockEntry withTimes(long hold, long min) {
+    return new LockEntry(name, owner, token, claim, number, leaseMillis, hold, min);
+  }
+
+  /** Returns this entry as a request of its holder changes it. */
+  public LockEntry changedBy(long request, long lease, long hold, long min) {
+    return new LockEntry(name, owner, token, claim, request, lease, hold, min);
+  }
+}

@@ -1,0 +1,194 @@
+package dev.starling.core.message;
+
+import dev.starling.core.api.Right;
+import org.jspecify.annotations.Nullable;
+
+/** A message about named locks. See {@code docs/protocols/locks.md}. */
+public sealed interface LockMessage extends Message {
+  /** Calls the method for the type of this message. */
+  void passTo(Handler handler);
+
+  @Override
+  default Feature feature() {
+    return Feature.LOCKS;
+  }
+
+  @Override
+  default @Nullable Right right() {
+    return Right.LEAD;
+  }
+
+  @Override
+  default void routeTo(Protocols protocols) {
+    protocols.handle(this);
+  }
+
+  /** Has a method for each type of message. */
+  interface Handler {
+    void handle(Request request);
+
+    void handle(Answer answer);
+
+    void handle(Fetch fetch);
+
+    void handle(Copy copy);
+
+    void handle(Store store);
+
+    void handle(Stored stored);
+  }
+
+  /** What a request asks for. */
+  enum Action {
+    /** The lock, if it is free. */
+    TRY,
+    /** The lock, or else a place in its queue. */
+    WAIT,
+    /** For how long the lease is still valid. Prolongs one without a maximum. */
+    RENEW,
+    /** Other holding times. */
+    EXTEND,
+    /** The end of the lease. Its minimum holding time continues. */
+    RELEASE,
+    /** The end of a place in the queue, and of a grant that no program has seen. */
+    WITHDRAW,
+    /** The table. */
+    LIST
+  }
+
+  /** What the commander answers. */
+  enum Result {
+    /** The request has had its effect. */
+    DONE,
+    /** The lock is not free. */
+    TAKEN,
+    /** The lock is free for this waiter, who asks again. Answers no particular request. */
+    TURN,
+    /** The lease has ended. */
+    GONE,
+    /** There is no room in the table or the queues. */
+    FULL
+  }
+
+  /**
+   * A member asks the commander. Repeating a request with a higher number is harmless.
+   *
+   * @param term the term of that commander
+   * @param claim a random number that names the lease
+   * @param number rises with each request of that claim
+   * @param leaseMillis how long a renewal lasts
+   * @param maxMillis 0 for a lease that is renewed
+   */
+  record Request(
+      long term,
+      long claim,
+      long number,
+      Action action,
+      String name,
+      String owner,
+      long leaseMillis,
+      long minMillis,
+      long maxMillis)
+      implements LockMessage {
+    public Request {
+      if (action != Action.LIST) {
+        LockEntry.checkName(name);
+      }
+      LockEntry.checkOwner(owner);
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return action == Action.LIST ? null : Right.WRITE;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.term("term", term);
+      check.count("seq", number);
+      check.range("lease", leaseMillis, 1, 3 * MessageCheck.MAX_LEASE_MILLIS);
+      check.range("min", minMillis, 0, LockEntry.MAX_MILLIS);
+      check.range("max", maxMillis, 0, LockEntry.MAX_MILLIS);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * The commander answers a request.
+   *
+   * @param validMillis how long the lease lasts, counted from when the request was sent
+   * @param locks the lock that was asked for, if somebody has it; or all, for a list
+   */
+  record Answer(long claim, long number, Result result, long validMillis, LockChanges locks)
+      implements LockMessage {
+    @Override
+    public void check(MessageCheck check) {
+      check.count("seq", number);
+      check.range("valid", validMillis, 0, LockEntry.MAX_MILLIS);
+      locks.check(check);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** A new commander asks for the receiver's table. */
+  record Fetch(long term) implements LockMessage {
+    @Override
+    public void check(MessageCheck check) {
+      check.term("term", term);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** The answer to the {@link Fetch} of a term. */
+  record Copy(long term, LockChanges locks) implements LockMessage {
+    @Override
+    public void check(MessageCheck check) {
+      check.term("term", term);
+      locks.check(check);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** The commander has changed the table. */
+  record Store(LockChanges locks) implements LockMessage {
+    @Override
+    public void check(MessageCheck check) {
+      locks.check(check);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** The sender has stored this version of the table, or has one of a later term. */
+  record Stored(long term, long version) implements LockMessage {
+    @Override
+    public void check(MessageCheck check) {
+      check.term("term", term);
+      check.count("version", version);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.Token;
+import dev.starling.core.message.Profile;
+import dev.starling.core.message.VoterSet;
+import dev.starling.core.port.Now;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What the named locks need from the election: who may grant them, and who must know a grant. */
+public final class Mandate {
+  private final Electorate electorate;
+  private final Election election;
+  private final ShownTopology shown;
+  private final Participation participation;
+  private final Runnable decide;
+
+  /**
+   * Describes a running election.
+   *
+   * @param decide makes the election decide at once
+   */
+  Mandate(
+      Electorate electorate,
+      Election election,
+      ShownTopology shown,
+      Participation participation,
+      Runnable decide) {
+    this.electorate = electorate;
+    this.election = election;
+    this.shown = shown;
+    this.participation = participation;
+    this.decide = decide;
+  }
+
+  /** Returns how this node elects. */
+  public Profile.Mode mode() {
+    return electorate.mode;
+  }
+
+  /** Returns whether this node has a data directory. */
+  public boolean isDurable() {
+    return electorate.durable;
+  }
+
+  /** Returns the length of the commander's lease, as this node is configured. */
+  public long leaseNanos() {
+    return electorate.leaseNanos;
+  }
+
+  /** Returns the commander that this node follows; null if there is none. */
+  public @Nullable Commander commander() {
+    return shown.commander();
+  }
+
+  /** Returns the term in which this node commands at this instant; 0 if it does not. */
+  public long ownTerm(Now now) {
+    Commander commander = shown.commander();
+    return commander != null
+            && commander.node().equals(electorate.self)
+            && election.commandEndNanos(now) - now.nanos() > 0
+        ? commander.token().term()
+        : 0;
+  }
+
+  /** Returns why nobody commands. */
+  public String whyNoCommander() {
+    String why = participation.status().voters().whyNoCommander();
+    return why.isEmpty() ? "the nodes are choosing a commander" : why;
+  }
+
+  /** Returns whether no commander can be expected soon, for example in a minority. */
+  public boolean isHopeless() {
+    return shown.commander() == null && participation.problem() != null;
+  }
+
+  /** Returns whether a connected member keeps a copy of the locks. */
+  public boolean keepsLocks(String node) {
+    PeerState peer = electorate.peers.get(node);
+    return peer != null
+        && peer.connected
+        && switch (electorate.mode) {
+          case SEATS -> electorate.isSeated(peer);
+          case OPEN, SENIORITY -> electorate.isVoter(peer);
+          case STORE -> false;
+        };
+  }
+
+  /** Returns whether a member answers. */
+  public boolean hears(String node) {
+    PeerState peer = electorate.peers.get(node);
+    return peer != null && electorate.peers.isReachable(peer);
+  }
+
+  /**
+   * Returns whether the nodes that have something are a quorum of the present voters.
+   *
+   * @param has whether the process that has a name now has it; also asked for this node
+   */
+  public boolean isQuorum(Predicate<String> has) {
+    VoterSet voters = electorate.voters();
+    Set<Object> found = new HashSet<>();
+    if (has.test(electorate.self) && (voters == null || electorate.hasSeat())) {
+      found.add(voters == null ? electorate.self : electorate.voter.id());
+    }
+    if (electorate.mode == Profile.Mode.SENIORITY) {
+      return !found.isEmpty();
+    }
+    for (PeerState peer : electorate.peers.all()) {
+      if (has.test(peer.node) && keepsLocks(peer.node)) {
+        // A seat counts once, also if two processes have a copy of its data directory.
+        found.add(voters == null ? peer.node : peer.voter());
+      }
+    }
+    return found.size() >= (voters == null ? electorate.config.quorum().size() : voters.majority());
+  }
+
+  /** A table of locks has this term, so a commander with a lower one needs another. */
+  public void outbid(long term) {
+    Token known = electorate.highest();
+    if (known == null || known.term() < term) {
+      electorate.observe(new Token(term, electorate.joinOrder.birth(), electorate.self));
+      decide.run();
+    }
+  }
+
+  /** {@link LockKeeper} has another answer than before. */
+  public void handleLocksChanged(Now now) {
+    if (election instanceof LeaseElection stored) {
+      stored.writeSoon(now);
+    }
+    decide.run();
+  }
+}

@@ -1,0 +1,73 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.Token;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * A time during which a program holds a {@link NamedLock} without interruption. It belongs to no
+ * thread, and is safe for use by multiple threads.
+ *
+ * <p>A node that {@linkplain Swarm#close leaves} reports its leases without a maximum as lost. It
+ * waits a quarter of {@link SwarmBuilder#leaveTimeout} for the program to close its leases, and
+ * lets the rest run out. It does not wait for those that the leaving thread has acquired, and frees
+ * them unless they have a maximum.
+ */
+public interface Lease extends AutoCloseable {
+  /** Returns the name of the lock. */
+  String name();
+
+  /**
+   * Returns the fencing token, which is higher than that of every earlier lease of this lock. Let
+   * the protected resource refuse lower ones, for example with a {@link Fence}.
+   */
+  Token token();
+
+  /**
+   * Returns whether this lease still holds the lock. Never blocks, and compares with the clock, so
+   * it is right also after a pause of the process. Once false, it stays false.
+   */
+  boolean isCurrent();
+
+  /** Returns how long this lease lasts at least, unless this node ends it; zero if it has ended. */
+  Duration remaining();
+
+  /**
+   * Calls a listener once, with the cause, if this lease ends before it is closed: it could not be
+   * renewed, has reached its maximum, or its node leaves. Also calls it if that has already
+   * happened. It runs as the functions of a completion stage do, see {@link Swarm}.
+   */
+  void onLost(Consumer<String> listener);
+
+  /**
+   * Replaces the minimum and the maximum holding time. Both count from now, and may be shorter than
+   * before. The token stays the same. From now on the lease is one {@linkplain NamedLock#atMost
+   * with a maximum}.
+   *
+   * @return false if the lease has ended
+   * @throws LockException if no commander has confirmed the change in time. It may still take
+   *     effect; {@link #remaining} is right in either case
+   * @throws IllegalArgumentException if {@link NamedLock} would refuse these times
+   */
+  boolean extend(Duration atLeast, Duration atMost);
+
+  /** Same as {@link #extend} without blocking. */
+  CompletionStage<Boolean> extendAsync(Duration atLeast, Duration atMost);
+
+  /**
+   * Same as {@link #close} without blocking.
+   *
+   * @return never fails
+   */
+  CompletionStage<Void> closeAsync();
+
+  /**
+   * Ends this lease, and frees the lock once its minimum holding time has passed. Waits for the
+   * commander as {@link NamedLock#tryAcquire} does, but never throws: without an answer the node
+   * keeps trying until the lease would have run out. Closing twice has no effect.
+   */
+  @Override
+  void close();
+}

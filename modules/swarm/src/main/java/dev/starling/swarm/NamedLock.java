@@ -1,0 +1,85 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.LockException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A lock that one {@link Lease} in the whole swarm holds at a time. It is not reentrant: a second
+ * request waits or fails also if it comes from the same node or thread. Requests that wait are
+ * served in the order in which they reach the commander.
+ *
+ * <pre>{@code
+ * try (Lease lease = swarm.lock("invoice-42").acquire(Duration.ofSeconds(5))) {
+ *   write(lease.token());
+ * }
+ * }</pre>
+ *
+ * <p>The lock is exclusive across partitions if the swarm has {@linkplain SwarmBuilder#quorum
+ * voters} or {@linkplain SwarmBuilder#leases a lease store}. Otherwise each side grants it.
+ *
+ * <p>This object is an immutable description of a request, and holds nothing itself. Durations are
+ * rounded up to milliseconds, and may not exceed 366 days.
+ */
+public interface NamedLock {
+  /** Returns the name of the lock. */
+  String name();
+
+  /**
+   * Returns this lock with a minimum holding time. Nobody else gets the lock until that time has
+   * passed since the grant, even if the lease is closed or its node dies. Default: zero.
+   *
+   * @throws IllegalArgumentException if it is negative, or longer than the maximum
+   */
+  NamedLock atLeast(Duration minimum);
+
+  /**
+   * Returns this lock with a maximum holding time. The lease then lasts until it is closed, or that
+   * time has passed since the grant, even if its node is cut off, leaves or dies. Only {@link
+   * Lease#extend} prolongs it. The holder sees its end up to 1/11 of that time earlier, because
+   * clocks differ in speed.
+   *
+   * <p>Without a maximum, the node renews the lease for as long as it reaches a commander. The lock
+   * is free three times {@link SwarmBuilder#lease} after the last renewal.
+   *
+   * @throws IllegalArgumentException if it is not positive, or shorter than the minimum
+   */
+  NamedLock atMost(Duration maximum);
+
+  /**
+   * Returns this lock with a description of the holder for {@link Swarm#locks}, such as a job or a
+   * client. Default: empty.
+   *
+   * @param owner up to 128 bytes of UTF-8 without control characters
+   * @throws IllegalArgumentException if it is not usable
+   */
+  NamedLock ownedBy(String owner);
+
+  /**
+   * Takes the lock if it is free. Waits only for the answer of the commander, and during an
+   * election for the next commander: at most three times {@link SwarmBuilder#lease}.
+   *
+   * @return empty if the lock is taken
+   * @throws LockException if that cannot be decided
+   */
+  Optional<Lease> tryAcquire();
+
+  /**
+   * Takes the lock, and waits for it if necessary.
+   *
+   * @param wait with zero, this method waits as {@link #tryAcquire} does. A commander that has not
+   *     answered yet always gets one second
+   * @throws LockException with {@link LockException.Reason#TAKEN} if the lock is still taken after
+   *     that time. A node that has lost the majority throws without waiting for the deadline
+   * @throws InterruptedException if the thread is interrupted; the request is withdrawn
+   */
+  Lease acquire(Duration wait) throws InterruptedException;
+
+  /**
+   * Same as {@link #acquire} without blocking. Cancelling the future withdraws the request.
+   *
+   * @return the lease; fails with a {@link LockException}
+   */
+  CompletableFuture<Lease> acquireAsync(Duration wait);
+}

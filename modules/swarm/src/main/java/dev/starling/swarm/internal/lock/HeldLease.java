@@ -1,0 +1,220 @@
+package dev.starling.swarm.internal.lock;
+
+import dev.starling.core.api.Token;
+import dev.starling.core.lock.Claim;
+import dev.starling.core.lock.Deadline;
+import dev.starling.core.lock.LockTerms;
+import dev.starling.erldist.callback.OffloadedFuture;
+import dev.starling.swarm.Lease;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link Lease}. A program sees it only once it is granted. */
+final class HeldLease implements Lease, Claim.Holder {
+  private final Locks locks;
+  private final LockTerms terms;
+
+  /** The thread that has waited for the grant; null if none has. */
+  private final @Nullable Thread thread;
+
+  private final CompletableFuture<String> lost;
+
+  /** Belongs to the event loop. */
+  private @Nullable Claim claim;
+
+  private @Nullable Token token;
+
+  /** Null before the grant, and after the end. */
+  private @Nullable Deadline end;
+
+  private boolean ended;
+  private @Nullable CompletableFuture<@Nullable Void> closed;
+
+  HeldLease(Locks locks, LockTerms terms, @Nullable Thread thread) {
+    this.locks = locks;
+    this.terms = terms;
+    this.thread = thread;
+    this.lost = new OffloadedFuture<>(locks.calls.callbacks());
+  }
+
+  CompletableFuture<Lease> acquire(long waitMillis) {
+    CompletableFuture<Lease> granted = locks.calls.open();
+    locks.core.input(
+        (core, now) -> {
+          if (granted.isDone()) {
+            return;
+          }
+          String warning = core.locks().takeWarning(now);
+          if (warning != null) {
+            Locks.LOG.log(Level.WARNING, "locks: {0}", warning);
+          }
+          Claim.Caller caller = locks.caller(granted, answer -> this);
+          claim =
+              core.locks().client(now).acquire(now, terms, waitMillis * 1_000_000, this, caller);
+        });
+    return granted;
+  }
+
+  /** Nobody waits for the grant any more. */
+  void withdraw() {
+    var unused = release(false);
+  }
+
+  @Override
+  public synchronized void held(Token granted, Deadline until) {
+    token = granted;
+    if (!ended) {
+      end = until;
+      locks.open.add(this);
+    }
+  }
+
+  @Override
+  public void lost(String why) {
+    if (stop()) {
+      locks.core.afterInput(() -> lost.complete(why));
+    }
+  }
+
+  /** Ends this lease outside of an input. */
+  void end(String why) {
+    if (stop()) {
+      lost.complete(why);
+    }
+  }
+
+  /** Returns whether this call has ended the lease. */
+  private synchronized boolean stop() {
+    boolean first = !ended;
+    ended = true;
+    end = null;
+    locks.open.remove(this);
+    return first;
+  }
+
+  void giveUpIfOwn() {
+    if (Thread.currentThread().equals(thread)) {
+      end("this node is leaving the swarm");
+      locks.input((client, now) -> client.abandon(now, Objects.requireNonNull(claim)));
+    }
+  }
+
+  @Override
+  public String name() {
+    return terms.name();
+  }
+
+  @Override
+  public synchronized Token token() {
+    return Objects.requireNonNull(token);
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return !remaining().isZero();
+  }
+
+  @Override
+  public Duration remaining() {
+    synchronized (this) {
+      long leftNanos = end == null ? 0 : end.leftNanos(locks.clock.get());
+      if (leftNanos > 0 || !stop()) {
+        return Duration.ofNanos(leftNanos);
+      }
+    }
+    // The reader has seen the end first, and a renewal that arrives now must not undo it.
+    locks.input(
+        (client, now) -> {
+          String why = client.lapse(Objects.requireNonNull(claim));
+          locks.core.afterInput(() -> lost.complete(why));
+        });
+    return Duration.ZERO;
+  }
+
+  @Override
+  public void onLost(Consumer<String> listener) {
+    Objects.requireNonNull(listener, "listener");
+    var unused =
+        lost.thenAccept(
+            why -> {
+              try {
+                listener.accept(why);
+              } catch (RuntimeException e) {
+                Locks.LOG.log(Level.WARNING, "a listener of a lease has failed", e);
+              }
+            });
+  }
+
+  @Override
+  public boolean extend(Duration atLeast, Duration atMost) {
+    return locks.join(extendAsync(atLeast, atMost));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> extendAsync(Duration atLeast, Duration atMost) {
+    long min = LockRequest.millis("atLeast", atLeast, 0);
+    long max = LockRequest.millis("atMost", atMost, 1);
+    LockRequest.checkOrder(min, max);
+    if (!isCurrent()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> extended = locks.calls.open();
+    Claim.Caller caller = locks.caller(extended, answer -> answer != null && !hasEnded());
+    locks.input(
+        (client, now) -> client.extend(now, Objects.requireNonNull(claim), min, max, caller));
+    return extended;
+  }
+
+  private synchronized boolean hasEnded() {
+    return ended;
+  }
+
+  @Override
+  public CompletionStage<Void> closeAsync() {
+    return release(true).handle((done, failure) -> null);
+  }
+
+  @Override
+  public void close() {
+    CompletableFuture<@Nullable Void> released = release(true);
+    if (locks.waiting.prepare(released)) {
+      try {
+        released.join();
+      } catch (RuntimeException e) {
+        // The node keeps trying, or has ended.
+      }
+    }
+  }
+
+  private CompletableFuture<@Nullable Void> release(boolean used) {
+    CompletableFuture<@Nullable Void> released;
+    synchronized (this) {
+      if (closed != null) {
+        return closed;
+      }
+      stop();
+      released = locks.calls.open();
+      closed = released;
+    }
+    Claim.Caller caller = locks.caller(released, answer -> null);
+    locks.input(
+        (client, now) -> {
+          if (claim == null) {
+            caller.done(null);
+          } else {
+            client.release(now, claim, used, caller);
+          }
+        });
+    return released;
+  }
+
+  @Override
+  public String toString() {
+    return "lease of " + name();
+  }
+}

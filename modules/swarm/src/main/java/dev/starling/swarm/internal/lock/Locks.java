@@ -1,0 +1,156 @@
+package dev.starling.swarm.internal.lock;
+
+import dev.starling.core.api.HeldLock;
+import dev.starling.core.api.LockException;
+import dev.starling.core.lock.Claim;
+import dev.starling.core.lock.LockClient;
+import dev.starling.core.lock.LockTerms;
+import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.port.Now;
+import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.PendingCalls;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The named locks of one group of users of a node. Thread-safe. */
+public final class Locks {
+  static final System.Logger LOG = BackgroundLogger.of("dev.starling.swarm");
+
+  /** How time passes while a caller blocks. */
+  @FunctionalInterface
+  public interface Waiting {
+    /** For a node that runs by itself. */
+    Waiting REAL = future -> true;
+
+    /** Returns true if waiting for the future ends; false if this thread must not wait for it. */
+    boolean prepare(CompletableFuture<?> future);
+  }
+
+  final CoreAccess core;
+  final Supplier<Now> clock;
+  final PendingCalls calls;
+  final Waiting waiting;
+
+  /** The leases that are granted, and neither closed nor lost. */
+  final Set<HeldLease> open = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  /**
+   * Creates the locks.
+   *
+   * @param clock the clocks of the core
+   */
+  public Locks(CoreAccess core, Supplier<Now> clock, PendingCalls calls, Waiting waiting) {
+    this.core = core;
+    this.clock = clock;
+    this.calls = calls;
+    this.waiting = waiting;
+  }
+
+  /** Implements {@link dev.starling.swarm.Swarm#lock}. */
+  public NamedLock lock(String name) {
+    LockEntry.checkName(name);
+    return new LockRequest(this, new LockTerms(name, "", 0, 0));
+  }
+
+  /** Implements {@link dev.starling.swarm.Swarm#locks}. */
+  public CompletionStage<List<HeldLock>> list() {
+    CompletableFuture<List<HeldLock>> all = calls.open();
+    input((client, now) -> client.list(now, caller(all, Locks::held)));
+    return all;
+  }
+
+  private static List<HeldLock> held(@Nullable Answer answer) {
+    return Objects.requireNonNull(answer).locks().entries().stream()
+        .filter(entry -> entry.freeMillis() > 0)
+        .map(
+            entry ->
+                new HeldLock(
+                    entry.name(),
+                    entry.owner(),
+                    entry.token(),
+                    entry.holdMillis() == 0,
+                    Duration.ofMillis(entry.freeMillis())))
+        .toList();
+  }
+
+  /** This thread makes the node leave, and so will not close the leases that it has acquired. */
+  public void giveUpOwn() {
+    List.copyOf(open).forEach(HeldLease::giveUpIfOwn);
+  }
+
+  /** The node has ended. */
+  public void end() {
+    List.copyOf(open).forEach(lease -> lease.end("its node has ended"));
+  }
+
+  void input(BiConsumer<LockClient, Now> input) {
+    core.input((swarm, now) -> input.accept(swarm.locks().client(now), now));
+  }
+
+  /** Returns a caller that completes a future after the input. */
+  <T extends @Nullable Object> Claim.Caller caller(
+      CompletableFuture<T> future, Function<@Nullable Answer, T> result) {
+    return new Claim.Caller() {
+      @Override
+      public void done(@Nullable Answer answer) {
+        core.afterInput(() -> future.complete(result.apply(answer)));
+      }
+
+      @Override
+      public void failed(LockException why) {
+        core.afterInput(() -> future.completeExceptionally(why));
+      }
+    };
+  }
+
+  /** Waits for a request that ends by itself, also if the thread is interrupted. */
+  <T> T join(CompletableFuture<T> future) {
+    prepare(future);
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw here(e.getCause());
+    }
+  }
+
+  <T> T get(CompletableFuture<T> future) throws InterruptedException {
+    prepare(future);
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      throw here(e.getCause());
+    }
+  }
+
+  private void prepare(CompletableFuture<?> future) {
+    if (!waiting.prepare(future)) {
+      future.cancel(false);
+      throw new IllegalStateException(
+          "virtual time cannot pass within a listener, or for a suspended node; use"
+              + " acquireAsync and extendAsync there");
+    }
+  }
+
+  /** Returns a failure with the stack trace of the thread that has waited for it. */
+  private static RuntimeException here(@Nullable Throwable failure) {
+    return failure instanceof LockException refused
+        ? new LockException(refused.reason(), String.valueOf(refused.getMessage()))
+        : new SwarmException(failure == null ? "failed" : String.valueOf(failure.getMessage()));
+  }
+}

@@ -1,0 +1,107 @@
+package dev.starling.swarm.internal.wire;
+
+import dev.starling.core.message.LockChanges;
+import dev.starling.core.message.LockMessage;
+import dev.starling.swarm.internal.wire.FieldReader.FieldException;
+import dev.starling.swarm.internal.wire.MessageType.Lane;
+import java.util.List;
+
+/** The format of the messages of named locks, which {@code docs/protocols/locks.md} describes. */
+final class LockCodec {
+  private static final String TERM = "term";
+  private static final String LOCKS = "locks";
+
+  /** All in the lane of the elections, so that none overtakes the news of its term. */
+  static final List<MessageType<?>> TYPES =
+      List.of(
+          MessageType.of(
+              LockMessage.Request.class,
+              "lock_request",
+              Lane.STATE,
+              LockCodec::encodeRequest,
+              LockCodec::request),
+          MessageType.of(
+              LockMessage.Answer.class,
+              "lock_answer",
+              Lane.STATE,
+              LockCodec::encodeAnswer,
+              LockCodec::answer),
+          MessageType.of(
+              LockMessage.Fetch.class,
+              "lock_fetch",
+              Lane.STATE,
+              (fetch, out) -> out.put(TERM, fetch.term()),
+              in -> new LockMessage.Fetch(in.integer(TERM))),
+          MessageType.of(
+              LockMessage.Copy.class,
+              "lock_copy",
+              Lane.STATE,
+              (copy, out) -> {
+                out.put(TERM, copy.term());
+                out.put(LOCKS, copy.locks().text());
+              },
+              in -> new LockMessage.Copy(in.integer(TERM), locks(in))),
+          MessageType.of(
+              LockMessage.Store.class,
+              "lock_store",
+              Lane.STATE,
+              (store, out) -> out.put(LOCKS, store.locks().text()),
+              in -> new LockMessage.Store(locks(in))),
+          MessageType.of(
+              LockMessage.Stored.class,
+              "lock_stored",
+              Lane.STATE,
+              (stored, out) -> {
+                out.put(TERM, stored.term());
+                out.put("version", stored.version());
+              },
+              in -> new LockMessage.Stored(in.integer(TERM), in.integer("version"))));
+
+  private LockCodec() {}
+
+  private static void encodeRequest(LockMessage.Request request, FieldWriter out) {
+    out.put(TERM, request.term());
+    out.put("claim", request.claim());
+    out.put("seq", request.number());
+    out.put("action", request.action());
+    out.put("name", request.name());
+    out.put("owner", request.owner());
+    out.put("lease", request.leaseMillis());
+    out.put("min", request.minMillis());
+    out.put("max", request.maxMillis());
+  }
+
+  private static LockMessage.Request request(FieldReader in) throws FieldException {
+    return new LockMessage.Request(
+        in.integer(TERM),
+        in.integer("claim"),
+        in.integer("seq"),
+        TopologyCodec.constant(LockMessage.Action.class, "action", in.get("action")),
+        in.text("name"),
+        in.text("owner"),
+        in.integer("lease"),
+        in.integer("min"),
+        in.integer("max"));
+  }
+
+  private static void encodeAnswer(LockMessage.Answer answer, FieldWriter out) {
+    out.put("claim", answer.claim());
+    out.put("seq", answer.number());
+    out.put("result", answer.result());
+    out.put("valid", answer.validMillis());
+    out.put(LOCKS, answer.locks().text());
+  }
+
+  private static LockMessage.Answer answer(FieldReader in) throws FieldException {
+    return new LockMessage.Answer(
+        in.integer("claim"),
+        in.integer("seq"),
+        TopologyCodec.constant(LockMessage.Result.class, "result", in.get("result")),
+        in.integer("valid"),
+        locks(in));
+  }
+
+  private static LockChanges locks(FieldReader in) throws FieldException {
+    return LockChanges.parse(FieldReader.text(LOCKS, in.get(LOCKS), LockChanges.MAX_BYTES + 100));
+  }
+}
