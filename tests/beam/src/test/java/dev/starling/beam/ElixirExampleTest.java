@@ -1,0 +1,33 @@
+package dev.starling.beam;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code examples/elixir-and-java} as its README says. */
+@EnabledIfSystemProperty(named = "starling.long", matches = "true")
+class ElixirExampleTest {
+  private static final Path EXAMPLE = Path.of("..", "..", "examples", "elixir-and-java");
+
+  @Test
+  void printsWhatItsReadmeShows(@TempDir Path build) throws IOException {
+    try (Epmd epmd = Epmd.start()) {
+      ProcessBuilder run = new ProcessBuilder(EXAMPLE.resolve("run").toString());
+      run.environment().put("ERL_EPMD_PORT", Integer.toString(epmd.port()));
+      run.environment().put("MIX_BUILD_PATH", build.toString());
+      String output = Command.run(run, Duration.ofMinutes(10));
+      assertEquals(story(Files.readString(EXAMPLE.resolve("README.md"))), story(output), output);
+    }
+  }
+
+  private static List<String> story(String text) {
+    return text.lines().filter(line -> line.matches("(java|elixir): .*")).toList();
+  }
+}
