@@ -25,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /** The process of a {@link BeamServer}. Passes its messages on in order, off the event loop. */
+@SuppressWarnings("deprecation") // TermMemory is deprecated only for applications.
 final class JavaServer implements GenServer {
   private static final int MAX_WAITING = 10_000;
   private static final Atom GEN_CALL = Atom.of("$gen_call");
