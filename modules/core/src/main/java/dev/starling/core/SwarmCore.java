@@ -395,7 +395,6 @@ public final class SwarmCore implements Timed {
     public void forgotten(String node) {
       connector.handleForgotten(node);
       comms.handleForgotten(node);
-      overlay.handleForgotten(node);
       sessions.twins().handleForgotten(node);
     }
 

@@ -41,7 +41,7 @@ public final class Replica implements Comparable<Replica> {
    * Returns a digest. Equal replicas have equal digests on every machine; different replicas almost
    * certainly have different ones.
    */
-  long digest() {
+  public long digest() {
     return digest;
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.simulator;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
@@ -11,6 +12,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.AckCallback;
@@ -20,11 +22,13 @@ import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.CausalStore;
 import dev.starling.testkit.world.CoreInput;
+import dev.starling.testkit.world.Observer;
+import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -34,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 /** A simulated swarm, and the calls of a program that shares data in it. */
 final class DataWorld {
   static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  static final Duration FORGET_AFTER = Duration.ofMinutes(1);
+
+  /** Within this time, a node is down and forgotten, and its shares are packed. */
+  static final Duration PACKED = Duration.ofMinutes(4);
 
   /** The result of a write that waits for other nodes. */
   static final class Outcome implements AckCallback {
@@ -55,7 +64,28 @@ final class DataWorld {
     }
   }
 
+  /** Adds up the events of the counters of a process, as a node does for its readers. */
+  private static final class Totals implements Observer {
+    private final Map<SharedKey, Long> totals;
+
+    Totals(SimulatedProcess process, Map<String, Totals> byNode) {
+      totals = new HashMap<>(CounterShare.totalsIn(process.core().overlay().snapshot().store()));
+      byNode.put(process.host(), this);
+    }
+
+    @Override
+    public void eventEmitted(SwarmEvent event) {
+      if (event instanceof SwarmEvent.SharedChanged change && change.kind() == SharedKind.COUNTER) {
+        Value after = change.after();
+        totals.compute(
+            new SharedKey(change.kind(), change.collection(), change.key()),
+            (key, before) -> after == null ? null : after.as(Long.class));
+      }
+    }
+  }
+
   final World world;
+  private final Map<String, Totals> reported = new HashMap<>();
 
   DataWorld(long seed, OverlayConfig overlay, Quorum quorum, boolean disks) {
     world =
@@ -68,7 +98,7 @@ final class DataWorld {
                 TopologyConfig.DEFAULT.withQuorum(quorum),
                 false,
                 disks,
-                List.of()));
+                List.of(process -> new Totals(process, reported))));
     world.setStaticHosts(List.of());
   }
 
@@ -166,22 +196,31 @@ final class DataWorld {
     input(node, (core, now) -> core.overlay().count(now, counter, amount, WriteCallback.IGNORED));
   }
 
-  /** Returns the shares of a counter that a node has. */
-  List<CounterShare> shares(String node, String counter) {
-    List<CounterShare> shares = new ArrayList<>();
-    String prefix = SharedKey.prefix(SharedKind.COUNTER, counter);
-    store(node)
-        .forEach(
-            write -> {
-              if (write.key().id().startsWith(prefix)) {
-                shares.add(CounterShare.of(store(node).writes(write.key())));
-              }
-            });
-    return shares;
+  long value(String node, String counter) {
+    Map<SharedKey, Long> totals = CounterShare.totalsIn(store(node));
+    assertEquals(totals, reported.get(node).totals, "the events on " + node);
+    return totals.entrySet().stream()
+        .filter(total -> total.getKey().collection().equals(counter))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
-  long value(String node, String counter) {
-    return shares(node, counter).stream().mapToLong(CounterShare::total).sum();
+  /** Returns the number of entries, without the pages of departed processes. */
+  int entries(String node) {
+    int[] entries = {0};
+    store(node).forEach(write -> entries[0] += rowBytes(write.value()) == 0 ? 1 : 0);
+    return entries[0];
+  }
+
+  /** Returns the bytes of all rows in the pages of departed processes. */
+  long rowBytes(String node) {
+    long[] bytes = {0};
+    store(node).forEach(write -> bytes[0] += rowBytes(write.value()));
+    return bytes[0];
+  }
+
+  private static int rowBytes(Value.Dictionary stored) {
+    return stored.entries().get(Value.of("rows")) instanceof Value.Bytes rows ? rows.length() : 0;
   }
 
   void restore(String node, CausalStore<OverlayKey, Value.Dictionary> backup) {
@@ -195,6 +234,13 @@ final class DataWorld {
         side.forEach(node -> world.cut(node, other));
       }
     }
+  }
+
+  /** Heals all links, and connects nodes that have forgotten each other. */
+  void reunite() {
+    heal();
+    running().forEach(this::introduce);
+    awaitMesh();
   }
 
   void heal() {

@@ -47,13 +47,17 @@ class GenerationsTest {
   private final Set<String> present = new HashSet<>();
   private final List<CausalStore<OverlayKey, Value.Dictionary>> backups = new ArrayList<>();
 
-  /** Processes that ended without a handover. Each leaves one share in each counter. */
+  /** Processes that ended without a handover. Each leaves at most one row in each counter. */
   private int crashed;
 
+  /** Processes whose shares were packed on the other side of a partition. */
+  private int cutOff;
+
+  private int left;
   private long sessions;
 
   @Test
-  void instancesThatLeaveCostNoMemory() {
+  void instancesThatLeaveTakeNoMemoryInCounters() {
     run(false);
     assertEquals(0, crashed);
   }
@@ -65,6 +69,7 @@ class GenerationsTest {
   }
 
   private void run(boolean accidents) {
+    swarm.world.setForgetAfter(DataWorld.FORGET_AFTER);
     startThree();
     for (int generation = 1; generation <= GENERATIONS; generation++) {
       String fresh = orchestrator.start();
@@ -138,6 +143,7 @@ class GenerationsTest {
       Shutdown shutdown = orchestrator.terminate(orchestrator.instances().get(0));
       work();
       assertEquals(List.of(), orchestrator.await(List.of(shutdown)));
+      left++;
     }
   }
 
@@ -183,16 +189,17 @@ class GenerationsTest {
     counts[0] += arrived ? 1_000 : 0;
   }
 
-  /** An instance counts on behind a partition while the others consider it down. */
+  /** An instance counts on behind a partition while the others forget it. */
   private void cutOffAndTakeBack() {
     String host = any();
     orchestrator.abandon(List.of(host), random.nextBoolean());
     count(host);
-    swarm.world.advance(Duration.ofSeconds(35));
+    swarm.world.advance(DataWorld.PACKED);
     count(host);
     work();
     orchestrator.takeBack();
-    swarm.awaitMesh();
+    swarm.reunite();
+    cutOff += orchestrator.instances().size();
   }
 
   private void loseAllAndRestore() {
@@ -214,7 +221,7 @@ class GenerationsTest {
   }
 
   private void check(int generation) {
-    swarm.world.advance(Duration.ofSeconds(25));
+    swarm.world.advance(crashed == 0 ? Duration.ofSeconds(25) : DataWorld.PACKED);
     swarm.awaitEqual();
     String where = "seed " + seed + ", generation " + generation;
     for (String host : orchestrator.instances()) {
@@ -222,13 +229,16 @@ class GenerationsTest {
         assertEquals(counts[i], swarm.value(host, "c" + i), where);
       }
       assertEquals(present, swarm.overlay(host).snapshot().entities().keySet(), where);
-      int entries = swarm.store(host).size();
+      int entries = swarm.entries(host);
+      assertTrue(entries <= present.size() + COUNTERS * 3, where + ": " + entries + " entries");
+      // A process that leaves has up to two tallies.
+      long rowBytes = swarm.rowBytes(host);
       assertTrue(
-          entries <= present.size() + COUNTERS * (3 + crashed),
-          where + ": " + entries + " entries");
+          rowBytes <= 32L * COUNTERS * (crashed + cutOff) + 2 * 8L * left,
+          where + ": " + rowBytes + " bytes in rows");
       SimulatedProcess process = swarm.world.requireProcess(host);
       int listed = process.core().monitor().members().snapshot(process.now()).size();
-      assertTrue(listed <= 2 + crashed, where + ": " + listed + " members");
+      assertEquals(2, listed, where);
     }
     if (generation % 200 == 0 || generation == GENERATIONS) {
       var store = swarm.store(any());

@@ -140,8 +140,8 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   COUNTED_TWICE(
       new Patch(
           "overlay/Counters",
-          "changes.put(ShareIndex.shareKey(counter, holder), null); writer.write(now, changes);",
-          "writer.write(now, changes);")),
+          "changes.put(ShareIndex.shareKey(counter, holder), CounterShare.FOLDED.toStored());",
+          "")),
 
   /** A node that receives an entry starts its expiry time again. */
   LIVES_AGAIN(

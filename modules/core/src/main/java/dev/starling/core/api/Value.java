@@ -206,6 +206,11 @@ public sealed interface Value extends ValueReader {
       return bytes.clone();
     }
 
+    /** Returns one byte, without copying the others. */
+    public byte byteAt(int index) {
+      return bytes[index];
+    }
+
     public int length() {
       return bytes.length;
     }

@@ -1,7 +1,9 @@
 package dev.starling.core.overlay;
 
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 
 /**
  * A part of a counter: what has been added and subtracted under one key. The counter is the sum of
@@ -33,6 +36,12 @@ import java.util.function.LongPredicate;
  */
 public final class CounterShare {
   public static final CounterShare EMPTY = new CounterShare(0, 0, new TreeMap<>());
+
+  /** Replaces a share that was added to another one. It wins every merge, and its total is 0. */
+  static final CounterShare FOLDED = new CounterShare(Long.MAX_VALUE, 0, new TreeMap<>());
+
+  /** The number in the row of {@link #FOLDED}. */
+  private static final long FOLDED_ROW = -1;
 
   private static final Value THROUGH = Value.of("through");
   private static final Value COMBINED = Value.of("combined");
@@ -101,6 +110,25 @@ public final class CounterShare {
         List.of(Value.of(through), Value.of(combined), new Value.Sequence(elements)));
   }
 
+  /** Appends this share of a process as rows of an id, a number and its two sums. */
+  void toRows(long id, LongStream.Builder rows) {
+    if (isFolded()) {
+      rows.add(id).add(FOLDED_ROW).add(0).add(0);
+    }
+    sums.forEach((number, sum) -> rows.add(id).add(number).add(sum.added()).add(sum.subtracted()));
+  }
+
+  /** Reads one row of {@link #toRows}. */
+  static CounterShare ofRow(long number, long added, long subtracted) {
+    return number == FOLDED_ROW
+        ? FOLDED
+        : new CounterShare(0, 0, new TreeMap<>(Map.of(number, new Sums(added, subtracted))));
+  }
+
+  boolean isFolded() {
+    return through == FOLDED.through;
+  }
+
   /** Returns what the node has added minus what it has subtracted. */
   public long total() {
     long total = combined;
@@ -153,18 +181,27 @@ public final class CounterShare {
     return new CounterShare(last, total, others);
   }
 
+  /**
+   * Returns what each node has contributed to each counter in a store, as the events of counters
+   * describe it.
+   */
+  public static Map<SharedKey, Long> totalsIn(CausalStore<OverlayKey, Value.Dictionary> store) {
+    return new ShareIndex(store).totals();
+  }
+
   /** Returns the name of the node in the key of a share, see {@link SharedKey#key}. */
-  public static String nodeOf(String key) {
+  static String nodeOf(String key) {
     Tally tally = Tally.parse(key);
     return tally == null ? key : tally.node();
   }
 
   /**
-   * Returns whether a removal has canceled all of this share. A counter with only such shares is
-   * absent.
+   * Returns whether a removal has canceled all of this share, or it was folded. A counter with only
+   * such shares is absent.
    */
   public boolean isRemoved() {
-    return through == 0 && combined == 0 && sums.keySet().stream().allMatch(this::isCanceled);
+    return isFolded()
+        || (through == 0 && combined == 0 && sums.keySet().stream().allMatch(this::isCanceled));
   }
 
   private boolean isCanceled(long number) {

@@ -9,8 +9,8 @@ import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,7 +22,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A counter is the sum of its shares. Each process adds to a share of its own ({@link Tally})
  * and copies no other, so processes with one name or with copies of one disk count independently.
  *
- * <p><b>Invariant.</b> Each amount is in exactly one share. A fold removes one share and adds its
+ * <p><b>Invariant.</b> Each amount is in exactly one share. A fold empties one share and adds its
  * total to another in the same delta, so every replica has both changes or neither. That keeps the
  * invariant if the share is final and is folded once, which holds in two cases:
  *
@@ -46,8 +45,12 @@ import org.jspecify.annotations.Nullable;
  *       {@link CounterShare}.
  * </ul>
  *
- * <p>The shares of a process that crashes and whose name never returns stay. Nobody can tell it
- * from a process that still counts behind a partition.
+ * <p>An emptied share is deleted only when its tally is among the {@link FoldedTallies}, so that
+ * one of the two overrides its rows at all times.
+ *
+ * <p>The shares of a process that crashes and whose name never returns are not folded, because
+ * nobody can tell it from a process that still counts behind a partition. They become {@link
+ * PackedShares}.
  */
 final class Counters {
   /** Maximum number of shares that are folded in one step. */
@@ -58,18 +61,24 @@ final class Counters {
    */
   private static final long FULFILLED_MILLIS = 10_000;
 
+  /** Maximum number of shares that one write adds to a page. */
+  private static final int MAX_PACKED = 128;
+
   private static final long RETRY_NANOS = 1_000_000_000;
+
+  /** The time between two searches for the shares of nodes that are no members. */
+  private static final long SWEEP_NANOS = 60_000_000_000L;
 
   /** Writes entries without regard to the limit for memory. A null value removes its key. */
   interface Writer {
-    void write(Now now, Map<OverlayKey, Value.@Nullable Dictionary> values);
+    void write(Now now, Map<OverlayKey, ? extends Value.@Nullable Dictionary> values);
   }
 
   private final OverlayReplica replica;
   private final ShareIndex index;
   private final Durability durability;
   private final TacticalOverlay.Effects effects;
-  private final BooleanSupplier isInSync;
+  private final Synchronizer synchronizer;
   private final Writer writer;
 
   /** The tallies of this process under earlier incarnations, until their shares are folded. */
@@ -80,13 +89,18 @@ final class Counters {
 
   private Tally tally;
 
+  /** The tallies whose nodes were no members at the last sweep. */
+  private Set<String> absent = Set.of();
+
+  private OptionalLong sweptNanos = OptionalLong.empty();
+
   Counters(
       OverlayReplica replica,
       Durability durability,
       TacticalOverlay.Effects effects,
-      BooleanSupplier isInSync,
+      Synchronizer synchronizer,
       Writer writer) {
-    this.isInSync = isInSync;
+    this.synchronizer = synchronizer;
     this.replica = replica;
     this.index = replica.shares;
     this.durability = durability;
@@ -123,7 +137,16 @@ final class Counters {
   }
 
   private CounterShare share(String counter, String holder) {
-    return CounterShare.of(replica.staged().writes(ShareIndex.shareKey(counter, holder)));
+    return CounterShare.of(replica.staged().writes(ShareIndex.shareKey(counter, holder)))
+        .merge(index.rowsOf(holder, packed(counter)));
+  }
+
+  private PackedShares packed(String counter) {
+    return index.packed(replica.staged(), counter);
+  }
+
+  private void delete(Now now, OverlayKey key) {
+    writer.write(now, Collections.singletonMap(key, null));
   }
 
   private boolean exists(String counter, String holder) {
@@ -132,10 +155,12 @@ final class Counters {
 
   /** Returns whether a counter has a share that was not removed. */
   boolean exists(String counter) {
-    return index.holders().stream()
-        .anyMatch(
-            holder ->
-                index.countersOf(holder).contains(counter) && !share(counter, holder).isRemoved());
+    return !packed(counter).isEmpty()
+        || index.holders().stream()
+            .anyMatch(
+                holder ->
+                    index.countersOf(holder).contains(counter)
+                        && !share(counter, holder).isRemoved());
   }
 
   /**
@@ -150,7 +175,7 @@ final class Counters {
         CounterShare share = share(counter, holder);
         if (other == null || !effects.isListed(other.node())) {
           changes.put(ShareIndex.shareKey(counter, holder), null);
-        } else if (!share.isRemoved()) {
+        } else if (!share.isRemoved() || packed(counter).find(holder) != null) {
           changes.put(ShareIndex.shareKey(counter, holder), share.canceled().toStored());
         }
       }
@@ -199,7 +224,7 @@ final class Counters {
    * @param again whether to do that even if this process has passed on shares before
    * @return whether a will was written
    */
-  boolean bequeath(Now now, Collection<String> members, boolean again) {
+  boolean bequeath(Now now, boolean again) {
     String first = Tally.of(replica.self()).toString();
     // Two members that leave at once may have named each other.
     boolean cycle = tally.number() > 0 && heirOf(first) != null && ownerOf(first).equals(first);
@@ -207,17 +232,7 @@ final class Counters {
     if (!(cycle || holds) || !mayWrite(now)) {
       return false;
     }
-    Tally heir = null;
-    for (String member : members) {
-      OptionalLong incarnation = effects.incarnationOf(member);
-      if (incarnation.isPresent() && effects.mayInherit(member)) {
-        Tally candidate = new Tally(member, incarnation.getAsLong(), 0);
-        if (heirOf(candidate.toString()) == null
-            && (heir == null || candidate.incarnation() < heir.incarnation())) {
-          heir = candidate;
-        }
-      }
-    }
+    Tally heir = eldestHeir();
     if (heir == null) {
       return false;
     }
@@ -230,6 +245,22 @@ final class Counters {
       writeWill(now, testator, heir.toString(), 0);
     }
     return true;
+  }
+
+  /** Returns the eldest connected member that can take over shares and is not leaving, or null. */
+  private @Nullable Tally eldestHeir() {
+    Tally heir = null;
+    for (String member : synchronizer.members()) {
+      OptionalLong incarnation = effects.incarnationOf(member);
+      if (incarnation.isPresent() && effects.mayInherit(member)) {
+        Tally candidate = new Tally(member, incarnation.getAsLong(), 0);
+        if (heirOf(candidate.toString()) == null
+            && (heir == null || candidate.incarnation() < heir.incarnation())) {
+          heir = candidate;
+        }
+      }
+    }
+    return heir;
   }
 
   private void writeWill(Now now, String testator, String heir, long ttlMillis) {
@@ -246,25 +277,88 @@ final class Counters {
     index.setChanged(true);
   }
 
-  /** A node is no member any more, so that nobody else deletes its canceled shares. */
-  void handleForgotten(String node) {
-    if (effects.mayWriteItself()) {
-      index.holdersOf(node).forEach(this::planDeletions);
+  /** Deletes the entry of a tally if the counter is the same without it, now and later. */
+  private void deleteIfVoid(Now now, String counter, String holder) {
+    CounterShare share = share(counter, holder);
+    if (share.isFolded()
+        ? index.isFolded(holder)
+        : share.isRemoved() && packed(counter).find(holder) == null) {
+      delete(now, ShareIndex.shareKey(counter, holder));
     }
   }
 
   private void planDeletions(String holder) {
-    if (Tally.parse(holder) == null) {
+    for (String counter : index.removedOf(holder)) {
+      tasks.add(now -> deleteIfVoid(now, counter, holder));
+    }
+  }
+
+  /**
+   * Plans to pack the shares of nodes that were no members in two sweeps in a row. A node that has
+   * just started has met the members by then. Only the eldest node packs, to save writes.
+   */
+  private void sweep(Now now) {
+    sweptNanos = OptionalLong.of(now.nanos());
+    Set<String> before = absent;
+    absent = new TreeSet<>(index.holders());
+    absent.addAll(index.testators());
+    absent.removeIf(holder -> !isAbsent(holder));
+    Tally eldest = eldestHeir();
+    if (eldest != null && eldest.incarnation() < tally.incarnation()) {
       return;
     }
-    for (String counter : index.removedOf(holder)) {
-      tasks.add(
-          now -> {
-            if (share(counter, holder).isRemoved()) {
-              writer.write(
-                  now, Collections.singletonMap(ShareIndex.shareKey(counter, holder), null));
-            }
-          });
+    List<String> due = absent.stream().filter(before::contains).toList();
+    Map<String, List<String>> batches = new HashMap<>();
+    for (String holder : due) {
+      for (String counter : index.countersOf(holder)) {
+        List<String> open = batches.get(counter);
+        if (open != null && open.size() < MAX_PACKED) {
+          open.add(holder);
+        } else {
+          List<String> batch = new ArrayList<>(List.of(holder));
+          batches.put(counter, batch);
+          tasks.add(at -> pack(at, counter, batch));
+        }
+      }
+    }
+    due.forEach(holder -> tasks.add(at -> deleteWillWithoutHeir(at, holder)));
+  }
+
+  private boolean isAbsent(String holder) {
+    Tally other = Tally.parse(holder);
+    return other != null
+        && !PackedShares.isPage(holder)
+        && !other.node().equals(replica.node())
+        && !effects.isListed(other.node());
+  }
+
+  private void pack(Now now, String counter, List<String> holders) {
+    Map<String, CounterShare> shares = new LinkedHashMap<>();
+    for (String holder : holders) {
+      deleteIfVoid(now, counter, holder);
+      if (exists(counter, holder) && !index.isFolded(holder)) {
+        shares.put(holder, share(counter, holder));
+      }
+    }
+    if (shares.isEmpty()) {
+      return;
+    }
+    PackedShares packed = packed(counter);
+    String page = packed.openPage();
+    // The page comes first, because the changes may be in several deltas.
+    Map<OverlayKey, Value.@Nullable Dictionary> changes = new LinkedHashMap<>();
+    changes.put(ShareIndex.shareKey(counter, page), packed.with(page, shares));
+    shares.keySet().forEach(holder -> changes.put(ShareIndex.shareKey(counter, holder), null));
+    index.staged(page, counter);
+    writer.write(now, changes);
+  }
+
+  /** A will that another one names stays, because that one would get a second owner otherwise. */
+  private void deleteWillWithoutHeir(Now now, String holder) {
+    if (heirOf(holder) != null
+        && isAbsent(ownerOf(holder))
+        && index.testators().stream().noneMatch(other -> holder.equals(heirOf(other)))) {
+      delete(now, ShareIndex.willKey(holder));
     }
   }
 
@@ -286,23 +380,38 @@ final class Counters {
     }
     List<String> all = due.values().stream().flatMap(List::stream).toList();
     for (String holder : all) {
-      index.countersOf(holder).forEach(counter -> tasks.add(now -> fold(now, counter, holder)));
+      if (index.isFolded(holder)) {
+        planDeletions(holder);
+      } else {
+        countersOf(holder).forEach(counter -> tasks.add(now -> fold(now, counter, holder)));
+      }
     }
     all.forEach(holder -> tasks.add(now -> fulfil(now, holder)));
-    List<String> ended = List.copyOf(former);
+    List<String> ended =
+        former.stream()
+            .filter(own -> index.isFolded(own) || index.countersOf(own).isEmpty())
+            .toList();
     if (!ended.isEmpty()) {
       tasks.add(now -> ended.forEach(former::remove));
     }
   }
 
+  /** Returns the counters in which a holder has an entry or rows. */
+  private Set<String> countersOf(String holder) {
+    Set<String> counters = index.packedCounters();
+    counters.removeIf(counter -> packed(counter).find(holder) == null);
+    index.countersOf(holder).stream().filter(each -> exists(each, holder)).forEach(counters::add);
+    return counters;
+  }
+
   private void fold(Now now, String counter, String holder) {
     String owner = ownerOf(holder);
     Tally predecessor = asPredecessor(owner);
-    if (!exists(counter, holder) || !(isOwn(owner) || predecessor != null)) {
+    CounterShare share = share(counter, holder);
+    if (share.isFolded() || index.isFolded(holder) || !(isOwn(owner) || predecessor != null)) {
       return;
     }
-    CounterShare share = share(counter, holder);
-    Map<OverlayKey, Value.@Nullable Dictionary> changes = new LinkedHashMap<>();
+    Map<OverlayKey, Value.Dictionary> changes = new LinkedHashMap<>();
     if (!share.isRemoved()) {
       String target = isOwn(owner) ? tally.toString() : replica.node();
       try {
@@ -316,7 +425,8 @@ final class Counters {
       }
       index.staged(target, counter);
     }
-    changes.put(ShareIndex.shareKey(counter, holder), null);
+    changes.put(ShareIndex.shareKey(counter, holder), CounterShare.FOLDED.toStored());
+    index.staged(holder, counter);
     writer.write(now, changes);
   }
 
@@ -328,14 +438,20 @@ final class Counters {
                 replica.vector().get(Replica.of(replica.node(), incarnation)) == VersionVector.ALL);
   }
 
-  /** Lets a will expire once no share of its writer is left. */
+  /** Records a tally as folded once all its shares are, and then lets its will expire. */
   private void fulfil(Now now, String holder) {
+    if (!index.isFolded(holder)) {
+      Set<String> counters = countersOf(holder);
+      if (!counters.isEmpty()) {
+        if (counters.stream().allMatch(counter -> share(counter, holder).isFolded())) {
+          writer.write(now, FoldedTallies.add(replica.staged(), holder));
+        }
+        return;
+      }
+    }
     Value.Dictionary will = replica.staged().get(ShareIndex.willKey(holder));
     String heir = heirOf(holder);
-    if (will != null
-        && heir != null
-        && SharedEntry.ttlMillis(will) == 0
-        && index.countersOf(holder).stream().noneMatch(counter -> exists(counter, holder))) {
+    if (will != null && heir != null && SharedEntry.ttlMillis(will) == 0) {
       writeWill(now, holder, heir, FULFILLED_MILLIS);
     }
   }
@@ -344,8 +460,11 @@ final class Counters {
     return effects.mayWriteItself() && durability.refusal(now) == null;
   }
 
-  /** Folds and deletes the next shares. */
+  /** Folds, packs and deletes the next shares. */
   void advance(Now now) {
+    if (untilSweepNanos(now) <= 0) {
+      sweep(now);
+    }
     if (isDue()) {
       foldNow(now);
     }
@@ -366,17 +485,23 @@ final class Counters {
 
   private boolean isDue() {
     // A removal of the counter that is on its way would not affect an amount that has moved.
-    if (!former.isEmpty() && !isInSync.getAsBoolean()) {
+    if (!former.isEmpty() && !synchronizer.hasDataOfAll()) {
       return false;
     }
-    return !tasks.isEmpty()
-        || (index.isChanged() && !(index.holders().isEmpty() && index.testators().isEmpty()));
+    return !tasks.isEmpty() || (index.isChanged() && !index.isEmpty());
   }
 
   long untilNextNanos(Now now) {
     if (!isDue() || !effects.mayWriteItself()) {
-      return Long.MAX_VALUE;
+      return untilSweepNanos(now);
     }
     return mayWrite(now) ? 0 : RETRY_NANOS;
+  }
+
+  private long untilSweepNanos(Now now) {
+    if (!tasks.isEmpty() || index.isEmpty() || !effects.mayWriteItself()) {
+      return Long.MAX_VALUE;
+    }
+    return sweptNanos.isEmpty() ? 0 : SWEEP_NANOS - (now.nanos() - sweptNanos.getAsLong());
   }
 }

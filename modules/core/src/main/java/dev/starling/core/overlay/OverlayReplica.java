@@ -40,7 +40,7 @@ final class OverlayReplica {
 
   final DeltaLog records;
   final WallClocks clocks = new WallClocks();
-  final ShareIndex shares = new ShareIndex();
+  final ShareIndex shares;
   final Expiry expiry;
   private final StoreLimits limits;
   private final EventSink events;
@@ -84,12 +84,7 @@ final class OverlayReplica {
     this.store = store;
     this.staged = store;
     this.snapshot = new OverlaySnapshot(store);
-    store.forEachKey(
-        key -> {
-          if (ShareIndex.covers(key)) {
-            shares.update(0, key, store.writes(key), true);
-          }
-        });
+    this.shares = new ShareIndex(store);
   }
 
   CausalStore<OverlayKey, Value.Dictionary> store() {
@@ -471,10 +466,11 @@ final class OverlayReplica {
     if (SharedKey.isShared(key)) {
       expiry.changed(now, key, store.write(key), self, wallMillis);
     }
-    SwarmEvent event =
-        ShareIndex.covers(key)
-            ? shares.update(now.epochMillis(), key, store.writes(key), staged.get(key) != null)
-            : ChangeEvents.of(now, key, before, store);
+    if (ShareIndex.covers(key)) {
+      shares.update(now.epochMillis(), key, store, staged.get(key) != null, events);
+      return;
+    }
+    SwarmEvent event = ChangeEvents.of(now, key, before, store);
     if (event != null) {
       events.emit(event);
     }

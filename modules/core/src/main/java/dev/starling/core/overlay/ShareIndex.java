@@ -6,9 +6,12 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
-import dev.starling.crdt.Write;
+import dev.starling.core.port.EventSink;
+import dev.starling.crdt.CausalStore;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -16,7 +19,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the shares of counters and the wills in the store, and creates the events of counters. */
 final class ShareIndex {
@@ -24,13 +26,32 @@ final class ShareIndex {
   private static final String WILL = "\u001fw\u001f";
 
   /**
-   * For each holder, which is a tally or the name of a node, the total of its share in each
-   * counter. The total is empty if the share was removed, or is not on disk yet.
+   * For each holder, which is a tally, the name of a node or a page, what its entry adds to each
+   * counter. That is empty if the share was removed, or is not on disk yet. It is empty for pages,
+   * too: {@link PackedShares#NODE} has the total of all rows.
    */
   private final NavigableMap<String, Map<String, OptionalLong>> totals = new TreeMap<>();
 
   private final Set<String> testators = new TreeSet<>();
+  private final FoldedTallies folded = new FoldedTallies();
   private boolean changed = true;
+
+  ShareIndex(CausalStore<OverlayKey, Value.Dictionary> store) {
+    Set<String> counters = new HashSet<>();
+    store.forEachKey(
+        key -> {
+          if (covers(key)) {
+            SharedKey place = SharedKey.of(key);
+            if (place == null) {
+              update(0, key, store, true, event -> {});
+            } else {
+              staged(place.key(), place.collection());
+              counters.add(place.collection());
+            }
+          }
+        });
+    counters.forEach(counter -> new Update(0, counter, store, event -> {}).recountAll());
+  }
 
   static OverlayKey shareKey(String counter, String holder) {
     return new OverlayKey(
@@ -41,52 +62,154 @@ final class ShareIndex {
     return new OverlayKey(OverlayKind.ANNOTATION, WILL + tally);
   }
 
-  /** Returns whether a key is that of a share or a will. */
+  /** Returns whether a key is that of a share, a will or a page. */
   static boolean covers(OverlayKey key) {
     String id = key.id();
     return SharedKey.isShared(key)
         && id.length() > 1
-        && (id.charAt(1) == 'c' || id.startsWith(WILL));
+        && (id.charAt(1) == 'c' || id.startsWith(WILL) || id.startsWith(FoldedTallies.PREFIX));
   }
 
   /**
    * The writes of a key that this index {@link #covers} may have changed.
    *
    * @param staged whether the key has writes, counting those that are not on disk yet
-   * @return the event for the shares of that node together; null if they are as before
+   * @param events receives an event for each node whose shares have another total now
    */
-  @Nullable SwarmEvent update(
+  void update(
       long epochMillis,
       OverlayKey key,
-      List<Write<OverlayKey, Value.Dictionary>> writes,
-      boolean staged) {
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      boolean staged,
+      EventSink events) {
     SharedKey place = SharedKey.of(key);
-    if (place == null) {
-      updateWill(key, !writes.isEmpty());
-      return null;
-    }
-    String counter = place.collection();
-    String node = CounterShare.nodeOf(place.key());
-    OptionalLong before = totalOf(node, counter);
-    CounterShare share = CounterShare.of(writes);
-    boolean removed = share.isRemoved();
-    changed |= removed && !writes.isEmpty();
-    if (writes.isEmpty() && !staged) {
-      remove(place.key(), counter);
+    if (place != null) {
+      new Update(epochMillis, place.collection(), store, events).changed(place.key(), staged);
+    } else if (key.id().startsWith(FoldedTallies.PREFIX)) {
+      changed = true;
+      long[] ids = folded.update(key, store);
+      for (String counter : packedCounters()) {
+        PackedShares packed = packed(store, counter);
+        if (Arrays.stream(ids).anyMatch(id -> packed.find(id) != null)) {
+          new Update(epochMillis, counter, store, events).recountAll();
+        }
+      }
     } else {
-      sharesOf(place.key())
-          .put(counter, removed ? OptionalLong.empty() : OptionalLong.of(share.total()));
+      updateWill(key, store.get(key) != null);
     }
-    OptionalLong after = totalOf(node, counter);
-    return before.equals(after)
-        ? null
-        : new SwarmEvent.SharedChanged(
-            epochMillis,
-            SharedKind.COUNTER,
-            counter,
-            node,
-            Value.of(before.orElse(0)),
-            after.isEmpty() ? null : Value.of(after.getAsLong()));
+  }
+
+  /** Brings the totals of one counter up to date. */
+  private final class Update {
+    private final long epochMillis;
+    private final String counter;
+    private final CausalStore<OverlayKey, Value.Dictionary> store;
+    private final EventSink events;
+
+    Update(
+        long epochMillis,
+        String counter,
+        CausalStore<OverlayKey, Value.Dictionary> store,
+        EventSink events) {
+      this.epochMillis = epochMillis;
+      this.counter = counter;
+      this.store = store;
+      this.events = events;
+    }
+
+    void changed(String holder, boolean staged) {
+      boolean listed = staged || store.get(shareKey(counter, holder)) != null;
+      if (PackedShares.isPage(holder)) {
+        set(holder, OptionalLong.empty(), listed);
+        recountAll();
+      } else {
+        recount(holder, packed(store, counter), listed);
+      }
+    }
+
+    void recountAll() {
+      PackedShares packed = packed(store, counter);
+      for (String holder : List.copyOf(holders())) {
+        if (countersOf(holder).contains(counter)
+            && !CounterShare.nodeOf(holder).equals(PackedShares.NODE)) {
+          recount(holder, packed, true);
+        }
+      }
+      Map<Long, CounterShare> rows = packed.all();
+      rows.keySet().removeIf(folded::contains);
+      long total = rows.values().stream().mapToLong(CounterShare::total).sum();
+      set(
+          PackedShares.NODE,
+          packed.isEmpty() ? OptionalLong.empty() : OptionalLong.of(total),
+          !packed.isEmpty());
+    }
+
+    private void recount(String holder, PackedShares packed, boolean listed) {
+      var writes = store.writes(shareKey(counter, holder));
+      CounterShare rows = rowsOf(holder, packed);
+      CounterShare share = CounterShare.of(writes).merge(rows);
+      long total = share.total() - rows.total();
+      boolean absent = writes.isEmpty() || (share.isRemoved() && total == 0);
+      changed |= share.isRemoved() && !writes.isEmpty();
+      set(holder, absent ? OptionalLong.empty() : OptionalLong.of(total), listed);
+    }
+
+    private void set(String holder, OptionalLong total, boolean listed) {
+      String node = CounterShare.nodeOf(holder);
+      OptionalLong before = totalOfNode(node, counter);
+      if (listed) {
+        sharesOf(holder).put(counter, total);
+      } else {
+        remove(holder, counter);
+      }
+      OptionalLong after = totalOfNode(node, counter);
+      if (!before.equals(after)) {
+        events.emit(
+            new SwarmEvent.SharedChanged(
+                epochMillis,
+                SharedKind.COUNTER,
+                counter,
+                node,
+                Value.of(before.orElse(0)),
+                after.isEmpty() ? null : Value.of(after.getAsLong())));
+      }
+    }
+  }
+
+  /** Returns what the pages have of a holder; nothing if it is folded. */
+  CounterShare rowsOf(String holder, PackedShares packed) {
+    CounterShare rows = packed.find(holder);
+    return rows == null || isFolded(holder) ? CounterShare.EMPTY : rows;
+  }
+
+  PackedShares packed(CausalStore<OverlayKey, Value.Dictionary> store, String counter) {
+    return new PackedShares(store, counter, talliesOf(PackedShares.NODE));
+  }
+
+  /** Returns the counters that have pages. */
+  Set<String> packedCounters() {
+    Set<String> counters = new TreeSet<>();
+    talliesOf(PackedShares.NODE).forEach(page -> counters.addAll(countersOf(page)));
+    return counters;
+  }
+
+  /** Returns whether the store says that all shares of a tally were folded. */
+  boolean isFolded(String tally) {
+    return folded.contains(Tally.id(tally));
+  }
+
+  /** See {@link CounterShare#totalsIn}. */
+  Map<SharedKey, Long> totals() {
+    Map<SharedKey, Long> all = new HashMap<>();
+    totals.forEach(
+        (holder, shares) ->
+            shares.forEach(
+                (counter, total) -> {
+                  SharedKey key =
+                      new SharedKey(SharedKind.COUNTER, counter, CounterShare.nodeOf(holder));
+                  total.ifPresent(amount -> all.merge(key, amount, Long::sum));
+                }));
+    return all;
   }
 
   private void updateWill(OverlayKey key, boolean exists) {
@@ -102,7 +225,7 @@ final class ShareIndex {
     }
   }
 
-  private OptionalLong totalOf(String node, String counter) {
+  private OptionalLong totalOfNode(String node, String counter) {
     long sum = 0;
     boolean any = false;
     for (String holder : holdersOf(node)) {
@@ -116,11 +239,14 @@ final class ShareIndex {
 
   /** Returns the name of a node, and its tallies that have shares. */
   List<String> holdersOf(String node) {
-    List<String> holders =
-        new ArrayList<>(
-            totals.subMap(node + Tally.SEPARATOR, node + (char) (Tally.SEPARATOR + 1)).keySet());
+    List<String> holders = talliesOf(node);
     holders.add(node);
     return holders;
+  }
+
+  private List<String> talliesOf(String node) {
+    return new ArrayList<>(
+        totals.subMap(node + Tally.SEPARATOR, node + (char) (Tally.SEPARATOR + 1)).keySet());
   }
 
   private Map<String, OptionalLong> sharesOf(String holder) {
@@ -137,6 +263,10 @@ final class ShareIndex {
     if (shares != null && shares.remove(counter) != null && shares.isEmpty()) {
       totals.remove(holder);
     }
+  }
+
+  boolean isEmpty() {
+    return totals.isEmpty() && testators.isEmpty();
   }
 
   Set<String> holders() {
@@ -161,8 +291,8 @@ final class ShareIndex {
   }
 
   /**
-   * Returns whether a will or a removal has arrived since {@link #setChanged} was called with
-   * false.
+   * Returns whether a will, a fold or a removal has arrived since {@link #setChanged} was called
+   * with false.
    */
   boolean isChanged() {
     return changed;

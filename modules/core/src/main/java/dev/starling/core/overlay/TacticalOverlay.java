@@ -157,14 +157,14 @@ public final class TacticalOverlay implements Timed {
     this.expiry = new Expiry(random);
     this.replica =
         new OverlayReplica(config, limits, self, kept, durability, expiry, effects::emit);
+    this.synchronizer = new Synchronizer(config, replica, random, effects);
     this.counters =
         new Counters(
             replica,
             durability,
             effects,
-            this::hasDataOfAll,
+            synchronizer,
             (now, values) -> write(now, values, true, WriteCallback.IGNORED));
-    this.synchronizer = new Synchronizer(config, replica, random, effects);
     this.acks = new AwaitedAcks(replica, synchronizer, effects);
     this.effects = effects;
   }
@@ -278,11 +278,6 @@ public final class TacticalOverlay implements Timed {
     return existed;
   }
 
-  /** A node was removed from the list of members. */
-  public void handleForgotten(String node) {
-    counters.handleForgotten(node);
-  }
-
   /**
    * Waits until enough nodes have all writes that this node has made so far, including those that
    * are not on its disk yet. These writes are sent without the usual pause.
@@ -331,7 +326,7 @@ public final class TacticalOverlay implements Timed {
    * mark.
    */
   public void markForHandover(Now now) {
-    counters.bequeath(now, synchronizer.members(), true);
+    counters.bequeath(now, true);
     handover = replica.staged().vector();
     settle(now);
   }
@@ -351,7 +346,7 @@ public final class TacticalOverlay implements Timed {
   public void settle(Now now) {
     acks.settle(now);
     if (handover != null) {
-      if (counters.bequeath(now, synchronizer.members(), false)) {
+      if (counters.bequeath(now, false)) {
         handover = handover.with(replica.self(), replica.staged().vector().get(replica.self()));
       }
       synchronizer.hurryAll(now, handover);
@@ -402,10 +397,6 @@ public final class TacticalOverlay implements Timed {
     }
     durability.store(now, new StateJournal.Changes(deltas), waiter);
     return true;
-  }
-
-  private boolean hasDataOfAll() {
-    return synchronizer.hasDataOfAll();
   }
 
   private void checkAdmitted() {
@@ -551,7 +542,7 @@ public final class TacticalOverlay implements Timed {
 
   /** Sends all remaining changes to the members, since this node leaves. */
   public void handleLeave(Now now) {
-    counters.bequeath(now, synchronizer.members(), true);
+    counters.bequeath(now, true);
     synchronizer.handleLeave(now);
     acks.handleLeave(now);
   }

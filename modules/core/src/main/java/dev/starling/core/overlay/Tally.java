@@ -32,6 +32,11 @@ record Tally(String node, long incarnation, int number) {
     }
   }
 
+  /** Returns the 64-bit digest that stands for a tally in pages. */
+  static long id(String tally) {
+    return Replica.of(tally).digest();
+  }
+
   Replica process() {
     return Replica.of(node, incarnation);
   }

@@ -42,23 +42,17 @@ final class SharedChecker implements Observer {
     this.log = log;
     this.self = self;
     this.replica = SharedLog.replica(self);
-    self.core().overlay().snapshot().store().forEach(write -> load(write.key(), write.value()));
+    var store = self.core().overlay().snapshot().store();
+    store.forEach(write -> load(write.key(), write.value()));
+    CounterShare.totalsIn(store)
+        .forEach((key, total) -> state.put(key.toOverlayKey().id(), Value.of(total)));
   }
 
-  /** Adds an entry that an earlier process has stored. */
+  /** Adds an entry of a map or set that an earlier process has stored. */
   private void load(OverlayKey key, Value.Dictionary stored) {
-    SharedKey place = SharedKey.of(key);
-    if (place == null) {
-      return;
-    }
-    if (place.kind() != SharedKind.COUNTER) {
+    if (SharedKey.of(key) != null && !isCounter(key)) {
       state.put(key.id(), Objects.requireNonNull(SharedEntry.of(stored)).value());
-      return;
     }
-    state.merge(
-        SharedKey.prefix(place.kind(), place.collection()) + CounterShare.nodeOf(place.key()),
-        Value.of(CounterShare.of(self.core().overlay().snapshot().store().writes(key)).total()),
-        (one, other) -> Value.of(one.as(Long.class) + other.as(Long.class)));
   }
 
   /** Returns the state without shares of zero, for which there may have been no event. */

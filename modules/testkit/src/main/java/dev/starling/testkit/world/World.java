@@ -194,6 +194,17 @@ public final class World {
             most);
   }
 
+  /** Sets how long processes that start from now on list a node that is down. */
+  public void setForgetAfter(Duration time) {
+    health =
+        new HealthConfig(
+            health.pingInterval(),
+            health.suspectAfter(),
+            health.downAfter(),
+            time,
+            health.maxMembers());
+  }
+
   Rights rights() {
     return rights;
   }

@@ -83,28 +83,18 @@ public final class SharedIndex {
 
   /** Adds all entries of a snapshot. Call it before anything else. */
   public synchronized void load(OverlaySnapshot snapshot) {
-    Map<SharedKey, Long> shares = new HashMap<>();
     snapshot
         .store()
         .forEach(
             write -> {
               SharedKey key = SharedKey.of(write.key());
               SharedEntry entry = key == null ? null : SharedEntry.of(write.value());
-              if (key != null && key.kind() == SharedKind.COUNTER) {
-                CounterShare share = CounterShare.of(snapshot.store().writes(write.key()));
-                if (!share.isRemoved()) {
-                  String node = CounterShare.nodeOf(key.key());
-                  long total =
-                      shares.merge(
-                          new SharedKey(key.kind(), key.collection(), node),
-                          share.total(),
-                          Long::sum);
-                  counter(key.collection()).setShare(node, total);
-                }
-              } else if (key != null && entry != null) {
+              if (key != null && key.kind() != SharedKind.COUNTER && entry != null) {
                 table(key).set(key.key(), entry.value());
               }
             });
+    CounterShare.totalsIn(snapshot.store())
+        .forEach((key, total) -> counter(key.collection()).setShare(key.key(), total));
     counters.keySet().forEach(this::publishCounter);
     overlay.load(snapshot);
   }

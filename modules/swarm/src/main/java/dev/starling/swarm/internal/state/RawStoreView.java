@@ -2,8 +2,6 @@ package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
-import dev.starling.core.api.SharedKey;
-import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.CounterShare;
 import dev.starling.swarm.RawStore;
@@ -32,18 +30,8 @@ record RawStoreView(OverlayWrites writes) implements RawStore {
   @Override
   public SortedMap<String, Long> counters(OverlaySnapshot snapshot) {
     SortedMap<String, Long> values = new TreeMap<>();
-    snapshot
-        .store()
-        .forEach(
-            write -> {
-              SharedKey place = SharedKey.of(write.key());
-              if (place != null && place.kind() == SharedKind.COUNTER) {
-                CounterShare share = CounterShare.of(snapshot.store().writes(write.key()));
-                if (!share.isRemoved()) {
-                  values.merge(place.collection(), share.total(), Long::sum);
-                }
-              }
-            });
+    CounterShare.totalsIn(snapshot.store())
+        .forEach((key, total) -> values.merge(key.collection(), total, Long::sum));
     return values;
   }
 }
