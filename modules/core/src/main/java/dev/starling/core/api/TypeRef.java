@@ -74,8 +74,11 @@ public abstract class TypeRef<T> implements Codec<T> {
   @Override
   public final Value encodeOver(@Nullable Value previous, T object) {
     Value value = ValueWriter.STRICT.write(object, type, previous, 0);
-    if (value instanceof Value.Null) {
-      decode(value); // Only some types can be read from null.
+    try {
+      decode(value);
+    } catch (ValueException e) {
+      throw new ValueException(
+          "this value cannot be read back as " + this + ": " + e.getMessage(), e);
     }
     return value;
   }

@@ -133,7 +133,8 @@ enum ValueWriter {
           "a "
               + object.getClass().getTypeName()
               + " cannot be read back, because its type is not declared; declare it, for example"
-              + " with new TypeRef<List<Price>>() {} in place of List.class");
+              + " with new TypeRef<List<Price>>() {} in place of List.class, or declare Value.class"
+              + " and write Value.from(object)");
     } else if (declared.kind == Kind.SEALED && !(object instanceof Record)) {
       if (!(object instanceof Enum<?> constant)) {
         throw ValueMapper.unsupported(object.getClass());
@@ -161,6 +162,7 @@ enum ValueWriter {
         || object instanceof Integer
         || (object instanceof Long number && number != number.intValue())
         || (object instanceof BigInteger big && big.bitLength() >= Long.SIZE)
+        || object instanceof byte[]
         || object instanceof List
         || object instanceof Map;
   }
@@ -356,11 +358,21 @@ enum ValueWriter {
     return ValueMapper.keyIn(previous, text);
   }
 
-  private static void checkKey(Object key, String text, JavaType declared) {
-    if (!key.equals(at(text, () -> ValueMapper.readKey(text, declared)))) {
+  /** Refuses a key that would be read as another one. A {@link Value} only has to be readable. */
+  static void checkKey(Object key, String text, JavaType declared) {
+    Object read =
+        declared.kind == Kind.UNSUPPORTED
+            ? null
+            : at(text, () -> ValueMapper.readKey(text, declared));
+    if (!(key.equals(read) || (key instanceof Value && read != null))) {
       throw new ValueException(
-              "this key cannot be read back, because its type is not declared; declare it, for"
-                  + " example with new TypeRef<Map<Integer, Price>>() {} in place of Map.class")
+              "this key cannot be read back as "
+                  + declared.raw.getSimpleName()
+                  + "; declare the keys as "
+                  + (key instanceof Enum<?> constant
+                          ? constant.getDeclaringClass()
+                          : key.getClass())
+                      .getSimpleName())
           .under(text);
     }
   }
