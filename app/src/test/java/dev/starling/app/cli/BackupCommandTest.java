@@ -134,6 +134,26 @@ class BackupCommandTest {
   }
 
   @Test
+  void valuesAloneLeaveTheOldWritersBehind() throws Exception {
+    String file = folder.resolve("saved").toString();
+    try (SwarmServer a = node("a")) {
+      done(a.swarm().set("admins", String.class).add("eve"));
+      done(a.swarm().counter("hits").add(7));
+      Run.of("backup", file, "--url", a.url().toString());
+    }
+    try (SwarmServer b = node("b")) {
+      for (int i = 0; i < 2; i++) {
+        Run run = Run.of("restore", file, "--values-only", "--url", b.url().toString());
+        assertEquals(0, run.exitCode(), run.toString());
+      }
+
+      assertEquals(Set.of("eve"), b.swarm().set("admins", String.class).elements());
+      assertEquals(7, b.swarm().counter("hits").value());
+      assertEquals(1, b.swarm().overlay().snapshot().store().vector().size());
+    }
+  }
+
+  @Test
   void whatWasRemovedComesBackUnlessItShouldNot() throws Exception {
     String file = folder.resolve("saved").toString();
     try (SwarmServer a = node("a")) {

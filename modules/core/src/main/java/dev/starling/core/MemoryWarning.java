@@ -1,5 +1,6 @@
 package dev.starling.core;
 
+import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Problem;
 import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.port.Now;
@@ -14,7 +15,19 @@ final class MemoryWarning {
   /** The problem ends below this share, so that it does not come and go with each write. */
   private static final double LOW = 0.8;
 
+  private static final String WRITERS = "writers";
+
+  /**
+   * A version vector must fit into one message. With the default memory, the warning comes at a
+   * third of that size or less, and at half of it with the smallest heap.
+   */
+  private static final int BYTES_PER_WRITER = 1_024;
+
+  private static final int MIN_WRITERS = 20_000;
+  private static final int MAX_WRITERS = 250_000;
+
   private final Problems problems;
+  private boolean manyWriters;
   private Level level = Level.ENOUGH;
 
   private enum Level {
@@ -48,6 +61,29 @@ final class MemoryWarning {
         memory.limits().describe(memory.usedBytes())
             + effect
             + " remove entries, or start the nodes with more store-memory");
+  }
+
+  /** Shows a problem while the version vector has this many entries, if they are too many. */
+  void updateWriters(Now now, int writers, OverlayMemory limits) {
+    long most =
+        Math.min(MAX_WRITERS, Math.max(MIN_WRITERS, limits.limitBytes() / BYTES_PER_WRITER));
+    if (manyWriters == (writers > most)) {
+      return;
+    }
+    manyWriters = !manyWriters;
+    if (!manyWriters) {
+      problems.solved(Problem.Kind.STATE, WRITERS);
+      return;
+    }
+    problems.report(
+        now.epochMillis(),
+        Problem.Kind.STATE,
+        WRITERS,
+        "more than "
+            + most
+            + " node names have written shared data, and each stays in its history; writes become"
+            + " slower, and nodes cannot join once the history exceeds one message; reuse names,"
+            + " or move the data to a new swarm with \"starling restore --values-only\"");
   }
 
   private Level level(StoreMemory memory) {

@@ -17,6 +17,7 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.Durability;
+import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
@@ -227,7 +228,9 @@ public final class SwarmCore implements Timed {
     locks.update(now);
     lifecycle.update(now);
     overlay.settle(now);
-    memoryWarning.update(now, overlay.memory());
+    StoreMemory memory = overlay.memory();
+    memoryWarning.update(now, memory);
+    memoryWarning.updateWriters(now, overlay.staged().vector().size(), memory.limits());
   }
 
   /**

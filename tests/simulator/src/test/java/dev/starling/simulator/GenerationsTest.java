@@ -8,6 +8,7 @@ import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
@@ -15,13 +16,16 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
 import dev.starling.testkit.scenario.Orchestrator;
 import dev.starling.testkit.world.Shutdown;
 import dev.starling.testkit.world.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -66,6 +70,33 @@ class GenerationsTest {
   void countsStayExactThroughCrashesClonesAndRestores() {
     run(true);
     assertTrue(crashed > 0);
+  }
+
+  /** Each departed name stays in the version vector, which is no part of the store's memory. */
+  @Test
+  void manyDepartedWritersNeitherFillTheStoreNorStopReplication() {
+    int writers = Boolean.getBoolean("starling.long") ? 100_000 : 21_000;
+    Map<Replica, Long> departed = new HashMap<>();
+    for (int i = 0; i < writers; i++) {
+      departed.put(Replica.of("job-" + i + "@10.77.100.200", 1_700_000_000_000_000L + i), 1L);
+    }
+    OverlayConfig small = OverlayConfig.DEFAULT.withMemory(OverlayMemory.of(10_000));
+    DataWorld old = new DataWorld(seed, small, Quorum.ONE, false);
+    old.join("a");
+    old.restore(
+        "a",
+        new CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary>(VersionVector.of(departed))
+            .toStore());
+
+    old.join("late");
+    old.put("late", "k");
+
+    old.awaitEqual();
+    assertTrue(old.has("a", "k"));
+    assertEquals(writers + 1, old.store("late").vector().size());
+    assertTrue(
+        old.world.requireProcess("late").core().problems().all().stream()
+            .anyMatch(problem -> problem.text().contains("--values-only")));
   }
 
   private void run(boolean accidents) {

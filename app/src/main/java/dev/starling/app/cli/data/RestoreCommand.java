@@ -56,6 +56,11 @@ public final class RestoreCommand extends AppCommand {
       description = "Does not bring back what the swarm has removed since the backup.")
   private boolean keepRemovals;
 
+  @Option(
+      names = "--values-only",
+      description = "Leaves out the history. Only for a new swarm that no old node or disk joins.")
+  private boolean valuesOnly;
+
   @Mixin private final ClientOptions client = new ClientOptions();
 
   @Override
@@ -63,6 +68,10 @@ public final class RestoreCommand extends AppCommand {
     if (overwrite && keepRemovals) {
       throw new ParameterException(
           commandLine(), "--overwrite and --keep-removals exclude each other");
+    }
+    if (valuesOnly && (overwrite || keepRemovals)) {
+      throw new ParameterException(
+          commandLine(), "--values-only excludes --overwrite and --keep-removals");
     }
     try (InputStream in = Files.newInputStream(file)) {
       return restore(in) ? ExitCode.DONE : ExitCode.FAILED;
@@ -100,7 +109,7 @@ public final class RestoreCommand extends AppCommand {
 
   private boolean upload(ApiClient api, InputStream in)
       throws IOException, NotReachableException, ApiException {
-    String mode = overwrite ? "overwrite" : keepRemovals ? "merge" : "fill";
+    String mode = overwrite ? "overwrite" : keepRemovals ? "merge" : valuesOnly ? "values" : "fill";
     long size = Files.size(file);
     String ofAll = size > 0 ? " of " + ProgressLine.mebibytes(size) : "";
     ProgressLine progress = new ProgressLine(err(), System::nanoTime);

@@ -372,7 +372,8 @@ enum ValueWriter {
                   + (key instanceof Enum<?> constant
                           ? constant.getDeclaringClass()
                           : key.getClass())
-                      .getSimpleName())
+                      .getSimpleName()
+                  + ", within a value by a TypeRef")
           .under(text);
     }
   }

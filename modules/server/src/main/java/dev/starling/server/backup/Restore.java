@@ -50,7 +50,12 @@ public final class Restore {
     /** Like {@link #FILL}, but values and counters that exist are set to those of the backup. */
     OVERWRITE,
     /** Values that exist are kept, and those that were removed since the backup stay removed. */
-    MERGE
+    MERGE,
+    /**
+     * Like {@link #FILL}, without the history. A new swarm then knows none of the earlier writers,
+     * and would count twice if it met a node or a disk of the old one.
+     */
+    VALUES
   }
 
   /**
@@ -143,7 +148,7 @@ public final class Restore {
     progress = listener;
     Map<String, Long> counted = counterValues();
     CausalStore<OverlayKey, Value.Dictionary> before = current();
-    String noHistory = mergeHistory();
+    String noHistory = mode == Mode.VALUES ? "that was requested" : mergeHistory();
     if (noHistory != null && mode == Mode.MERGE) {
       throw new BackupException("does not tell what was removed since, because " + noHistory);
     }
