@@ -2,6 +2,7 @@ package dev.starling.swarm;
 
 import dev.starling.core.api.BeamAddress;
 import dev.starling.core.api.BeamPid;
+import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.Value;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,9 @@ import java.util.function.Consumer;
  * them: do not build them from user input. An Elixir module has the prefix {@code Elixir.}.
  *
  * <p>Each handler receives its messages in order, one at a time, on {@link
- * SwarmBuilder#listenerExecutor}. If more than 10,000 wait for it, it loses messages.
+ * SwarmBuilder#listenerExecutor}, also if it has several subscriptions. A handler that is too slow
+ * loses the messages for which there is no memory ({@code docs/reference/limits.md}). After a
+ * subscription is closed, its name is free and its waiting messages are discarded.
  *
  * <p>Calls and messages can contain any term. Read a pid as a {@link BeamPid}. A reference, port or
  * function is an opaque value, which can be compared and sent back.
@@ -50,6 +53,9 @@ public interface Beam {
    * Calls {@code ended} once with the reason when a process ends, like {@code Process.monitor}. The
    * reason is {@code :noproc} if there is no such process, and {@code :noconnection} if its node is
    * not connected or is lost.
+   *
+   * <p>The call comes after all handlers have finished the messages that this node received from
+   * {@code node} before. It does not wait for a handler that spends over 5 s on one message.
    */
   Subscription monitor(String node, String process, Consumer<? super Value> ended);
 
@@ -62,12 +68,30 @@ public interface Beam {
   Subscription register(String name, Consumer<? super Value> handler);
 
   /**
+   * Same as {@link #register(String, Consumer)}; calls {@code missed} in place of lost messages.
+   */
+  default Subscription register(
+      String name, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
+    return register(name, handler);
+  }
+
+  /**
    * Joins a process group of {@code pg}. The handler receives each message that any node sends to
    * the members.
    */
   Subscription join(String group, Consumer<? super Value> handler);
 
-  /** Returns the node of each member of a process group, in no particular order. */
+  /** Same as {@link #join(String, Consumer)}; calls {@code missed} in place of lost messages. */
+  default Subscription join(
+      String group, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
+    return join(group, handler);
+  }
+
+  /**
+   * Returns the node of each member of a process group, in no particular order. Like all methods
+   * for groups and topics, it first waits until a newly connected node has reported its members:
+   * for one round trip, and at most 5 s.
+   */
   List<String> members(String group);
 
   /** Sends a message to each member of a process group. Returns the number of members. */
@@ -75,7 +99,6 @@ public interface Beam {
 
   /**
    * Returns the topics of {@code Phoenix.PubSub} with a name, such as {@code Elixir.Shop.PubSub}.
-   * Call this when the node starts: other nodes are known a moment after that.
    */
   PubSub pubSub(String name);
 

@@ -1,6 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.BeamPid;
+import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.Value;
 import java.util.concurrent.CompletionStage;
 
@@ -26,6 +27,9 @@ public interface BeamServer {
 
   /** Handles any other message. */
   default void handleInfo(Value message) {}
+
+  /** Is called in place of messages that were lost because this server is too slow. */
+  default void missed(EventsMissed missed) {}
 
   /** Called last if another process has ended the server, as {@code GenServer.stop} does. */
   default void terminated(Value reason) {}

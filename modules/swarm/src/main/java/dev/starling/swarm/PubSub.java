@@ -1,5 +1,6 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.Value;
 import java.util.function.Consumer;
 
@@ -11,6 +12,30 @@ public interface PubSub {
   /** Calls {@code handler} with each message to a topic, from any node including this one. */
   Subscription subscribe(String topic, Consumer<? super Value> handler);
 
-  /** Sends a message to the subscribers of a topic on all connected nodes. */
+  /**
+   * Same as {@link #subscribe(String, Consumer)}, and calls {@code missed} in place of messages
+   * that were lost because the handler is too slow.
+   */
+  default Subscription subscribe(
+      String topic, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
+    return subscribe(topic, handler);
+  }
+
+  /**
+   * Sends a message to the subscribers of a topic on all connected nodes. Waits as {@link
+   * Beam#members} does.
+   */
   void broadcast(String topic, Value message);
+
+  /**
+   * Sends an event like {@code Endpoint.broadcast} in Phoenix. The clients of channels with this
+   * topic receive it, and LiveViews and other subscribers receive a {@code
+   * Phoenix.Socket.Broadcast}.
+   *
+   * @throws IllegalArgumentException if {@code payload} has a part that Phoenix cannot encode as
+   *     JSON, such as a tuple, bytes, or a struct other than a date, time or decimal
+   */
+  default void broadcast(String topic, String event, Value.Dictionary payload) {
+    throw new UnsupportedOperationException("this PubSub has no channels");
+  }
 }

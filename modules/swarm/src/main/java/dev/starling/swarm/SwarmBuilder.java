@@ -212,8 +212,9 @@ public final class SwarmBuilder {
   }
 
   /**
-   * Whether to hide this node from {@code nodes()} on other nodes. A hidden node does not ask its
-   * neighbors for further nodes to connect to. Default: false.
+   * Whether to hide this node from {@code nodes()} on other nodes. Libraries that spread work over
+   * these nodes, such as Quantum, need that. A hidden node asks its neighbors for further nodes to
+   * connect to only once it uses process groups or {@link PubSub}. Default: false.
    */
   public SwarmBuilder hidden(boolean hidden) {
     this.hidden = hidden;

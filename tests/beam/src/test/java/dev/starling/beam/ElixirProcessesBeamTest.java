@@ -74,7 +74,13 @@ class ElixirProcessesBeamTest {
   static void start() throws IOException {
     epmd = Epmd.start();
     elixir = Elixir.start(APP, COOKIE, epmd.port());
-    jvm = Swarm.builder().name("jvm@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port()).start();
+    jvm =
+        Swarm.builder()
+            .bufferMemory(64 << 20)
+            .name("jvm@127.0.0.1")
+            .cookie(COOKIE)
+            .epmdPort(epmd.port())
+            .start();
     Path script = Path.of("src/test/resources/shop.exs").toAbsolutePath();
     elixir.eval("Code.require_file(\"" + script + "\"); jvm = :\"jvm@127.0.0.1\"");
     await(jvm.connect(APP));
@@ -272,8 +278,9 @@ class ElixirProcessesBeamTest {
           elixir.eval(
               """
               :gen_server.send_request({:slow, jvm}, :wait)
-              for n <- 1..10_100, do: GenServer.cast({:slow, jvm}, n)
-              {:error, error} = GenServer.call({:slow, jvm}, :wait, 30_000)
+              large = :binary.copy("x", 100_000)
+              for _ <- 1..100, do: GenServer.cast({:slow, jvm}, large)
+              {:error, error} = GenServer.call({:slow, jvm}, large, 30_000)
               error.message =~ "too many messages wait for slow"
               """));
     } finally {

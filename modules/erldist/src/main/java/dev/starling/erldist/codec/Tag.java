@@ -4,6 +4,7 @@ package dev.starling.erldist.codec;
 final class Tag {
   static final int VERSION = 131;
 
+  static final int RECORD = 67;
   static final int DISTRIBUTION_HEADER = 68;
   static final int NEW_FLOAT = 70;
   static final int BIT_BINARY = 77;

@@ -20,6 +20,7 @@ import dev.starling.erldist.term.ImproperList;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.NativeRecord;
 import dev.starling.erldist.term.OpaqueFun;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.PortId;
@@ -143,6 +144,8 @@ public final class TermEncoder {
       return writeList(window, list, out, at, depth);
     } else if (term instanceof ImproperList list) {
       return writeImproperList(window, list, out, at, depth);
+    } else if (term instanceof NativeRecord record) {
+      return writeRecord(window, record, out, at, depth);
     }
     return writeRare(window, term, out, at);
   }
@@ -253,6 +256,22 @@ public final class TermEncoder {
     for (int i = 0; i < size; i++) {
       at = write(window, map.keyAt(i), out, at, depth + 1);
       at = write(window, map.valueAt(i), out, at, depth + 1);
+    }
+    return at;
+  }
+
+  private static int writeRecord(
+      byte[] window, NativeRecord record, ByteBuf out, int start, int depth) {
+    checkDepth(depth, 1);
+    int at = tagged32(window, start, Tag.RECORD, record.fields().size());
+    at = u8(window, at, record.exported() ? 1 : 0);
+    at = write(window, record.module(), out, at, depth + 1);
+    at = write(window, record.name(), out, at, depth + 1);
+    for (Atom field : record.fields()) {
+      at = write(window, field, out, at, depth + 1);
+    }
+    for (Term value : record.values()) {
+      at = write(window, value, out, at, depth + 1);
     }
     return at;
   }

@@ -6,6 +6,7 @@ import dev.starling.erldist.term.ImproperList;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.NativeRecord;
 import dev.starling.erldist.term.OpaqueFun;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
@@ -82,6 +83,7 @@ final class TermReader {
                 IdentifierReader.reference(in, atoms, tag);
             case Tag.EXPORT -> IdentifierReader.export(in, atoms);
             case Tag.NEW_FUN -> fun(depth);
+            case Tag.RECORD -> record(depth);
             default -> throw in.fail(Tag.refusal(tag));
           };
     }
@@ -149,6 +151,25 @@ final class TermReader {
     } catch (IllegalArgumentException e) {
       throw in.failAt(at, Tag.MAP, String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Reads a native record: number of fields, flags, module, name, field names, values. */
+  private Term record(int depth) throws TermFormatException {
+    int at = in.tagOffset();
+    long count = in.u32();
+    boolean exported = (in.u8() & 1) != 0;
+    checkDepth(depth, 1);
+    in.expectElements(2 + 2 * count);
+    List<Atom> names = new ArrayList<>();
+    for (Term name : read(2 + count, depth + 1)) {
+      if (!(name instanceof Atom atom)) {
+        throw in.failAt(at, Tag.RECORD, "the module, name and fields of a record are atoms");
+      }
+      names.add(atom);
+    }
+    List<Atom> fields = names.subList(2, names.size());
+    List<Term> values = Arrays.asList(read(count, depth + 1));
+    return new NativeRecord(names.get(0), names.get(1), exported, fields, values);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.starling.erldist.term.ImproperList;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.NativeRecord;
 import dev.starling.erldist.term.OpaqueFun;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
@@ -69,6 +70,12 @@ public final class TermSize {
         add(list.get(i), depth + 1);
       }
       add(list.tail(), depth + 1);
+    } else if (term instanceof NativeRecord record) {
+      bytes += TAG_AND_LENGTH_BYTES;
+      for (int i = 0; i < record.fields().size() && bytes <= limit; i++) {
+        bytes += scalar(record.fields().get(i));
+        add(record.values().get(i), depth + 1);
+      }
     } else {
       bytes += scalar(term);
     }

@@ -8,7 +8,6 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +16,6 @@ import org.jspecify.annotations.Nullable;
  * closes the connection instead.) Must be used on the event loop.
  */
 final class ControlReceiver {
-  /**
-   * BEAM nodes send messages to these names on every new connection, whether or not such a process
-   * exists.
-   */
-  private static final Set<Atom> OPTIONAL_NAMES =
-      Set.of(GlobalResponder.GLOBAL_NAME_SERVER, Atom.of("pg"));
-
   private static final Atom UNDECODABLE = Atom.of("undecodable");
 
   private final NodeCore core;
@@ -110,7 +102,9 @@ final class ControlReceiver {
     LocalProcess process = core.processes().find(name);
     if (process != null) {
       core.invoker().message(connection.peer().node(), process, message);
-    } else if (!OPTIONAL_NAMES.contains(name)) {
+    } else if (!name.equals(GlobalResponder.GLOBAL_NAME_SERVER)
+        && !ProcessGroups.isDiscovery(message)) {
+      // Nodes send those two on every new connection, whether or not such a process exists.
       anomalies.count(Anomaly.UNDELIVERABLE);
     }
   }

@@ -22,6 +22,7 @@ public final class LocalProcess {
   private final Pid pid;
   private final ProcessHandler handler;
   private volatile boolean alive = true;
+  private volatile boolean exiting;
   private volatile boolean named;
   private volatile boolean permanent;
 
@@ -140,8 +141,12 @@ public final class LocalProcess {
     core.signal(pid, other.node().name(), () -> core.links().stop(this, other));
   }
 
-  /** Ends this process. Monitoring and linked processes receive {@code reason}. */
+  /**
+   * Ends this process. Monitoring and linked processes receive {@code reason}. Another process can
+   * take its names as soon as this method returns.
+   */
   public void exit(Term reason) {
+    exiting = !permanent;
     core.endAfterSignals(this, reason);
   }
 
@@ -161,6 +166,11 @@ public final class LocalProcess {
 
   boolean isPermanent() {
     return permanent;
+  }
+
+  /** Returns whether the process will end once its earlier signals have been sent. */
+  boolean isExiting() {
+    return exiting;
   }
 
   boolean isNamed() {

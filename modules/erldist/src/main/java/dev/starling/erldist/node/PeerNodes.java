@@ -45,9 +45,9 @@ final class PeerNodes {
     return byConnection.get(connection);
   }
 
-  /** Returns the connected nodes that list this one in {@code nodes()}. */
-  List<PeerNode> visible() {
-    return others.stream().filter(peer -> peer.info().visible()).toList();
+  /** Returns all nodes except this one. */
+  List<PeerNode> others() {
+    return List.copyOf(others);
   }
 
   /** Returns all connected nodes and this node itself. Thread-safe. */

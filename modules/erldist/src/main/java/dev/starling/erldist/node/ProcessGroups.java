@@ -1,5 +1,7 @@
 package dev.starling.erldist.node;
 
+import dev.starling.erldist.connection.DistFlags;
+import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Pid;
@@ -16,6 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +31,8 @@ public final class ProcessGroups {
   /** Maximum number of memberships of one process, and of all processes of another node. */
   static final int MAX_MEMBERSHIPS = 100_000;
 
+  private static final long REDISCOVER_SECONDS = 2;
+
   private static final Atom DISCOVER = Atom.of("discover");
   private static final Atom SYNC = Atom.of("sync");
   private static final Atom JOIN = Atom.of("join");
@@ -35,6 +41,7 @@ public final class ProcessGroups {
   private final NodeCore core;
   private final String scope;
   private final LocalProcess server;
+  private final ScopeQuestions questions = new ScopeQuestions();
 
   /** The members of each group. Lists are immutable. */
   private final ConcurrentNavigableMap<Term, List<Pid>> members =
@@ -59,7 +66,31 @@ public final class ProcessGroups {
     this.scope = scope;
     this.server = core.spawn(new Server()).permanent();
     server.register(scope);
-    core.context().run(() -> core.peers().visible().forEach(this::connected));
+    // The question to this node itself stays open until all others have been asked.
+    questions.asked(core.context().name());
+    core.context().run(this::start);
+  }
+
+  private void start() {
+    core.peers().others().forEach(this::connected);
+    questions.answered(core.context().name());
+    var unused =
+        core.context()
+            .loop()
+            .scheduleWithFixedDelay(
+                this::rediscover, REDISCOVER_SECONDS, REDISCOVER_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Waits until each connected node has reported its members, or has turned out not to run this
+   * scope. That takes one round trip after the scope has started or a node has connected, and no
+   * time otherwise. A silent node is waited for once, for 5 s. Does not wait on the event loop.
+   */
+  public void awaitMembers() {
+    if (!core.context().loop().inEventLoop()) {
+      questions.await(core.context().name());
+      questions.awaitAll();
+    }
   }
 
   /**
@@ -80,12 +111,16 @@ public final class ProcessGroups {
             });
   }
 
-  /** Removes a process of this node from a group, once if it has joined several times. */
+  /**
+   * Removes a process of this node from a group, once if it has joined several times. {@link
+   * #members} shows that from now on, and that of other nodes soon.
+   */
   public void leave(Term group, LocalProcess process) {
+    unlist(group, List.of(process.pid()));
     core.context()
         .run(
             () -> {
-              if (remove(source(process.pid()), new Membership(group, process.pid()))) {
+              if (source(process.pid()).memberships.remove(new Membership(group, process.pid()))) {
                 broadcastLeave(process.pid(), List.of(group));
               }
             });
@@ -103,11 +138,40 @@ public final class ProcessGroups {
     return receivers.size();
   }
 
-  /** Asks a node for its groups. A node without this scope ignores that. */
+  /** Asks a node for its groups. If it lacks this scope, the monitor answers instead. */
   void connected(PeerNode peer) {
-    if (peer.info().visible()) {
-      peer.regSend(server.pid(), Atom.of(scope), TupleTerm.of(DISCOVER, server.pid()));
+    PeerInfo info = peer.info();
+    if (mayBeAsked(info)) {
+      questions.asked(Atom.of(info.node()));
+      peer.regSend(server.pid(), Atom.of(scope), discover());
+      server.monitor(scope, info.node());
     }
+  }
+
+  /** A hidden node that connects may be a tool, which takes the next message for its answer. */
+  private static boolean mayBeAsked(PeerInfo peer) {
+    return peer.dialed() || (peer.flags() & DistFlags.PUBLISHED) != 0;
+  }
+
+  /** A scope that starts later announces itself only on visible connections. */
+  private void rediscover() {
+    Set<String> known =
+        sources.keySet().stream().map(pid -> pid.node().name()).collect(Collectors.toSet());
+    for (PeerNode peer : core.peers().others()) {
+      PeerInfo info = peer.info();
+      if (!info.visible() && mayBeAsked(info) && !known.contains(info.node())) {
+        peer.regSend(server.pid(), Atom.of(scope), discover());
+      }
+    }
+  }
+
+  private Term discover() {
+    return TupleTerm.of(DISCOVER, server.pid());
+  }
+
+  /** Returns whether a message asks for the groups of a scope, which need not exist. */
+  static boolean isDiscovery(Term message) {
+    return message instanceof TupleTerm tuple && tuple.arity() > 1 && tuple.get(0).equals(DISCOVER);
   }
 
   private Source source(Pid pid) {
@@ -164,12 +228,10 @@ public final class ProcessGroups {
         });
   }
 
-  private boolean remove(Source source, Membership membership) {
-    boolean removed = source.memberships.remove(membership);
-    if (removed) {
+  private void remove(Source source, Membership membership) {
+    if (source.memberships.remove(membership)) {
       unlist(membership.group, List.of(membership.pid));
     }
-    return removed;
   }
 
   /** Removes all memberships of a source, and returns their groups. */
@@ -203,15 +265,15 @@ public final class ProcessGroups {
     return pid.node().equals(core.context().name());
   }
 
-  /** Returns all groups with the members on this node, as {@code [{Group, [Pid]}]}. */
-  private ListTerm localGroups() {
+  /** Returns the report of all groups with the members on this node. */
+  private Term sync() {
     List<Term> groups = new ArrayList<>();
     byGroup(
             sources.values().stream()
                 .filter(source -> isLocal(source.pid))
                 .flatMap(source -> source.memberships.stream()))
         .forEach((group, pids) -> groups.add(TupleTerm.of(group, new ListTerm(List.copyOf(pids)))));
-    return new ListTerm(groups);
+    return TupleTerm.of(Atoms.GEN_CAST, TupleTerm.of(SYNC, server.pid(), new ListTerm(groups)));
   }
 
   /** The process with the name of the scope, which exchanges memberships with other nodes. */
@@ -228,6 +290,9 @@ public final class ProcessGroups {
           && tuple.get(0).equals(SYNC)
           && tuple.get(1) instanceof Pid peer
           && tuple.get(2) instanceof ListTerm groups) {
+        if (!sources.containsKey(peer)) {
+          self.send(peer, sync()); // It has not been told of joins so far.
+        }
         Source source = source(peer);
         var unused = removeAll(source);
         for (Term group : groups.elements()) {
@@ -235,6 +300,7 @@ public final class ProcessGroups {
             add(source, pair.get(0), pids(pair.get(1)));
           }
         }
+        questions.answered(peer.node());
       }
     }
 
@@ -261,9 +327,9 @@ public final class ProcessGroups {
     private void discovered(LocalProcess self, Pid peer) {
       boolean isNew = !sources.containsKey(peer);
       source(peer);
-      self.send(peer, TupleTerm.of(Atoms.GEN_CAST, TupleTerm.of(SYNC, self.pid(), localGroups())));
+      self.send(peer, sync());
       if (isNew) {
-        self.send(peer, TupleTerm.of(DISCOVER, self.pid()));
+        self.send(peer, discover());
       }
     }
 
@@ -271,6 +337,9 @@ public final class ProcessGroups {
     public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
       Source source = byMonitor.remove(monitor);
       if (source == null) {
+        if (object instanceof TupleTerm name && name.get(1) instanceof Atom node) {
+          questions.answered(node);
+        }
         return;
       }
       sources.remove(source.pid);

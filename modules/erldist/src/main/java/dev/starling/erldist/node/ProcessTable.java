@@ -115,6 +115,10 @@ final class ProcessTable {
 
   /** Registers a name. Thread-safe. */
   void register(Atom name, LocalProcess process) {
+    LocalProcess holder = names.get(name);
+    if (holder != null && holder.isExiting()) {
+      unregister(name, holder);
+    }
     if (!names.putIfAbsent(name, process)) {
       throw new IllegalArgumentException(
           "the name " + name.name() + " is already registered, choose another");

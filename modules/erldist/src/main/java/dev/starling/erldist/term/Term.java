@@ -21,6 +21,7 @@ public sealed interface Term
         IntegerTerm,
         ListTerm,
         MapTerm,
+        NativeRecord,
         OpaqueFun,
         Pid,
         PortId,

@@ -38,6 +38,12 @@ public final class TermMemory {
         bytes += bytes(list.get(i));
       }
       return bytes;
+    } else if (term instanceof NativeRecord record) {
+      long bytes = (3L + record.fields().size()) * OBJECT_BYTES;
+      for (Term value : record.values()) {
+        bytes += bytes(value);
+      }
+      return bytes;
     }
     return scalarBytes(term);
   }

@@ -2,9 +2,9 @@ package dev.starling.erldist.term;
 
 /**
  * Erlang's order of map keys: number &lt; atom &lt; reference &lt; fun &lt; port &lt; pid &lt;
- * tuple &lt; map &lt; list &lt; bit string, and every integer before every float. A total order,
- * consistent with equals. Identifiers of one kind, and funs, have an order specific to this class,
- * since Erlang's order depends on the comparing node.
+ * tuple &lt; native record &lt; map &lt; list &lt; bit string, and every integer before every
+ * float. A total order, consistent with equals. Identifiers of one kind, and funs, have an order
+ * specific to this class, since Erlang's order depends on the comparing node.
  */
 final class TermOrder {
   private static final int INTEGER = 0;
@@ -16,10 +16,11 @@ final class TermOrder {
   private static final int PORT = 6;
   private static final int PID = 7;
   private static final int TUPLE = 8;
-  private static final int MAP = 9;
-  private static final int NIL = 10;
-  private static final int LIST = 11;
-  private static final int BITS = 12;
+  private static final int RECORD = 9;
+  private static final int MAP = 10;
+  private static final int NIL = 11;
+  private static final int LIST = 12;
+  private static final int BITS = 13;
 
   private TermOrder() {}
 
@@ -37,6 +38,7 @@ final class TermOrder {
     }
     return switch (rank) {
       case TUPLE -> compareTuples((TupleTerm) a, (TupleTerm) b);
+      case RECORD -> compareTuples(parts((NativeRecord) a), parts((NativeRecord) b));
       case MAP -> compareMaps((MapTerm) a, (MapTerm) b);
       case LIST -> compareLists(a, b);
       default -> compareScalars(rank, a, b);
@@ -80,6 +82,8 @@ final class TermOrder {
       return LIST;
     } else if (term instanceof PortId) {
       return PORT;
+    } else if (term instanceof NativeRecord) {
+      return RECORD;
     } else {
       return term instanceof ExportFun ? EXPORT : FUN;
     }
@@ -128,6 +132,15 @@ final class TermOrder {
       order = compare(a.get(i), b.get(i));
     }
     return order;
+  }
+
+  private static TupleTerm parts(NativeRecord record) {
+    return TupleTerm.of(
+        record.module(),
+        record.name(),
+        Atom.of(record.exported()),
+        TupleTerm.of(record.fields().toArray(new Term[0])),
+        new TupleTerm(record.values()));
   }
 
   /** Compares by size, then by all keys, then by all values. */

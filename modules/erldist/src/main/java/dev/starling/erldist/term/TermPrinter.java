@@ -73,6 +73,8 @@ final class TermPrinter {
       text.append(']');
     } else if (term instanceof MapTerm map) {
       map(map);
+    } else if (term instanceof NativeRecord record) {
+      record(record);
     } else {
       appendIdentity(term);
     }
@@ -120,6 +122,23 @@ final class TermPrinter {
       append(map.keyAt(i));
       text.append(" => ");
       append(map.valueAt(i));
+    }
+    text.append('}');
+  }
+
+  private void record(NativeRecord record) {
+    text.append('#');
+    append(record.module());
+    text.append(':');
+    append(record.name());
+    text.append('{');
+    for (int i = 0; i < record.fields().size() && !isFull(); i++) {
+      if (i > 0) {
+        text.append(',');
+      }
+      append(record.fields().get(i));
+      text.append(" = ");
+      append(record.values().get(i));
     }
     text.append('}');
   }

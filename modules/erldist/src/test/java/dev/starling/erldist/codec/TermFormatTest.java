@@ -14,6 +14,7 @@ import dev.starling.erldist.term.ImproperList;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.NativeRecord;
 import dev.starling.erldist.term.OpaqueFun;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.PortId;
@@ -44,6 +45,14 @@ class TermFormatTest {
   /** The forms that the encoder writes, in hexadecimal, and their terms. */
   static Stream<Arguments> forms() {
     return Stream.of(
+        arguments(
+            "43" + "00000002" + "01" + "77016d" + "770172" + "770162" + "770161" + "6101" + "6a",
+            new NativeRecord(
+                Atom.of("m"),
+                Atom.of("r"),
+                true,
+                List.of(Atom.of("b"), Atom.of("a")),
+                List.of(integer(1), ListTerm.EMPTY))),
         arguments("6100", integer(0)),
         arguments("61ff", integer(255)),
         arguments("6200000100", integer(256)),

@@ -53,6 +53,8 @@ class TermRefusalTest {
         arguments("6f" + "ffffffff" + "00", 0, 111, "needs 4294967295 bytes"),
         arguments("4d" + "7fffffff" + "01" + "80", 0, 77, "needs 2147483647 bytes"),
         arguments("6b" + "0003" + "0102", 0, 107, "needs 3 bytes, 2 are left"),
+        arguments("43" + "ffffffff" + "00" + "7700", 0, 67, "8589934592 elements"),
+        arguments("43" + "00000000" + "00" + "7700" + "6101", 0, 67, "are atoms"),
         // Values that do not exist in Erlang.
         arguments("46" + "7ff0000000000000", 0, 70, "finite"),
         arguments("46" + "7ff8000000000001", 0, 70, "finite"),

@@ -186,15 +186,21 @@ class SystemProcessesTest {
     List<Term> messages =
         List.of(
             tuple(atom("log"), atom("error"), text, meta),
-            tuple(atom("log"), atom("error"), BinaryTerm.utf8("~p"), list(text), meta),
+            tuple(atom("log"), atom("notice"), BinaryTerm.utf8("~p"), list(text), meta),
             tuple(atom("odd"), text));
     for (Term message : messages) {
       node.receiveWith(beam, message, integer(6), BOB, NONE, atom("logger_proxy"));
     }
     List<String> lines = node.logger.lines;
     assertEquals(2, lines.size());
-    assertEquals("DEBUG logged by a remote process, error: on fire", lines.get(0));
-    assertEquals("DEBUG logged by a remote process, error: ~p on fire", lines.get(1));
+    assertEquals("ERROR logged by a process of beam@127.0.0.1: on fire", lines.get(0));
+    assertEquals("INFO logged by a process of beam@127.0.0.1: ~p on fire", lines.get(1));
+
+    int flood = 100 * LoggerProxy.BURST;
+    for (int i = 0; i < flood; i++) {
+      node.receiveWith(beam, messages.get(0), integer(6), BOB, NONE, atom("logger_proxy"));
+    }
+    assertTrue(lines.size() >= LoggerProxy.BURST && lines.size() < flood / 2, lines.size() + "");
   }
 
   @Test

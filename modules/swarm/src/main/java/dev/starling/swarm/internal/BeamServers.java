@@ -5,6 +5,7 @@ import dev.starling.swarm.Self;
 import dev.starling.swarm.internal.beam.BoundedExecutor;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.NodeRequests;
+import dev.starling.swarm.internal.beam.QuantumProbe;
 import dev.starling.swarm.internal.beam.RemoteShell;
 import dev.starling.swarm.internal.beam.Requests;
 import dev.starling.swarm.internal.beam.StarlingRequests;
@@ -36,6 +37,7 @@ public final class BeamServers {
     new StarlingRequests(swarm, subscribers, reads).addTo(requests);
     requests.registerFunctions(node, STARLING);
     RemoteShell.register(node);
+    QuantumProbe.register(node);
     return requests;
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal;
 
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.NodeStats;
+import dev.starling.swarm.internal.beam.Receivers;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.loop.CoreLoop;
@@ -25,7 +26,8 @@ record NodeCounters(
     MessageInbox inbox,
     CommanderTasks tasks,
     EventHub events,
-    EventHub beamEvents) {
+    EventHub beamEvents,
+    Receivers receivers) {
 
   Map<String, Long> read() {
     NodeStats stats = node.stats();
@@ -35,7 +37,7 @@ record NodeCounters(
     counters.put("overlay_writes_refused", server.refusedWrites());
     counters.put("own_writes_failed", loop.shared().faults().failedWrites());
     counters.put("entries_unreadable", loop.shared().faults().unreadableEntries());
-    counters.put("messages_unhandled", inbox.unhandled());
+    counters.put("messages_unhandled", inbox.unhandled() + receivers.dropped());
     counters.put("operations_unknown", stats.unknownOperations());
     counters.put("operations_malformed", stats.malformedOperations());
     counters.put("messages_too_large", plain.tooLargeMessages());
@@ -44,7 +46,11 @@ record NodeCounters(
     counters.put("refused_at_limit", stats.refusedAtLimit());
     counters.put(
         "handlers_failed",
-        stats.failedHandlers() + events.failed() + inbox.failed() + tasks.failed());
+        stats.failedHandlers()
+            + events.failed()
+            + inbox.failed()
+            + tasks.failed()
+            + receivers.failed());
     counters.put("processes_restarted", stats.restartedProcesses());
     counters.put("steps_failed", loop.health().failures());
     counters.put("events_dropped", events.dropped() + beamEvents.dropped());

@@ -20,6 +20,7 @@ import dev.starling.swarm.Self;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.internal.beam.BeamView;
+import dev.starling.swarm.internal.beam.Receivers;
 import dev.starling.swarm.internal.beam.Requests;
 import dev.starling.swarm.internal.disk.DiskJournal;
 import dev.starling.swarm.internal.events.BufferMemory;
@@ -72,6 +73,7 @@ final class NodeParts {
 
   private final SwarmSettings settings;
   private final BufferMemory memory;
+  private final Receivers receivers;
   private final long startedAtMillis = System.currentTimeMillis();
 
   /**
@@ -120,6 +122,8 @@ final class NodeParts {
             settings.rights(),
             (from, right) ->
                 loop.input((core, now) -> core.sessions().handleNotAllowed(now, from, right)));
+    this.receivers =
+        new Receivers(executor.listeners(), node.eventLoop(), permissions, memory.share());
     this.connector = new UserConnector(node, loop, transport, views.calls);
     this.mesh =
         new MeshCompletion(
@@ -192,7 +196,15 @@ final class NodeParts {
             settings.comms().maxMessageBytes(), this::receivedPlain, this::refused);
     node.spawn(ErlTransport.COMMS, plain).permanent();
     return new NodeCounters(
-        node, loop, server, plain, inbox, commanderWatch.tasks(), views.events, beamViews.events);
+        node,
+        loop,
+        server,
+        plain,
+        inbox,
+        commanderWatch.tasks(),
+        views.events,
+        beamViews.events,
+        receivers);
   }
 
   Self self() {
@@ -212,9 +224,9 @@ final class NodeParts {
         node,
         connector::reach,
         () -> loop.input((core, now) -> core.connectToAll()),
+        mesh::completeIfHidden,
         executor,
-        permissions,
-        memory.share());
+        receivers);
   }
 
   private void emit(SwarmEvent event) {

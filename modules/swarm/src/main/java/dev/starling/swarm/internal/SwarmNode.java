@@ -133,9 +133,11 @@ public final class SwarmNode implements Swarm {
     if (parts.certificates != null) {
       new CertificateWatch(parts.certificates, loop).start(parts.node.eventLoop());
     }
-    if (settings.mesh() != Mesh.PARTIAL && !settings.hidden()) {
+    if (settings.mesh() != Mesh.PARTIAL) {
       parts.mesh.start();
-      loop.input((core, now) -> core.connector().completeMesh());
+      if (!settings.hidden()) {
+        loop.input((core, now) -> core.connector().completeMesh());
+      }
     }
     discovery.start(strategies, ErlNodeFactory.place(settings, parts.node), parts.reports);
     loop.input((core, now) -> core.topology().handleDiscoveryStarted(now));

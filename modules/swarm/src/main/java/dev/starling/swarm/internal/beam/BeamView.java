@@ -2,10 +2,8 @@ package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.BeamAddress;
 import dev.starling.core.api.BeamPid;
-import dev.starling.core.api.Right;
-import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.Value;
-import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
@@ -19,19 +17,17 @@ import dev.starling.swarm.BeamServer;
 import dev.starling.swarm.Presence;
 import dev.starling.swarm.PubSub;
 import dev.starling.swarm.Subscription;
-import dev.starling.swarm.internal.events.EventHub;
-import dev.starling.swarm.internal.events.FailureLog;
+import dev.starling.swarm.internal.beam.Receivers.Receiver;
 import dev.starling.swarm.internal.events.ListenerExecutor;
-import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.wire.OpaqueTerms;
 import dev.starling.swarm.internal.wire.ValueCodec;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -42,35 +38,33 @@ public final class BeamView implements Beam {
   private final ErlNode node;
   private final Function<String, CompletionStage<Void>> connect;
   private final Runnable connectToAll;
+  private final Runnable connectToBeams;
   private final ListenerExecutor executor;
-  private final Permissions permissions;
-  private final long maxWaitingBytes;
+  private final Receivers receivers;
   private final Addresses addresses;
-  private final FailureLog unreadable =
-      new FailureLog(BackgroundLogger.of("dev.starling.messages"), Level.WARNING, System::nanoTime);
   private final Map<String, PubSub> pubSubs = new ConcurrentHashMap<>();
 
   /**
    * @param connect connects to a node; the stage completes on the event loop
    * @param connectToAll connects to all members, since only connected nodes learn of the processes
    *     that join a group here
-   * @param executor runs handlers and functions that depend on the results
-   * @param permissions which nodes may send messages to registered processes and groups
-   * @param maxWaitingBytes maximum memory of the messages that wait for one handler
+   * @param connectToBeams connects to all BEAM nodes, since only connected nodes report the members
+   *     of their groups
+   * @param executor runs functions that depend on the results
    */
   public BeamView(
       ErlNode node,
       Function<String, CompletionStage<Void>> connect,
       Runnable connectToAll,
+      Runnable connectToBeams,
       ListenerExecutor executor,
-      Permissions permissions,
-      long maxWaitingBytes) {
+      Receivers receivers) {
     this.node = node;
     this.connect = connect;
     this.connectToAll = connectToAll;
     this.executor = executor;
-    this.permissions = permissions;
-    this.maxWaitingBytes = maxWaitingBytes;
+    this.connectToBeams = connectToBeams;
+    this.receivers = receivers;
     this.addresses = new Addresses(node, connect, executor::executeInternal);
   }
 
@@ -138,8 +132,7 @@ public final class BeamView implements Beam {
 
   @Override
   public BeamServer.Running serve(String name, BeamServer server) {
-    return new JavaServer(name, server, permissions, executor.listeners(), maxWaitingBytes)
-        .start(node);
+    return new JavaServer(name, server, receivers).start(node);
   }
 
   @Override
@@ -168,6 +161,7 @@ public final class BeamView implements Beam {
 
   private Subscription watch(
       String to, Consumer<LocalProcess> start, Consumer<? super Value> ended) {
+    AtomicBoolean closed = new AtomicBoolean();
     LocalProcess watcher =
         node.spawn(
             new ProcessHandler() {
@@ -176,26 +170,64 @@ public final class BeamView implements Beam {
 
               @Override
               public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
-                executor.execute(() -> ended.accept(ValueCodec.fromMessage(reason)));
+                Runnable call =
+                    () -> {
+                      if (!closed.get()) {
+                        receivers.guard(() -> ended.accept(ValueCodec.fromMessage(reason)));
+                      }
+                    };
+                var unused = receivers.afterMessagesOf(to).thenRunAsync(call, executor);
                 self.exit(Atom.of("normal"));
               }
             });
     var unused = connect.apply(to).whenComplete((done, error) -> start.accept(watcher));
-    return () -> watcher.exit(Atom.of("normal"));
+    return () -> {
+      closed.set(true);
+      watcher.exit(Atom.of("normal"));
+    };
   }
 
   @Override
   public Subscription register(String name, Consumer<? super Value> handler) {
-    LocalProcess process = node.spawn(name, receiver(name, handler));
-    return () -> process.exit(Atom.of("normal"));
+    return register(name, handler, missed -> {});
+  }
+
+  @Override
+  public Subscription register(
+      String name, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
+    Receiver receiver = receivers.open(name, handler, missed);
+    try {
+      LocalProcess process = node.spawn(name, receiver);
+      return () -> end(process, receiver);
+    } catch (RuntimeException e) {
+      receiver.close();
+      throw e;
+    }
   }
 
   @Override
   public Subscription join(String group, Consumer<? super Value> handler) {
+    return join(group, handler, missed -> {});
+  }
+
+  @Override
+  public Subscription join(
+      String group, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
+    Atom name = Atom.of(group);
     connectToAll.run();
-    LocalProcess process = node.spawn(receiver(group, handler));
-    groups().join(Atom.of(group), process);
-    return () -> process.exit(Atom.of("normal"));
+    ProcessGroups groups = groups();
+    Receiver receiver = receivers.open(group, handler, missed);
+    LocalProcess process = node.spawn(receiver);
+    groups.join(name, process);
+    return () -> {
+      groups.leave(name, process);
+      end(process, receiver);
+    };
+  }
+
+  private static void end(LocalProcess process, Receiver receiver) {
+    receiver.close();
+    process.exit(Atom.of("normal"));
   }
 
   @Override
@@ -210,48 +242,16 @@ public final class BeamView implements Beam {
 
   @Override
   public PubSub pubSub(String name) {
+    connectToBeams.run();
     return pubSubs.computeIfAbsent(
         name.startsWith("Elixir.") ? name : "Elixir." + name,
-        key ->
-            new PhoenixPubSub(
-                node,
-                key,
-                handler -> {
-                  connectToAll.run();
-                  return receiver(key, handler);
-                }));
+        key -> new PhoenixPubSub(node, key, receivers, connectToAll));
   }
 
   private ProcessGroups groups() {
-    return node.groups(DEFAULT_SCOPE);
-  }
-
-  /** Passes messages to the handler in order, through a bounded queue. */
-  private ProcessHandler receiver(String name, Consumer<? super Value> handler) {
-    EventHub queue = new EventHub(executor.listeners(), maxWaitingBytes);
-    queue.subscribe(
-        event -> {
-          if (event instanceof MessageReceived message) {
-            handler.accept(message.body());
-          }
-        });
-    return new ProcessHandler() {
-      @Override
-      public void messageFrom(String from, LocalProcess self, Term message) {
-        if (permissions.refusal(from, Right.SEND) == null) {
-          message(self, message);
-        }
-      }
-
-      @Override
-      public void message(LocalProcess self, Term message) {
-        try {
-          Value body = ValueCodec.fromMessage(message);
-          queue.emit(new MessageReceived(System.currentTimeMillis(), 0, name, null, false, body));
-        } catch (IllegalArgumentException e) {
-          unreadable.record("a message to " + name + " is dropped: " + e.getMessage(), e);
-        }
-      }
-    };
+    connectToBeams.run();
+    ProcessGroups groups = node.groups(DEFAULT_SCOPE);
+    groups.awaitMembers();
+    return groups;
   }
 }

@@ -3,54 +3,43 @@ package dev.starling.swarm.internal.beam;
 import dev.starling.core.api.BeamPid;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
-import dev.starling.erldist.bytes.MemoryBudget;
-import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.From;
 import dev.starling.erldist.node.GenServer;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Term;
-import dev.starling.erldist.term.TermMemory;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.BeamServer;
+import dev.starling.swarm.internal.beam.Receivers.Receiver;
 import dev.starling.swarm.internal.events.FailureLog;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.wire.OpaqueTerms;
 import dev.starling.swarm.internal.wire.ValueCodec;
-import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /** The process of a {@link BeamServer}. Passes its messages on in order, off the event loop. */
 @SuppressWarnings("deprecation") // TermMemory is deprecated only for applications.
 final class JavaServer implements GenServer {
-  private static final int MAX_WAITING = 10_000;
   private static final Atom GEN_CALL = Atom.of("$gen_call");
-
-  /** Each message counts as this share of the memory at least, which limits their number. */
-  private final long minBytes;
 
   private final String name;
   private final BeamServer server;
   private final Permissions permissions;
-  private final Executor inOrder;
-  private final MemoryBudget waiting;
-  private final FailureLog failures =
-      new FailureLog(BackgroundLogger.of("dev.starling.messages"), Level.WARNING, System::nanoTime);
+  private final Receiver receiver;
+  private final FailureLog failures;
 
-  private volatile boolean closed;
+  /** The node of the message that the event loop is handling. */
+  private String sender = "";
 
-  JavaServer(
-      String name, BeamServer server, Permissions permissions, Executor executor, long maxBytes) {
+  JavaServer(String name, BeamServer server, Receivers receivers) {
     this.name = name;
     this.server = server;
-    this.permissions = permissions;
-    this.inOrder = new BoundedExecutor(executor, 1, Integer.MAX_VALUE);
-    this.waiting = new MemoryBudget(maxBytes);
-    this.minBytes = maxBytes / MAX_WAITING;
+    this.permissions = receivers.permissions();
+    this.receiver = receivers.open(name, server::handleInfo, server::missed);
+    this.failures = receivers.failures();
   }
 
   BeamServer.Running start(ErlNode node) {
@@ -64,7 +53,7 @@ final class JavaServer implements GenServer {
 
           @Override
           public void close() {
-            closed = true;
+            receiver.close();
             process.unregister(name);
             process.exit(Atom.of("normal"));
           }
@@ -80,6 +69,7 @@ final class JavaServer implements GenServer {
 
   @Override
   public void messageFrom(String node, LocalProcess self, Term message) {
+    sender = node;
     boolean isCall =
         message instanceof TupleTerm tuple && tuple.arity() == 3 && tuple.get(0).equals(GEN_CALL);
     if (isCall || permissions.refusal(node, Right.SEND) == null) {
@@ -126,27 +116,22 @@ final class JavaServer implements GenServer {
 
   @Override
   public void terminated(LocalProcess self, Term reason) {
-    inOrder.execute(() -> run(reason, server::terminated, this::log));
+    receiver.afterwards(
+        () -> {
+          run(reason, server::terminated, this::log);
+          receiver.close();
+        });
   }
 
   private void enqueue(Term message, Consumer<Value> handler, Consumer<Throwable> failed) {
-    long bytes = Math.max(minBytes, TermMemory.bytes(message));
-    if (!waiting.reserve(bytes)) {
+    if (!receiver.offer(sender, message, () -> run(message, handler, failed))) {
       failed.accept(new RejectedExecutionException("too many messages wait for " + name));
-      return;
     }
-    inOrder.execute(
-        () -> {
-          waiting.release(bytes);
-          run(message, handler, failed);
-        });
   }
 
   private void run(Term message, Consumer<Value> handler, Consumer<Throwable> failed) {
     try {
-      if (!closed) {
-        handler.accept(ValueCodec.fromMessage(message));
-      }
+      handler.accept(ValueCodec.fromMessage(message));
     } catch (Throwable t) {
       failed.accept(t);
     }

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.beam;
 
+import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
@@ -11,13 +12,13 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.PubSub;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.internal.beam.Receivers.Receiver;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,36 +37,58 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
   private final ErlNode node;
   private final ProcessGroups groups;
   private final String group;
-  private final Function<Consumer<? super Value>, ProcessHandler> receivers;
-  private final Map<String, List<ProcessHandler>> topics = new ConcurrentHashMap<>();
+  private final Receivers receivers;
+  private final Runnable connectToAll;
+  private final Map<String, List<Receiver>> topics = new ConcurrentHashMap<>();
 
-  /** Null while nobody subscribes here. */
+  /**
+   * Null until the first subscription. It then stays a member, as on Elixir nodes, so that later
+   * subscriptions need no message to other nodes.
+   */
   private @Nullable LocalProcess process;
 
   /**
    * @param name the name of the module in Elixir, with the prefix {@code Elixir.}
-   * @param receivers creates the queue for a handler
+   * @param connectToAll connects to all nodes that might broadcast
    */
-  PhoenixPubSub(
-      ErlNode node, String name, Function<Consumer<? super Value>, ProcessHandler> receivers) {
+  PhoenixPubSub(ErlNode node, String name, Receivers receivers, Runnable connectToAll) {
     this.node = node;
     this.groups = node.groups(MODULE);
     this.group = name + ".Adapter";
     this.receivers = receivers;
+    this.connectToAll = connectToAll;
   }
 
   @Override
-  public synchronized Subscription subscribe(String topic, Consumer<? super Value> handler) {
-    ProcessHandler receiver = receivers.apply(handler);
-    topics.computeIfAbsent(topic, key -> new CopyOnWriteArrayList<>()).add(receiver);
-    if (process == null) {
+  public Subscription subscribe(String topic, Consumer<? super Value> handler) {
+    return subscribe(topic, handler, missed -> {});
+  }
+
+  @Override
+  public Subscription subscribe(
+      String topic, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
+    start();
+    Receiver receiver = receivers.open(topic, handler, missed);
+    topics.compute(
+        topic,
+        (key, old) -> {
+          List<Receiver> subscribers = old == null ? new CopyOnWriteArrayList<>() : old;
+          subscribers.add(receiver);
+          return subscribers;
+        });
+    groups.awaitMembers();
+    return () -> unsubscribe(topic, receiver);
+  }
+
+  private synchronized void start() {
+    if (process == null || !process.isAlive()) {
+      connectToAll.run();
       process = node.spawn(this);
       listen(group, process);
       for (int i = 2; i <= MAX_POOL_SIZE; i++) {
         listen(group + "_" + i, process);
       }
     }
-    return () -> unsubscribe(topic, receiver);
   }
 
   /** Broadcasts go to the members of a group, direct ones to the process with its name. */
@@ -74,17 +97,14 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
     groups.join(Atom.of(group), process);
   }
 
-  private synchronized void unsubscribe(String topic, ProcessHandler receiver) {
+  private void unsubscribe(String topic, Receiver receiver) {
+    receiver.close();
     topics.computeIfPresent(
         topic,
         (key, subscribers) -> {
           subscribers.remove(receiver);
           return subscribers.isEmpty() ? null : subscribers;
         });
-    if (topics.isEmpty() && process != null) {
-      process.exit(Atom.of("normal"));
-      process = null;
-    }
   }
 
   @Override
@@ -106,9 +126,17 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
 
   @Override
   public void broadcast(String topic, Value message) {
-    groups.send(
-        Atom.of(group),
-        TupleTerm.of(
-            FORWARD, BinaryTerm.utf8(topic), ValueCodec.toMessage(message), Atom.of(MODULE)));
+    send(topic, ValueCodec.toMessage(message));
+  }
+
+  @Override
+  public void broadcast(String topic, String event, Value.Dictionary payload) {
+    send(topic, ChannelEvents.of(topic, event, ValueCodec.toMessage(payload)));
+  }
+
+  private void send(String topic, Term message) {
+    Atom dispatcher = ChannelEvents.isEvent(message) ? ChannelEvents.DISPATCHER : Atom.of(MODULE);
+    groups.awaitMembers();
+    groups.send(Atom.of(group), TupleTerm.of(FORWARD, BinaryTerm.utf8(topic), message, dispatcher));
   }
 }

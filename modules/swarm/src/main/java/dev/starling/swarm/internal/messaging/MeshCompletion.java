@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.messaging;
 
 import dev.starling.erldist.bytes.BoundedMap;
+import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Atom;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * unless automatic connections are disabled there.
  *
  * <p>Queries one neighbor per second while there are new ones, otherwise a random one every ten
- * seconds, regardless of the size of the swarm. Ignores hidden nodes. Used only on the event loop.
+ * seconds, regardless of the size of the swarm. Ignores hidden nodes, and is idle on one until
+ * {@link #completeIfHidden}. Used only on the event loop.
  */
 public final class MeshCompletion {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -60,6 +62,7 @@ public final class MeshCompletion {
   private final RandomGenerator random = new SplittableRandom();
   private final Set<String> newNeighbors = new LinkedHashSet<>();
   private int ticks;
+  private volatile boolean alsoIfHidden;
 
   /**
    * When a BEAM node was last connected to another node, on the clock of {@link System#nanoTime}.
@@ -90,17 +93,22 @@ public final class MeshCompletion {
     var unused = node.eventLoop().schedule(this::tick, delayMillis, TimeUnit.MILLISECONDS);
   }
 
+  /** Completes the mesh from now on even if this node is hidden. Thread-safe. */
+  public void completeIfHidden() {
+    alsoIfHidden = true;
+  }
+
   void connected(PeerInfo peer) {
-    if (peer.visible()) {
+    if (isPublished(peer)) {
       newNeighbors.add(peer.node());
     }
   }
 
   private void tick() {
     ticks++;
-    List<String> neighbors = visible(node);
-    newNeighbors.retainAll(Set.copyOf(neighbors));
-    if (!newNeighbors.isEmpty()) {
+    List<String> neighbors = neighbors();
+    newNeighbors.removeIf(name -> node.connection(name) == null);
+    if (!newNeighbors.isEmpty() && !neighbors.isEmpty()) {
       String next = newNeighbors.iterator().next();
       newNeighbors.remove(next);
       query(next);
@@ -117,7 +125,7 @@ public final class MeshCompletion {
 
   private void handleNodes(String neighbor, Set<String> named) {
 
-    Set<String> known = new HashSet<>(visible(node));
+    Set<String> known = new HashSet<>(neighbors());
     known.add(node.name());
     boolean hasNews = false;
     for (String name : named) {
@@ -200,6 +208,16 @@ public final class MeshCompletion {
       }
     }
     return names;
+  }
+
+  private List<String> neighbors() {
+    return alsoIfHidden
+        ? node.nodes().stream().filter(MeshCompletion::isPublished).map(PeerInfo::node).toList()
+        : visible(node);
+  }
+
+  private static boolean isPublished(PeerInfo peer) {
+    return (peer.flags() & DistFlags.PUBLISHED) != 0;
   }
 
   private static List<String> visible(ErlNode node) {
