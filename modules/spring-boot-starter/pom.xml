@@ -53,6 +53,13 @@
       <version>${shedlock.version}</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <!-- Brings spring-test, with which the starter isolates the node of a test. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>

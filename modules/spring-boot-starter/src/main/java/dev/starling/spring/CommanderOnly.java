@@ -21,8 +21,12 @@ import java.lang.annotation.Target;
  * <p>If the instance loses the command while the method runs, its thread is interrupted. {@code
  * docs/guides/leadership.md} explains what is guaranteed.
  *
- * <p>The method must return {@code void}, and must be called from another bean, as for all
- * annotations that Spring implements with proxies.
+ * <p>A scheduled run that falls into a change of the commander takes place once, on the next one. A
+ * cron time waits for at most two minutes, and not beyond the following time.
+ *
+ * <p>The method must return {@code void}, and neither it nor its class may be final; otherwise the
+ * application does not start. It must be called from another bean, as for all annotations that
+ * Spring implements with proxies.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

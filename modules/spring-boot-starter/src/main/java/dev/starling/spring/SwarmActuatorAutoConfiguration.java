@@ -5,7 +5,6 @@ import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -16,50 +15,61 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroup;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPostProcessor;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Adds the node to Actuator: health indicators, metrics, and the endpoint {@code starling}. */
 // By name, because Spring warns of a class that is missing, as it is without Actuator.
 @AutoConfiguration(
     after = SwarmAutoConfiguration.class,
-    afterName =
-        "org.springframework.boot.health.autoconfigure.actuate.endpoint"
-            + ".AvailabilityProbesAutoConfiguration")
+    afterName = {
+      "org.springframework.boot.health.autoconfigure.actuate.endpoint"
+          + ".AvailabilityProbesAutoConfiguration",
+      "org.springframework.boot.actuate.autoconfigure.availability"
+          + ".AvailabilityProbesAutoConfiguration"
+    })
 @ConditionalOnBean(Swarm.class)
 public class SwarmActuatorAutoConfiguration {
-  private static final String LOOP = "starling";
-  private static final String QUORUM = "starlingQuorum";
-
   /** Health of the node. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(HealthIndicator.class)
-  @ConditionalOnEnabledHealthIndicator(LOOP)
+  @ConditionalOnEnabledHealthIndicator(NodeHealth.LOOP)
   static class HealthConfiguration {
-    @Bean(LOOP + "HealthIndicator")
+    @Bean(NodeHealth.LOOP + "HealthIndicator")
     HealthIndicator starlingHealthIndicator(Swarm swarm) {
-      return new LoopHealthIndicator(swarm);
+      return () -> health(NodeHealth.ofLoop(swarm));
     }
 
-    @Bean(QUORUM + "HealthIndicator")
+    @Bean(NodeHealth.QUORUM + "HealthIndicator")
     HealthIndicator starlingQuorumHealthIndicator(Swarm swarm) {
-      return new QuorumHealthIndicator(swarm);
+      return () -> health(NodeHealth.ofQuorum(swarm));
     }
 
-    /** A restart cannot bring back a quorum, but it helps a node whose event loop is stalled. */
+    private static Health health(NodeHealth node) {
+      return Health.status(node.status()).withDetails(node.details()).build();
+    }
+
     @Bean
     static HealthEndpointGroupsPostProcessor starlingHealthGroups() {
       return groups -> {
         Map<String, HealthEndpointGroup> all = new HashMap<>();
         groups.getNames().forEach(name -> all.put(name, groups.get(name)));
-        all.computeIfPresent("liveness", (name, group) -> new LargerGroup(group, Set.of(LOOP)));
-        all.computeIfPresent(
-            "readiness", (name, group) -> new LargerGroup(group, Set.of(LOOP, QUORUM)));
+        NodeHealth.GROUPS.forEach(
+            (name, more) ->
+                all.computeIfPresent(name, (same, group) -> new LargerGroup(group, more)));
         return HealthEndpointGroups.of(groups.getPrimary(), all);
       };
     }
   }
+
+  /** The same for Spring Boot 3. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = Boot3Health.PACKAGE + "HealthIndicator")
+  @Import(Boot3Health.class)
+  static class Boot3HealthConfiguration {}
 
   /** Metrics of the node, if the application has the module {@code starling-server}. */
   @Configuration(proxyBeanMethods = false)

@@ -1,90 +1,68 @@
 package dev.starling.spring;
 
-import dev.starling.core.api.Quorum;
-import dev.starling.discovery.kubernetes.KubernetesLeases;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Starts a node, publishes its events, and runs {@link CommanderOnly} methods. */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "starling.enabled", matchIfMissing = true)
-@EnableConfigurationProperties(SwarmProperties.class)
+@EnableConfigurationProperties({
+  SwarmProperties.class,
+  NodeProperties.class,
+  TlsProperties.class,
+  HttpProperties.class
+})
 public class SwarmAutoConfiguration {
+  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
+
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
   Swarm swarm(
       SwarmProperties properties,
-      Environment environment,
+      NodeProperties node,
+      TlsProperties tls,
+      ConfigurableEnvironment environment,
+      ObjectProvider<SslBundles> bundles,
       ObjectProvider<SwarmBuilderCustomizer> customizers) {
     SwarmBuilder builder = Swarm.builder();
-    String name =
-        properties.name() == null
-            ? environment.getProperty("spring.application.name")
-            : properties.name();
-    if (name != null) {
-      builder.name(name);
+    DiscoverySettings discovery = new DiscoverySettings(properties.discovery(), environment);
+    PropertyCheck check = new PropertyCheck(environment, discovery);
+    check.unknown().forEach(SwarmAutoConfiguration::warn);
+    // A customizer may supply what a property needs, and a test takes it away on purpose.
+    if (customizers.stream().findAny().isEmpty() && !TestIsolation.isActive(environment)) {
+      check.ineffective().forEach(SwarmAutoConfiguration::warn);
     }
-    if (properties.cookie() != null) {
-      builder.cookie(properties.cookie());
-    }
-    if (properties.cookieFile() != null) {
-      builder.cookieFile(properties.cookieFile());
-    }
-    if (properties.voters() != null) {
-      builder.quorum(Quorum.majorityOf(properties.voters()));
-    }
-    if (properties.listen() != null) {
-      builder.listen(properties.listen());
-    }
-    if (properties.dataDirectory() != null) {
-      builder.dataDirectory(properties.dataDirectory());
-    }
-    builder.distPort(properties.distPort());
-    configureDeployment(builder, properties, environment);
-    SwarmProperties.Discovery discovery = properties.discovery();
-    discovery.strategies().forEach(each -> builder.discovery(each, discovery.options()));
+    node.applyTo(builder);
+    Settings.apply(properties, environment, builder);
+    tls.applyTo(builder, bundles::getObject);
+    discovery.applyTo(builder);
     customizers.orderedStream().forEach(each -> each.customize(builder));
     return builder.start();
   }
 
-  private static void configureDeployment(
-      SwarmBuilder builder, SwarmProperties properties, Environment environment) {
-    Optional.ofNullable(properties.swarm()).ifPresent(builder::swarmName);
-    Optional.ofNullable(properties.lease()).ifPresent(builder::lease);
-    Optional.ofNullable(properties.leaveTimeout()).ifPresent(builder::leaveTimeout);
-    builder.joinOnly(properties.joinOnly());
-    // Spring's own hook closes the node, after running scheduled methods have finished.
-    builder.handOverOnShutdown(
-        !environment.getProperty("spring.main.register-shutdown-hook", Boolean.class, true));
-    if (properties.leases() != null) {
-      String name =
-          Stream.of(
-                  properties.leaseName(),
-                  properties.swarm(),
-                  environment.getProperty("spring.application.name"))
-              .filter(Objects::nonNull)
-              .findFirst()
-              .orElseThrow(
-                  () -> new IllegalArgumentException("starling.leases: set starling.lease-name"));
-      builder.leases(KubernetesLeases.inCluster(name));
-    }
+  private static void warn(String text) {
+    LOG.log(System.Logger.Level.WARNING, text);
   }
 
   @Bean
   SwarmLifecycle swarmLifecycle(
-      Swarm swarm, ApplicationEventPublisher publisher, CommanderGate gate) {
-    return new SwarmLifecycle(swarm, publisher, gate);
+      Swarm swarm, ConfigurableApplicationContext context, CommanderJobs jobs, CommanderGate gate) {
+    return new SwarmLifecycle(swarm, context, jobs, gate);
+  }
+
+  @Bean
+  CommanderJobs commanderJobs(
+      Swarm swarm, CommanderGate gate, ConfigurableApplicationContext context) {
+    return new CommanderJobs(swarm, gate, context.getBeanFactory());
   }
 
   @Bean
@@ -93,7 +71,8 @@ public class SwarmAutoConfiguration {
   }
 
   @Bean
-  static CommanderOnlyPostProcessor commanderOnlyPostProcessor(ObjectProvider<CommanderGate> gate) {
-    return new CommanderOnlyPostProcessor(gate);
+  static CommanderOnlyPostProcessor commanderOnlyPostProcessor(
+      ObjectProvider<CommanderOnlyPostProcessor.Guard> guard) {
+    return new CommanderOnlyPostProcessor(guard);
   }
 }

@@ -19,18 +19,20 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnProperty("starling.http.address")
 public class SwarmHttpAutoConfiguration {
   @Bean
-  SmartLifecycle swarmHttpServer(Swarm swarm, SwarmProperties properties) {
-    return new Server(swarm, properties.http());
+  SmartLifecycle swarmHttpServer(Swarm swarm, SwarmProperties properties, HttpProperties more) {
+    return new Server(swarm, properties.http(), more);
   }
 
   private static final class Server implements SmartLifecycle {
     private final Swarm swarm;
     private final SwarmProperties.Http settings;
+    private final HttpProperties more;
     private volatile @Nullable SwarmServer server;
 
-    Server(Swarm swarm, SwarmProperties.Http settings) {
+    Server(Swarm swarm, SwarmProperties.Http settings, HttpProperties more) {
       this.swarm = swarm;
       this.settings = settings;
+      this.more = more;
     }
 
     @Override
@@ -40,7 +42,22 @@ public class SwarmHttpAutoConfiguration {
       String token = settings.token();
       if (token != null) {
         builder.token(token);
+      } else {
+        Settings.ifSet(more.tokenFile(), builder::tokenFile);
       }
+      if (Settings.isSet(more.readToken())) {
+        Settings.ifSet(more.readToken(), builder::readToken);
+      } else {
+        Settings.ifSet(more.readTokenFile(), builder::readTokenFile);
+      }
+      if (more.handleMessages()) {
+        builder.handleMessages();
+      }
+      if (Settings.isSet(more.tlsCert()) != Settings.isSet(more.tlsKey())) {
+        throw new IllegalArgumentException("starling.http: set both tls-cert and tls-key");
+      }
+      Settings.ifSet(
+          more.tlsCert(), cert -> builder.tls(cert, Objects.requireNonNull(more.tlsKey())));
       server = builder.start();
     }
 

@@ -6,30 +6,40 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.Swarm;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
  * Publishes the events of the swarm once all beans can receive them, and leaves the swarm while all
  * beans can still be used.
  */
-final class SwarmLifecycle implements SmartLifecycle {
-  /** Stops after the web server, whose last requests may use the swarm. */
-  static final int PHASE = DEFAULT_PHASE - 4_096;
+final class SwarmLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+  /** Stops after the web server and the schedulers, whose last tasks may use the swarm. */
+  static final int PHASE = ExecutorConfigurationSupport.DEFAULT_PHASE - 1_024;
 
   private static final Logger LOG = System.getLogger("dev.starling.swarm");
 
+  /** A node that is alone needs far less. */
+  private static final Duration FIRST_TERM = Duration.ofSeconds(10);
+
   private final Swarm swarm;
-  private final ApplicationEventPublisher publisher;
+  private final ConfigurableApplicationContext context;
+  private final CommanderJobs jobs;
   private final CommanderGate gate;
   private final CountDownLatch started = new CountDownLatch(1);
   private volatile boolean running;
 
-  SwarmLifecycle(Swarm swarm, ApplicationEventPublisher publisher, CommanderGate gate) {
+  SwarmLifecycle(
+      Swarm swarm, ConfigurableApplicationContext context, CommanderJobs jobs, CommanderGate gate) {
     this.swarm = swarm;
-    this.publisher = publisher;
+    this.context = context;
+    this.jobs = jobs;
     this.gate = gate;
     // Events that happen before the start wait in the queue of this listener.
     swarm.subscribe(this::publish);
@@ -43,16 +53,24 @@ final class SwarmLifecycle implements SmartLifecycle {
       return;
     }
     if (running) {
-      publisher.publishEvent(event);
+      context.publishEvent(event);
     }
   }
 
   @Override
   public void start() {
     running = true;
+    if (started.getCount() == 0) {
+      jobs.resume();
+      return;
+    }
     started.countDown();
-    swarm.topology().whileCommander(gate::open);
+    jobs.start();
     swarm.topology().watchCommander(this::log);
+    if (TestIsolation.isActive(context.getEnvironment()) && swarm.topology().quorum().isMet()) {
+      // The first test may call a method at once.
+      gate.awaitOpen(FIRST_TERM);
+    }
   }
 
   /** Logs who commands, or why nobody does, since only the commander runs scheduled methods. */
@@ -73,10 +91,22 @@ final class SwarmLifecycle implements SmartLifecycle {
             + (quorum.isMet() ? "" : missing));
   }
 
+  /** The schedulers stop with this event, long before the node. */
+  @Override
+  public void onApplicationEvent(ContextClosedEvent event) {
+    if (context.equals(event.getApplicationContext())) {
+      jobs.stop();
+    }
+  }
+
+  /** A context that only stops may start again, as that of a test does, so its node stays. */
   @Override
   public void stop() {
     running = false;
-    swarm.close();
+    jobs.stop();
+    if (context.isClosed()) {
+      swarm.close();
+    }
   }
 
   @Override

@@ -10,8 +10,8 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties {@code starling.*}. For settings of {@link dev.starling.swarm.SwarmBuilder} that
- * have no property, add a {@link SwarmBuilderCustomizer}.
+ * The main properties {@code starling.*}. For settings of {@link dev.starling.swarm.SwarmBuilder}
+ * that take an object, add a {@link SwarmBuilderCustomizer}.
  *
  * @param enabled Whether to start a node.
  * @param name Node name, NAME@HOST. Without @, the name of this host is added. Default: the value
@@ -95,7 +95,8 @@ public record SwarmProperties(
   /**
    * How nodes find each other.
    *
-   * @param strategies Names of strategies, such as gossip, dns or kubernetes. Empty for none.
+   * @param strategies Names of strategies, such as gossip, dns or kubernetes. Empty or none for no
+   *     discovery.
    * @param options Options of the strategies, by their names on the command line without leading
    *     dashes, such as gossip-port.
    */

@@ -1,5 +1,6 @@
 package dev.starling.spring;
 
+import dev.starling.swarm.Swarm;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -14,7 +15,7 @@ import org.springframework.context.annotation.Bean;
 public class SwarmShedLockAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
-  LockProvider swarmLockProvider(CommanderGate gate) {
-    return new SwarmLockProvider(gate);
+  LockProvider swarmLockProvider(Swarm swarm) {
+    return new SwarmLockProvider(swarm);
   }
 }

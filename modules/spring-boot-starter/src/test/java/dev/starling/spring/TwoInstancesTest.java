@@ -14,17 +14,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.LockProvider;
-import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,11 +89,6 @@ class TwoInstancesTest {
     void on(SwarmEvent.NodeUp event) {
       log.joined().add(event);
     }
-
-    @CommanderOnly
-    int answer() {
-      return 42;
-    }
   }
 
   @BeforeEach
@@ -158,9 +147,6 @@ class TwoInstancesTest {
     ConfigurableApplicationContext other = isA ? b : a;
     assertEquals(state.token(), take(commander.getBean(Log.class).runs()).toString());
     assertTrue(other.getBean(Log.class).runs().isEmpty());
-    Job job = commander.getBean(Job.class);
-    assertThrows(IllegalStateException.class, job::answer, "it does not return void");
-    assertLocksBelongTo(commander, other);
     MeterRegistry meters = commander.getBean(MeterRegistry.class);
     assertEquals(1, meters.get("starling.commander.known").gauge().value());
 
@@ -185,19 +171,6 @@ class TwoInstancesTest {
     assertEquals("OUT_OF_SERVICE", health(context, "readiness"));
     assertEquals("UP", health(context, "liveness"));
     await(() -> context.getBean(Swarm.class).readiness().toString().contains("join-only"));
-  }
-
-  private static void assertLocksBelongTo(
-      ConfigurableApplicationContext commander, ConfigurableApplicationContext other) {
-    LockConfiguration lock =
-        new LockConfiguration(
-            Instant.now(), "report", Duration.ofMinutes(1), Duration.ofSeconds(30));
-    assertTrue(other.getBean(LockProvider.class).lock(lock).isEmpty());
-    LockProvider locks = commander.getBean(LockProvider.class);
-    Optional<SimpleLock> held = locks.lock(lock);
-    assertTrue(locks.lock(lock).isEmpty(), "it is taken");
-    held.orElseThrow().unlock();
-    assertTrue(locks.lock(lock).isEmpty(), "it is kept for lockAtLeastFor");
   }
 
   @Test

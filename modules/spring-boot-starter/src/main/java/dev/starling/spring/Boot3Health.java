@@ -1,0 +1,116 @@
+package dev.starling.spring;
+
+import dev.starling.swarm.Swarm;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.MethodInvoker;
+
+/**
+ * Adds the health indicators to Spring Boot 3. Its types are in another package than those of Boot
+ * 4, and one artifact cannot be compiled against both, so this class uses reflection.
+ */
+final class Boot3Health implements ImportBeanDefinitionRegistrar {
+  static final String PACKAGE = "org.springframework.boot.actuate.health.";
+
+  private final Environment environment;
+  private final BeanFactory beans;
+
+  Boot3Health(Environment environment, BeanFactory beans) {
+    this.environment = environment;
+    this.beans = beans;
+  }
+
+  @Override
+  public void registerBeanDefinitions(
+      AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+    boolean byDefault =
+        environment.getProperty("management.health.defaults.enabled", Boolean.class, true);
+    if (!environment.getProperty("management.health.starling.enabled", Boolean.class, byDefault)) {
+      return;
+    }
+    registry.registerBeanDefinition(
+        NodeHealth.LOOP + "HealthIndicator", indicator(NodeHealth::ofLoop));
+    registry.registerBeanDefinition(
+        NodeHealth.QUORUM + "HealthIndicator", indicator(NodeHealth::ofQuorum));
+    registry.registerBeanDefinition(
+        "starlingHealthGroups",
+        bean("HealthEndpointGroupsPostProcessor", call -> withMembers(call.getArguments()[0])));
+  }
+
+  private RootBeanDefinition indicator(Function<Swarm, NodeHealth> check) {
+    return bean(
+        "HealthIndicator",
+        call -> {
+          NodeHealth health = check.apply(beans.getBean(Swarm.class));
+          Object builder = invoke(type("Health"), "status", health.status());
+          boolean hidesDetails =
+              call.getArguments().length > 0 && call.getArguments()[0].equals(false);
+          return invoke(
+              hidesDetails ? builder : invoke(builder, "withDetails", health.details()), "build");
+        });
+  }
+
+  private static Object withMembers(Object groups) throws ReflectiveOperationException {
+    Map<Object, Object> all = new HashMap<>();
+    for (Object name : (Set<?>) invoke(groups, "getNames")) {
+      Set<String> more = NodeHealth.GROUPS.getOrDefault(name.toString(), Set.of());
+      MethodInterceptor larger =
+          call -> {
+            if (call.getMethod().getName().equals("isMember")
+                && more.contains(call.getArguments()[0])) {
+              return true;
+            }
+            return call.proceed();
+          };
+      ProxyFactory group = new ProxyFactory(type("HealthEndpointGroup"), larger);
+      group.setTarget(invoke(groups, "get", name));
+      all.put(name, group.getProxy());
+    }
+    return invoke(type("HealthEndpointGroups"), "of", invoke(groups, "getPrimary"), all);
+  }
+
+  /** Defines a bean that answers each method of an interface with {@code implementation}. */
+  private static RootBeanDefinition bean(String type, MethodInterceptor implementation) {
+    MethodInterceptor ownMethods =
+        call ->
+            call.getMethod().getDeclaringClass() == Object.class
+                ? call.proceed()
+                : implementation.invoke(call);
+    ProxyFactory proxy = new ProxyFactory(type(type), ownMethods);
+    proxy.setTarget(new Object());
+    RootBeanDefinition definition = new RootBeanDefinition(type(type));
+    definition.setInstanceSupplier(proxy::getProxy);
+    return definition;
+  }
+
+  private static Class<?> type(String name) {
+    return ClassUtils.resolveClassName(PACKAGE + name, Boot3Health.class.getClassLoader());
+  }
+
+  /** Calls a method of an object, or a static method if {@code target} is a class. */
+  private static Object invoke(Object target, String method, Object... arguments)
+      throws ReflectiveOperationException {
+    MethodInvoker invoker = new MethodInvoker();
+    if (target instanceof Class<?> type) {
+      invoker.setTargetClass(type);
+    } else {
+      invoker.setTargetObject(target);
+    }
+    invoker.setTargetMethod(method);
+    invoker.setArguments(arguments);
+    invoker.prepare();
+    return Objects.requireNonNull(invoker.invoke());
+  }
+}

@@ -1,0 +1,25 @@
+package dev.starling.spring;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties of the dashboard and HTTP API beside those of {@link SwarmProperties.Http}.
+ *
+ * @param tokenFile File with the secret that clients must send.
+ * @param readToken Secret of clients that may only read.
+ * @param readTokenFile File with that secret.
+ * @param tlsCert PEM file with the certificate for HTTPS. Default: plain HTTP.
+ * @param tlsKey PEM file with the unencrypted key of that certificate.
+ * @param handleMessages Whether the server acknowledges critical messages for its clients.
+ */
+@ConfigurationProperties("starling.http")
+record HttpProperties(
+    @Nullable Path tokenFile,
+    @Nullable String readToken,
+    @Nullable Path readTokenFile,
+    @Nullable Path tlsCert,
+    @Nullable Path tlsKey,
+    @DefaultValue("false") boolean handleMessages) {}

@@ -1,0 +1,88 @@
+package dev.starling.spring;
+
+import static dev.starling.spring.Settings.ifSet;
+
+import dev.starling.core.api.Role;
+import dev.starling.swarm.EpmdMode;
+import dev.starling.swarm.Fsync;
+import dev.starling.swarm.Mesh;
+import dev.starling.swarm.SwarmBuilder;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The properties that most applications leave alone. Each is a method of {@link SwarmBuilder}.
+ *
+ * @param formerCookie Another cookie that is valid while some nodes still use it.
+ * @param rightsFile File that says what each node may do. Default: all may do everything.
+ * @param quorumSize Votes that a commander needs among a fixed set of machines, instead of voters.
+ * @param role Initial role: auto, observer or relay. Default: auto.
+ * @param hidden Whether to hide this node from nodes() on Erlang nodes. Default: false.
+ * @param mesh Which nodes connect to each other. Default: auto.
+ * @param epmd How nodes look up each other's ports. Default: auto.
+ * @param epmdPort TCP port of EPMD. Default: ERL_EPMD_PORT, or 4369.
+ * @param busyPolling Whether the node polls its sockets before it sleeps. Default: false.
+ * @param pingInterval How often to ping each node. Default: 1s.
+ * @param suspectAfter Silence after which a node is suspected. Default: 5s.
+ * @param downAfter Silence after which a node is down. Default: 30s.
+ * @param forgetAfter How long to list a node that is down. Default: 1h.
+ * @param discoveryGrace How long a new node looks for a swarm that exists. Default: 6s.
+ * @param syncInterval How often nodes compare shared data while it changes. Default: 500ms.
+ * @param antiEntropyInterval How often they compare it otherwise. Default: 60s.
+ * @param replicaRetention How long version vectors list earlier processes. Default: 24h.
+ * @param criticalDeadline How long to retry a critical message. Default: 60s.
+ * @param fsync When a write to the data directory is complete. Default: always.
+ * @param bufferMemory Memory for queues and buffers, such as 64MB. Default: half of the heap.
+ * @param storeMemory Memory for shared data. Default: a quarter of the heap.
+ */
+@ConfigurationProperties("starling")
+record NodeProperties(
+    @Nullable String formerCookie,
+    @Nullable Path rightsFile,
+    @Nullable Integer quorumSize,
+    @Nullable Role role,
+    @Nullable Boolean hidden,
+    @Nullable Mesh mesh,
+    @Nullable EpmdMode epmd,
+    @Nullable Integer epmdPort,
+    @Nullable Boolean busyPolling,
+    @Nullable Duration pingInterval,
+    @Nullable Duration suspectAfter,
+    @Nullable Duration downAfter,
+    @Nullable Duration forgetAfter,
+    @Nullable Duration discoveryGrace,
+    @Nullable Duration syncInterval,
+    @Nullable Duration antiEntropyInterval,
+    @Nullable Duration replicaRetention,
+    @Nullable Duration criticalDeadline,
+    @Nullable Fsync fsync,
+    @Nullable DataSize bufferMemory,
+    @Nullable DataSize storeMemory) {
+
+  void applyTo(SwarmBuilder builder) {
+    ifSet(formerCookie, builder::formerCookie);
+    ifSet(rightsFile, builder::rightsFile);
+    ifSet(quorumSize, builder::quorumSize);
+    ifSet(role, builder::role);
+    ifSet(hidden, builder::hidden);
+    ifSet(mesh, builder::mesh);
+    ifSet(epmd, builder::epmd);
+    ifSet(epmdPort, builder::epmdPort);
+    ifSet(busyPolling, builder::busyPolling);
+    ifSet(pingInterval, builder::pingInterval);
+    ifSet(suspectAfter, builder::suspectAfter);
+    ifSet(downAfter, builder::downAfter);
+    ifSet(forgetAfter, builder::forgetAfter);
+    ifSet(discoveryGrace, builder::discoveryGrace);
+    ifSet(syncInterval, builder::syncInterval);
+    ifSet(antiEntropyInterval, builder::antiEntropyInterval);
+    ifSet(replicaRetention, builder::replicaRetention);
+    ifSet(criticalDeadline, builder::criticalDeadline);
+    ifSet(fsync, builder::fsync);
+    ifSet(bufferMemory, size -> builder.bufferMemory(size.toBytes()));
+    ifSet(storeMemory, size -> builder.storeMemory(size.toBytes()));
+  }
+}

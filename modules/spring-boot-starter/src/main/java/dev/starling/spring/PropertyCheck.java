@@ -1,0 +1,169 @@
+package dev.starling.spring;
+
+import dev.starling.swarm.Swarm;
+import java.lang.reflect.RecordComponent;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.ClassUtils;
+
+/** Finds properties under {@code starling} that nothing reads, or that have no effect. */
+final class PropertyCheck {
+  private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("starling");
+  private static final List<Class<?>> RECORDS =
+      List.of(
+          SwarmProperties.class, NodeProperties.class, TlsProperties.class, HttpProperties.class);
+
+  /** For a property, those of which one must be set, too. */
+  private static final Map<String, List<String>> NEEDS =
+      Map.of(
+          "starling.lease", List.of("starling.voters", "starling.leases", "starling.quorum-size"),
+          "starling.lease-name", List.of("starling.leases"),
+          "starling.fsync", List.of("starling.data-directory"));
+
+  /** For a property, the one that is used in its place. */
+  private static final Map<String, String> YIELDS_TO =
+      Map.of(
+          "starling.cookie-file", "starling.cookie",
+          "starling.quorum-size", "starling.voters",
+          "starling.http.token-file", "starling.http.token",
+          "starling.http.read-token-file", "starling.http.read-token");
+
+  private static final String ADDRESS = "starling.http.address";
+
+  private final Environment environment;
+  private final DiscoverySettings discovery;
+
+  /** For each property, whether it is a map, whose keys are free. */
+  private final Map<ConfigurationPropertyName, Boolean> known = new TreeMap<>();
+
+  PropertyCheck(Environment environment, DiscoverySettings discovery) {
+    this.environment = environment;
+    this.discovery = discovery;
+    for (Class<?> type : RECORDS) {
+      add(type.getAnnotation(ConfigurationProperties.class).value(), type);
+    }
+    known.remove(ConfigurationPropertyName.of("starling.discovery.options"));
+    discovery.options().forEach(option -> known.put(DiscoverySettings.property(option), false));
+    known.put(ConfigurationPropertyName.of(TestIsolation.PROPERTY), false);
+  }
+
+  private void add(String prefix, Class<?> type) {
+    for (RecordComponent component : type.getRecordComponents()) {
+      String name = prefix + "." + DataObjectPropertyName.toDashedForm(component.getName());
+      if (component.getType().isRecord()) {
+        add(name, component.getType());
+      } else {
+        known.put(ConfigurationPropertyName.of(name), component.getType() == Map.class);
+      }
+    }
+  }
+
+  /** Returns a warning for each unknown property. None contains a value, which may be a secret. */
+  Set<String> unknown() {
+    Set<String> warnings = new TreeSet<>();
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      if (source instanceof IterableConfigurationPropertySource names) {
+        boolean isVariable =
+            source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
+        names.stream()
+            .filter(name -> ROOT.isAncestorOf(name) && !isKnown(name, isVariable))
+            .forEach(
+                name ->
+                    warnings.add(
+                        name
+                            + " is not known and is ignored; did you mean "
+                            + nearest(name)
+                            + "?"));
+      }
+    }
+    return warnings;
+  }
+
+  /** In the name of an environment variable, an underscore stands for a dot or a dash. */
+  private boolean isKnown(ConfigurationPropertyName name, boolean isVariable) {
+    int size = name.getNumberOfElements();
+    ConfigurationPropertyName whole = name.isNumericIndex(size - 1) ? name.chop(size - 1) : name;
+    return known.entrySet().stream()
+        .anyMatch(
+            each ->
+                each.getKey().equals(whole)
+                    || (each.getValue() && each.getKey().isAncestorOf(name))
+                    || (isVariable && letters(each.getKey()).equals(letters(whole))));
+  }
+
+  /** Returns a warning for each property that has no effect with the others. */
+  Set<String> ineffective() {
+    Set<String> warnings = new TreeSet<>();
+    for (ConfigurationPropertyName property : known.keySet()) {
+      String name = property.toString();
+      List<String> needs = name.startsWith("starling.http.") ? List.of(ADDRESS) : NEEDS.get(name);
+      if (needs != null && isSet(name) && needs.stream().noneMatch(this::isSet)) {
+        warnings.add(name + " has no effect without " + String.join(" or ", needs));
+      }
+    }
+    YIELDS_TO.forEach(
+        (name, other) -> {
+          if (isSet(name) && isSet(other)) {
+            warnings.add(name + " has no effect beside " + other);
+          }
+        });
+    for (String option : discovery.unusedOptions()) {
+      warnings.add(
+          "%s has no effect unless starling.discovery.strategies has %s"
+              .formatted(
+                  DiscoverySettings.property(option),
+                  String.join(" or ", discovery.strategiesWith(option))));
+    }
+    if (isSet(ADDRESS)
+        && !ClassUtils.isPresent("dev.starling.server.SwarmServer", Swarm.class.getClassLoader())) {
+      warnings.add(ADDRESS + " has no effect without the artifact starling-server");
+    }
+    return warnings;
+  }
+
+  private boolean isSet(String name) {
+    return !Binder.get(environment).bind(name, String.class).orElse("").isEmpty();
+  }
+
+  private ConfigurationPropertyName nearest(ConfigurationPropertyName name) {
+    String typed = letters(name);
+    return known.keySet().stream()
+        .min(Comparator.comparingInt(each -> distance(typed, letters(each))))
+        .orElseThrow();
+  }
+
+  /** Returns what remains of a name in all its spellings. */
+  static String letters(Object name) {
+    return name.toString().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+  }
+
+  /** Returns the Levenshtein distance. */
+  private static int distance(String a, String b) {
+    int[] previous = IntStream.rangeClosed(0, b.length()).toArray();
+    for (int i = 1; i <= a.length(); i++) {
+      int[] row = new int[b.length() + 1];
+      row[0] = i;
+      for (int j = 1; j <= b.length(); j++) {
+        int replace = previous[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+        row[j] = Math.min(replace, Math.min(previous[j], row[j - 1]) + 1);
+      }
+      previous = row;
+    }
+    return previous[b.length()];
+  }
+}

@@ -1,0 +1,69 @@
+package dev.starling.spring;
+
+import dev.starling.core.api.Quorum;
+import dev.starling.discovery.kubernetes.KubernetesLeases;
+import dev.starling.swarm.SwarmBuilder;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.Environment;
+
+/** Passes {@link SwarmProperties} to a builder, with the defaults that the application implies. */
+final class Settings {
+  private Settings() {}
+
+  /** An empty value counts as absent, so that a profile can take back a property. */
+  static boolean isSet(@Nullable Object value) {
+    return value != null && !value.toString().isEmpty();
+  }
+
+  static <T> void ifSet(@Nullable T value, Consumer<T> setting) {
+    if (value != null && isSet(value)) {
+      setting.accept(value);
+    }
+  }
+
+  static void apply(SwarmProperties properties, Environment environment, SwarmBuilder builder) {
+    String application = environment.getProperty("spring.application.name", "");
+    // Replaces the characters that a node name cannot have.
+    ifSet(application.strip().replaceAll("[^!-~\\xa0-\\xff]+", "-"), builder::name);
+    ifSet(properties.name(), builder::name);
+    if (properties.cookie() != null) {
+      // Also if it is empty: the node refuses that instead of using another secret.
+      builder.cookie(properties.cookie());
+    }
+    ifSet(properties.cookieFile(), builder::cookieFile);
+    ifSet(properties.voters(), voters -> builder.quorum(Quorum.majorityOf(voters)));
+    ifSet(properties.listen(), builder::listen);
+    ifSet(properties.dataDirectory(), builder::dataDirectory);
+    ifSet(properties.swarm(), builder::swarmName);
+    ifSet(properties.lease(), builder::lease);
+    ifSet(properties.leaveTimeout(), builder::leaveTimeout);
+    builder.distPort(properties.distPort()).joinOnly(properties.joinOnly());
+    // Spring's own hook closes the node, after running scheduled methods have finished.
+    builder.handOverOnShutdown(
+        !environment.getProperty("spring.main.register-shutdown-hook", Boolean.class, true));
+    if (properties.leases() != null) {
+      builder.leases(KubernetesLeases.inCluster(leaseName(properties, application)));
+    }
+  }
+
+  static String leaseName(SwarmProperties properties, String application) {
+    String swarm = properties.swarm();
+    return Stream.of(
+            properties.leaseName(),
+            forKubernetes(swarm == null ? "" : swarm),
+            forKubernetes(application))
+        .filter(Settings::isSet)
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalArgumentException("starling.leases: set starling.lease-name"));
+  }
+
+  private static String forKubernetes(String name) {
+    return name.toLowerCase(Locale.ROOT)
+        .replaceAll("[^a-z0-9.-]+", "-")
+        .replaceAll("^[.-]+|[.-]+$", "");
+  }
+}

@@ -1,0 +1,198 @@
+package dev.starling.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
+
+import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.server.SwarmServerBuilder;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+/** How properties reach the node, and what the log says about those that do not. */
+class PropertiesTest {
+  @RegisterExtension final Contexts contexts = new Contexts();
+
+  /** Returns an environment in which the variables override the files, and a file later ones. */
+  private static StandardEnvironment environment(Map<String, Object> variables, String... files)
+      throws IOException {
+    StandardEnvironment environment =
+        new StandardEnvironment() {
+          @Override
+          protected void customizePropertySources(MutablePropertySources sources) {
+            sources.addLast(new SystemEnvironmentPropertySource("systemEnvironment", variables));
+          }
+        };
+    for (String yaml : files) {
+      ByteArrayResource file = new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8));
+      environment
+          .getPropertySources()
+          .addLast(new YamlPropertySourceLoader().load(yaml, file).get(0));
+    }
+    return environment;
+  }
+
+  private static SwarmProperties properties(StandardEnvironment environment) {
+    return Binder.get(environment).bindOrCreate("starling", SwarmProperties.class);
+  }
+
+  private static DiscoverySettings discovery(StandardEnvironment environment) {
+    return new DiscoverySettings(properties(environment).discovery(), environment);
+  }
+
+  private static PropertyCheck check(StandardEnvironment environment) {
+    return new PropertyCheck(environment, discovery(environment));
+  }
+
+  @Test
+  void optionsOfDiscoveryHaveAllSpellings() throws IOException {
+    StandardEnvironment environment =
+        environment(
+            Map.of(
+                "STARLING_DISCOVERY_OPTIONS_GOSSIP_SECRET", "x, y", "STARLING_JOIN_ONLY", "true"),
+            """
+            starling.discovery:
+              strategies: [Gossip, epmd]
+              options: {hosts: [a@h, b@h], gossipPort: 4000, gossip-secret: overridden}
+            """,
+            "starling.discovery.options.hosts: [x@h, y@h, z@h]");
+    assertEquals(
+        Map.of("hosts", "a@h,b@h", "gossip-port", "4000", "gossip-secret", "x, y"),
+        discovery(environment).values());
+    assertEquals(Set.of(), check(environment).unknown());
+    assertEquals(Set.of(), check(environment).ineffective());
+  }
+
+  @Test
+  void anUnknownPropertyIsReportedWithTheNearestName() throws IOException {
+    StandardEnvironment environment =
+        environment(
+            Map.of("STARLING_COOKY", "secret"),
+            "starling: {voter: 3, tls.bundel: x, data.directory: d, discovery.options.host: a}");
+    assertEquals(
+        List.of(
+            "starling.cooky starling.cookie",
+            "starling.data.directory starling.data-directory",
+            "starling.discovery.options.host starling.discovery.options.hosts",
+            "starling.tls.bundel starling.tls.bundle",
+            "starling.voter starling.voters"),
+        check(environment).unknown().stream()
+            .map(line -> line.replaceFirst(" is not known .* mean (.*)\\?", " $1"))
+            .toList());
+  }
+
+  @Test
+  void aPropertyWithoutEffectIsReported() throws IOException {
+    StandardEnvironment environment =
+        environment(
+            Map.of(),
+            "starling: {leaseName: x, cookie: c, cookie-file: f, http.token: t,"
+                + " discovery.options.hosts: a@h}");
+    assertEquals(
+        Set.of(
+            "starling.lease-name has no effect without starling.leases",
+            "starling.cookie-file has no effect beside starling.cookie",
+            "starling.http.token has no effect without starling.http.address",
+            "starling.discovery.options.hosts has no effect unless starling.discovery.strategies"
+                + " has epmd"),
+        check(environment).ineffective());
+  }
+
+  @Test
+  void eachSettingOfTheBuildersIsAProperty() {
+    Set<String> settings = new TreeSet<>();
+    Stream.of(SwarmBuilder.class, SwarmServerBuilder.class)
+        .flatMap(type -> Stream.of(type.getMethods()).filter(each -> each.getReturnType() == type))
+        .map(Method::getName)
+        .forEach(settings::add);
+    Stream.of(
+            SwarmProperties.class,
+            SwarmProperties.Http.class,
+            NodeProperties.class,
+            HttpProperties.class)
+        .flatMap(type -> Stream.of(type.getRecordComponents()))
+        .map(RecordComponent::getName)
+        .forEach(settings::remove);
+    settings.removeAll(Set.of("swarmName", "quorum", "tls", "tag")); // These have other names.
+    assertEquals(Set.of("handOverOnShutdown", "listenerExecutor", "rights"), settings);
+  }
+
+  @Test
+  void anyApplicationNameGivesUsableNames() throws IOException {
+    String name = "spring.application.name=Invoice Service";
+    Swarm swarm =
+        contexts
+            .start("", name, "starling.name=", "starling.listen=127.0.0.1")
+            .getBean(Swarm.class);
+    assertTrue(swarm.self().name().startsWith("Invoice-Service@"), swarm.self().name());
+    assertEquals(List.of(), swarm.strategies());
+    assertEquals(
+        "invoice-service",
+        Settings.leaseName(properties(environment(Map.of())), "Invoice Service"));
+  }
+
+  @Test
+  void nodesWithFilesAndWithABundleSpeakTlsAndRefuseOthers(@TempDir Path folder)
+      throws IOException {
+    PrivateAuthority authority = PrivateAuthority.open(folder.resolve("ca"));
+    authority.issue("127.0.0.1", List.of(), Duration.ofDays(30));
+    Path cert = authority.certificate("127.0.0.1");
+    Path key = authority.key("127.0.0.1");
+    contexts.start(
+        "files",
+        "starling.tls.cert=" + cert,
+        "starling.tls.key=" + key,
+        "starling.tls.ca=" + authority.certificate());
+    Swarm bundle =
+        contexts
+            .start(
+                "bundle",
+                "starling.tls.bundle=swarm",
+                "spring.ssl.bundle.pem.swarm.keystore.certificate=file:" + cert,
+                "spring.ssl.bundle.pem.swarm.keystore.private-key=file:" + key,
+                "spring.ssl.bundle.pem.swarm.truststore.certificate=file:"
+                    + authority.certificate())
+            .getBean(Swarm.class);
+    bundle.connect("files@127.0.0.1").toCompletableFuture().join();
+    Swarm plain = contexts.start("plain").getBean(Swarm.class);
+    var refused = plain.connect("bundle@127.0.0.1").toCompletableFuture();
+    Contexts.await(
+        "the node without TLS is refused",
+        () -> refused.isCompletedExceptionally() || !plain.problems().isEmpty());
+    assertEquals(2, bundle.topology().nodeCount());
+  }
+
+  @Test
+  void incompleteTlsStopsTheStart() {
+    assertEquals(
+        "starling.tls: set either bundle, or all of cert, key and ca",
+        failure("starling.tls.cert=a.pem"));
+    assertTrue(failure("starling.tls.bundle=absent").contains("absent"));
+  }
+
+  private String failure(String property) {
+    Throwable error = assertThrows(RuntimeException.class, () -> contexts.start("a", property));
+    return String.valueOf(getMostSpecificCause(error).getMessage());
+  }
+}
