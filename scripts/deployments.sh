@@ -18,10 +18,12 @@ unshare -n true || { say "this user cannot create network namespaces; run this a
 
 # The orchestrator runs in the folder of its module, as the tests do, so paths must be absolute.
 arguments=()
+spring=false
 while [ $# -gt 0 ]; do
   case $1 in
     --from=* | --out=* | --check=*) arguments+=("${1%%=*}=$(realpath -m "${1#*=}")") ;;
     --from | --out | --check) arguments+=("$1=$(realpath -m "${2:?$1 needs a path}")") && shift ;;
+    --spring) arguments+=("$1") && spring=true ;;
     *) arguments+=("$1") ;;
   esac
   shift
@@ -39,6 +41,7 @@ mkdir -p "$module/target"
     mvn -B -q -f "$root/pom.xml" -pl tests/deployment -am package dependency:build-classpath -DskipTests \
       -Dspotless.check.skip=true -Dmdep.outputFile=target/class-path -Dmdep.regenerateFile=true >&2
   fi
+  [ $spring = false ] || "$root/scripts/spring-example.sh"
 ) 9>"$module/target/.build-lock"
 
 cd "$module"

@@ -27,6 +27,7 @@ final class Checker {
     }
     new LeaderRules(events, verdict).check();
     new DataRules(events, verdict).check();
+    JobRules.check(events, verdict);
     return verdict;
   }
 

@@ -23,6 +23,10 @@ final class Fleet implements AutoCloseable {
 
   private static final List<String> JVM = List.of("-Xmx128m", "-XX:-UsePerfData");
 
+  /** Written by scripts/spring-example.sh. */
+  private static final Path SPRING_EXAMPLE =
+      Path.of("../../target/spring-example/boot-4/extracted/invoices.jar");
+
   private final Options options;
   private final Path directory;
   private final History history;
@@ -96,6 +100,9 @@ final class Fleet implements AutoCloseable {
     settings.putAll(Map.of("origin", history.originNanos(), "lease", options.lease()));
     settings.putAll(Map.of("earlier", earlier != null, "quorum-size", options.quorumSize));
     settings.put("backup", directory.resolve("backup"));
+    if (options.spring) {
+      settings.put("spring", directory.resolve(id));
+    }
     Path disk = identity.disk();
     if (disk != null) {
       settings.put("disk", disk);
@@ -116,10 +123,11 @@ final class Fleet implements AutoCloseable {
     List<String> jvm = new ArrayList<>(JVM);
     jvm.addAll(network.jvmOptions());
     List<String> command = JavaCommand.with(jvm.toArray(String[]::new));
-    if (earlier != null) {
+    Path jar = options.spring ? SPRING_EXAMPLE : earlier;
+    if (jar != null) {
       command.removeIf(option -> option.startsWith("-XX:SharedArchiveFile"));
       String classes = Service.class.getProtectionDomain().getCodeSource().getLocation().getPath();
-      command.set(command.size() - 1, earlier + ":" + classes);
+      command.set(command.size() - 1, jar + ":" + classes);
     }
     command.add(Service.class.getName());
     return command;
@@ -137,6 +145,7 @@ final class Fleet implements AutoCloseable {
 
   private void end(List<Instance> instances, String signal)
       throws IOException, InterruptedException {
+    awaitWorstMoment();
     instances.forEach(instance -> instance.signal(signal));
     unlist(instances);
     for (Instance instance : instances) {
@@ -147,6 +156,12 @@ final class Fleet implements AutoCloseable {
     }
   }
 
+  private void awaitWorstMoment() {
+    if (options.spring) {
+      Ledgers.awaitCronTime();
+    }
+  }
+
   /** Removes instances from DNS. */
   void unlist(List<Instance> instances) throws IOException {
     listed.removeAll(instances);
@@ -154,6 +169,7 @@ final class Fleet implements AutoCloseable {
   }
 
   void isolate(List<Instance> group, Network.Firewall firewall) {
+    awaitWorstMoment();
     network.isolate(group, firewall);
     history.add("isolate", firewall, ids(group));
   }

@@ -75,6 +75,11 @@ final class Options {
   @Nullable Path from;
 
   @Option(
+      names = "--spring",
+      description = "Deploys examples/invoices, and also judges its scheduled jobs.")
+  boolean spring;
+
+  @Option(
       names = "--out",
       paramLabel = "DIR",
       description = "Where to create the folder of the run (default: tests/deployment/target).")

@@ -27,6 +27,10 @@ final class Orchestrator {
     CommandLine line = new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true);
     try {
       line.parseArgs(arguments);
+      if (options.spring && (options.from != null || options.quorumSize)) {
+        throw new CommandLine.ParameterException(
+            line, "--spring cannot be combined with --from or --quorum-size");
+      }
     } catch (CommandLine.ParameterException e) {
       System.err.println(e.getMessage());
       System.exit(2);
@@ -70,12 +74,19 @@ final class Orchestrator {
           step.run(new Stage(options, fleet, history, writers, new Random(seeds.nextLong())));
         }
         fleet.awaitLeader(fleet.all());
+        if (options.spring) {
+          // The last run of a rollout may begin after its end.
+          Thread.sleep(Ledgers.PERIOD.toMillis());
+        }
         history.add("end");
       } catch (AssertionError e) {
         history.add("gave-up", e.getMessage());
         if (options.from == null) {
           fleet.all().forEach(instance -> instance.probe("voters"));
         }
+      }
+      if (options.spring) {
+        Ledgers.addTo(history, directory);
       }
     }
     return file;

@@ -50,7 +50,7 @@ final class Service {
     earlier = Boolean.parseBoolean(setting("earlier"));
     reporter = new Reporter(setting("instance"), Long.parseLong(setting("origin")));
     lease = Duration.parse(setting("lease"));
-    swarm = builder().start();
+    swarm = isSpring() ? SpringExample.start(settings, lease) : builder().start();
     store = new Store(swarm, lease, earlier);
     if (earlier) {
       Runtime.getRuntime().addShutdownHook(new Thread(swarm::close));
@@ -72,6 +72,10 @@ final class Service {
       service.serve(List.of(line.split(" ", -1)));
     }
     Runtime.getRuntime().halt(1);
+  }
+
+  private boolean isSpring() {
+    return settings.containsKey("spring");
   }
 
   private String setting(String key) {
@@ -157,9 +161,10 @@ final class Service {
     return earlier ? written.thenApply(any -> "only on this node") : written;
   }
 
-  private String readiness() {
+  private String readiness() throws IOException {
     Readiness readiness = swarm.readiness();
-    return readiness.isReady() ? READY : "waits for " + readiness.waitingFor();
+    boolean ready = isSpring() ? SpringExample.isReady() : readiness.isReady();
+    return ready ? READY : "waits for " + readiness.waitingFor();
   }
 
   private String earlierReadiness() {

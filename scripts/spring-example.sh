@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# Builds and tests examples/invoices as a user would, against installed artifacts. Leaves Starling out of ~/.m2.
+# usage: scripts/spring-example.sh [--boot-3]
+#   --boot-3   also with Spring Boot 3.5: it must work with the documented Netty property, and name it without
+set -euo pipefail
+
+root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
+# shellcheck source=scripts/toolchain.sh
+. "$root/scripts/toolchain.sh"
+case ${1:-} in
+  "" | --boot-3) ;;
+  *) say "usage: scripts/spring-example.sh [--boot-3]"; exit 2 ;;
+esac
+need_java && need_maven || exit 1
+work=$root/target/spring-example
+repository=$work/repository
+boot_3=3.5.16
+
+maven() { mvn -B -q "-Dmaven.repo.local=$repository" "$@"; }
+property() { sed -n "s:.*<$1>\(.*\)</$1>.*:\1:p" "$root/pom.xml"; }
+
+# build NAME SED_SCRIPT: builds a copy of the example, whose pom the script edits.
+build() {
+  rm -rf "${work:?}/$1"
+  mkdir "$work/$1"
+  cp -r "$root/examples/invoices/src" "$work/$1"
+  sed "$2" "$root/examples/invoices/pom.xml" >"$work/$1/pom.xml"
+  maven -f "$work/$1/pom.xml" package >"$work/$1.log" 2>&1
+}
+
+fail() {
+  tail -n 40 "$work/$1.log" >&2
+  say "$2; see $work/$1.log"
+  exit 1
+}
+
+# The private repository shares all other groups with that of the user, so that nothing is downloaded twice.
+mkdir -p "$repository/dev"
+for group in "$HOME"/.m2/repository/* "$HOME"/.m2/repository/dev/*; do
+  link=$repository/${group#"$HOME"/.m2/repository/}
+  [ ! -d "$group" ] || [ "$link" = "$repository/dev/starling" ] || [ -e "$link" ] || ln -s "$group" "$link"
+done
+
+if [ ! -f "$work/installed" ] || [ -n "$(
+  find "$root/modules" "$root/pom.xml" -name target -prune -o -type f -newer "$work/installed" -print -quit
+)" ]; then
+  say "installing Starling into $repository"
+  maven -f "$root/pom.xml" -pl modules/spring-boot-starter -am install -DskipTests -Dspotless.check.skip=true >&2
+  touch "$work/installed"
+fi
+
+say "building and testing the example"
+build boot-4 "" || fail boot-4 "the example fails"
+"${JAVA_HOME:+$JAVA_HOME/bin/}java" -Djarmode=tools -jar "$work/boot-4/target/invoices.jar" \
+  extract --destination "$work/boot-4/extracted" >&2
+[ "${1:-}" = --boot-3 ] || exit 0
+
+say "the same with Spring Boot $boot_3"
+older="/spring-boot-starter-parent/{n;s:>.*<:>$boot_3<:}"
+build boot-3 "$older;s:<properties>:&<netty.version>$(property netty.version)</netty.version>:" ||
+  fail boot-3 "the example fails with Spring Boot $boot_3"
+if build old-netty "$older" || ! grep -q "Starling needs Netty 4.2" "$work/old-netty.log"; then
+  fail old-netty "with the Netty of Spring Boot $boot_3, the error does not name the cure"
+fi
+say "the example works with Spring Boot 4 and $boot_3"
