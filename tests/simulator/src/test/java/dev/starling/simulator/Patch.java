@@ -13,10 +13,12 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change of one source file of {@code core}, compiled into a copy while a test runs. The files of
@@ -27,6 +29,7 @@ import javax.tools.ToolProvider;
  * @param replacement Java code
  */
 record Patch(String file, String snippet, String replacement) {
+  private static final int MAX_SEEDS = 1_500;
   private static final Path SOURCES = Path.of("../../modules/core/src/main/java/dev/starling/core");
 
   /**
@@ -69,6 +72,31 @@ record Patch(String file, String snippet, String replacement) {
       urls.add(Path.of(entry).toUri().toURL());
     }
     return new URLClassLoader(urls.toArray(URL[]::new), new SharedClasses());
+  }
+
+  /**
+   * Runs seeds on the patched core until one finds the bug.
+   *
+   * @param bug as a function, runs the scenario of a seed and returns the violation, or null
+   */
+  <B extends Enum<B> & LongFunction<@Nullable String>> void assertFound(
+      B bug, int firstSeed, Path directory) throws IOException, ClassNotFoundException {
+    try (URLClassLoader patched = load(List.of(this), directory)) {
+      List<B> all = List.of(bug.getDeclaringClass().getEnumConstants());
+      @SuppressWarnings("unchecked")
+      LongFunction<@Nullable String> copy =
+          (LongFunction<@Nullable String>)
+              patched.loadClass(bug.getDeclaringClass().getName())
+                  .getEnumConstants()[all.indexOf(bug)];
+      for (int seed = firstSeed; seed < MAX_SEEDS; seed++) {
+        String found = copy.apply(seed);
+        if (found != null) {
+          System.out.printf("planted bug %s: found by seed %d: %.160s%n", bug, seed, found);
+          return;
+        }
+      }
+      throw new AssertionError(bug + " was not found by " + MAX_SEEDS + " seeds");
+    }
   }
 
   /** The classes of this test that know nothing of the core. Copies of them would start cold. */

@@ -1,9 +1,7 @@
 package dev.starling.simulator;
 
 import dev.starling.testkit.scenario.DeploymentScenario;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,8 +10,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the orchestrator of the simulator finds an election from which a rule is missing. */
 class PlantedElectionBugsTest {
-  private static final int MAX_SEEDS = 1_500;
-
   @TempDir Path directory;
 
   /** As a function, each runs the scenario of a seed and returns the violation, or null. */
@@ -86,20 +82,6 @@ class PlantedElectionBugsTest {
   @ParameterizedTest
   @EnumSource
   void theOrchestratorFinds(Bug bug) throws Exception {
-    try (URLClassLoader patched = Patch.load(List.of(bug.patch), directory)) {
-      @SuppressWarnings("unchecked")
-      LongFunction<@Nullable String> copy =
-          (LongFunction<@Nullable String>)
-              patched.loadClass(Bug.class.getName())
-                  .getEnumConstants()[List.of(Bug.values()).indexOf(bug)];
-      for (int seed = bug.firstSeed; seed < MAX_SEEDS; seed++) {
-        String found = copy.apply(seed);
-        if (found != null) {
-          System.out.printf("planted bug %s: found by seed %d: %.160s%n", bug, seed, found);
-          return;
-        }
-      }
-      throw new AssertionError(bug + " was not found by " + MAX_SEEDS + " seeds");
-    }
+    bug.patch.assertFound(bug, bug.firstSeed, directory);
   }
 }

@@ -14,7 +14,7 @@ public final class LockException extends RuntimeException {
     FULL,
     /** This node lacks {@link Right#WRITE}. */
     NOT_ALLOWED,
-    /** The commander runs a release without locks. */
+    /** The commander, or too many voters, run a release without locks. */
     UNSUPPORTED
   }
 

@@ -11,6 +11,7 @@ import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.message.Profile;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import java.util.LinkedHashMap;
@@ -116,7 +117,10 @@ public final class LockClient {
    * @param used whether a program has seen the lease, so that its minimum holding time applies
    */
   public void release(Now now, Claim claim, boolean used, Claim.Caller caller) {
-    if (!claims.containsKey(claim.id)) {
+    if (claim.isHeld()) {
+      // The table has a lease for longer than its holder counts on it.
+      claims.putIfAbsent(claim.id, claim);
+    } else if (!claims.containsKey(claim.id)) {
       caller.done(null);
       return;
     }
@@ -290,10 +294,16 @@ public final class LockClient {
           Reason.UNSUPPORTED,
           "the commander " + commander.node() + " runs a release without locks; upgrade it");
     }
+    if (mandate.mode() == Profile.Mode.OPEN
+        && mandate.isQuorum(node -> true)
+        && !mandate.isQuorum(node -> !effects.lacksLocks(node))) {
+      return new LockException(
+          Reason.UNSUPPORTED, "too many voters run a release without locks; upgrade them");
+    }
     if (now.nanos() - claim.patienceNanos < 0 && !mandate.isHopeless()) {
       return null;
     }
-    return commander != null && claim.action == Action.WAIT && claim.taken != null
+    return claim.action == Action.WAIT && claim.taken != null && !mandate.isHopeless()
         ? new LockException(Reason.TAKEN, claim.taken)
         : new LockException(Reason.UNAVAILABLE, whyUnanswered());
   }

@@ -87,7 +87,10 @@ final class LockServer {
 
   private void decide(Now now, String from, Request request) {
     LockEntry entry = table.get(now, request.name());
-    LockEntry own = entry != null && entry.claim() == request.claim() ? entry : null;
+    LockEntry own =
+        entry != null && entry.claim() == request.claim() && entry.token().node().equals(from)
+            ? entry
+            : null;
     if (own != null && request.number() <= own.number()) {
       return; // A later request has overtaken this one on another connection.
     }

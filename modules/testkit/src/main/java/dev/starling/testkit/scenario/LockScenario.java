@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * lease or fail a request, and after the last step each lock must be granted again.
  */
 public final class LockScenario implements DeploymentScenario.Service {
-  private static final int STEPS = 2;
   private static final int PROGRAMS_PER_PROCESS = 2;
   private static final List<String> NAMES = List.of("a", "b", "c", "d");
 
@@ -49,7 +48,8 @@ public final class LockScenario implements DeploymentScenario.Service {
   /** Creates a scenario; {@link #run} starts it. */
   public LockScenario(long seed, boolean printed) {
     random = new SplittableRandom(~seed);
-    deployment = new DeploymentScenario(seed, printed, STEPS, this);
+    // Many short histories reach more different faults than a few long ones.
+    deployment = new DeploymentScenario(seed, printed, random.nextInt(8) == 0 ? 3 : 1, this);
   }
 
   /** Returns the deployments and faults. */

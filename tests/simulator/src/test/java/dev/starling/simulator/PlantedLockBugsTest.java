@@ -1,0 +1,88 @@
+package dev.starling.simulator;
+
+import dev.starling.testkit.scenario.LockScenario;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Shows that the simulator finds locks from which a rule is missing. */
+class PlantedLockBugsTest {
+  @TempDir Path directory;
+
+  @SuppressWarnings("ImmutableEnumChecker") // Patch is a record of strings.
+  enum Bug implements LongFunction<@Nullable String> {
+    /** The commander answers before a majority has the grant. */
+    NO_MAJORITY(0, "lock/Replication", "&& isStored(confirmed + 1)", ""),
+
+    /** A release ends the minimum holding time. */
+    NO_MINIMUM(0, "lock/LockServer", "Action.RELEASE ? entry.minMillis() : 0", "null ? 1 : 0"),
+
+    /** A new commander counts leases from their last stored change. */
+    RENEWALS_FORGOTTEN(0, "lock/Replication", "if (entry.leaseMillis() > 0) {", "if (false) {"),
+
+    /** The holder takes its clock for as fast as the commander's. */
+    NO_MARGIN(0, "lock/LockTable", "return millis * 10 / 11;", "return millis;"),
+
+    /** The holder counts from the answer. */
+    LATE_START(
+        0,
+        "lock/LockClient",
+        "Deadline.after(claim.sent, answer.validMillis())",
+        "Deadline.after(now, answer.validMillis())"),
+
+    /** All grants of a term have one token. */
+    SAME_TOKEN(0, "lock/LockServer", "table.version() + 1, from", "1, from"),
+
+    /** A voter starts without the locks on its disk. */
+    DISK_IGNORED(0, "lock/LockManager", "table.apply(now, kept);", ""),
+
+    /** A new commander ignores the locks in the lease store. */
+    RECORD_IGNORED(0, "lock/LockManager", "table(now).apply(now, locks);", ""),
+
+    /** The lock of a holder that has died is never free again. */
+    NEVER_FREE(
+        0,
+        "lock/LockServer",
+        "entry == null || entry.freeMillis() == 0",
+        "entry == null || entry.freeMillis() + entry.leaseMillis() == 0"),
+
+    /** A new commander trusts its own copy. */
+    NO_READ(0, "lock/Replication", "!recovered && hasReadEnough()", "!recovered");
+
+    /** The seed that found the bug last time. The search begins there, which only saves time. */
+    final int firstSeed;
+
+    final Patch patch;
+
+    Bug(int firstSeed, String file, String snippet, String replacement) {
+      this.firstSeed = firstSeed;
+      this.patch = new Patch(file, snippet, replacement);
+    }
+
+    @Override
+    public @Nullable String apply(long seed) {
+      try {
+        new LockScenario(seed, false).run();
+        return null;
+      } catch (AssertionError e) {
+        return String.valueOf(e.getMessage());
+      }
+    }
+  }
+
+  static List<Bug> bugs() {
+    return Boolean.getBoolean("starling.long")
+        ? List.of(Bug.values())
+        : List.of(Bug.NO_MAJORITY, Bug.NO_MINIMUM);
+  }
+
+  @ParameterizedTest
+  @MethodSource("bugs")
+  void theCheckerFinds(Bug bug) throws Exception {
+    bug.patch.assertFound(bug, bug.firstSeed, directory);
+  }
+}
