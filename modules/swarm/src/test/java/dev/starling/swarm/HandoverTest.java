@@ -28,13 +28,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Readiness and leaving on real nodes. The simulator tests the protocol behind them. */
 class HandoverTest {
@@ -234,6 +238,85 @@ class HandoverTest {
       lease = next.withVersion(version);
       return Optional.of(lease);
     }
+  }
+
+  @Test
+  void aLockOutlastsAllNodesInTheLeaseStore() throws Exception {
+    Store store = new Store();
+    assertTheMinimumOutlastsARestart(it -> it.leases(store));
+  }
+
+  @Test
+  void aLockOutlastsAllNodesOnDisk(@TempDir Path directory) throws Exception {
+    assertTheMinimumOutlastsARestart(it -> it.dataDirectory(directory));
+  }
+
+  private void assertTheMinimumOutlastsARestart(UnaryOperator<SwarmBuilder> memory)
+      throws InterruptedException {
+    UnaryOperator<SwarmBuilder> settings =
+        it -> memory.apply(it.discoveryGrace(Duration.ofMillis(100)));
+    Swarm first = start("first", settings);
+    first.lock("job").atLeast(Duration.ofHours(1)).acquire(SOON).close();
+    Token before = first.lock("other").acquire(SOON).token();
+    assertEquals(List.of(), first.leave().missed());
+    nodes.clear();
+
+    Swarm second = start("first", settings);
+    assertTrue(second.lock("other").acquire(SOON).token().compareTo(before) > 0);
+    assertEquals(Optional.empty(), second.lock("job").tryAcquire());
+  }
+
+  @Test
+  void threadsOfAllNodesTakeTurnsWhileTheCommanderLeaves() throws Exception {
+    for (String name : List.of("a", "b", "c")) {
+      start(
+          name,
+          it ->
+              it.quorum(Quorum.majorityOf(3))
+                  .lease(Duration.ofSeconds(2))
+                  .discoveryGrace(Duration.ofMillis(100)));
+    }
+    for (Swarm swarm : nodes) {
+      swarm.awaitReady(SOON);
+    }
+    Swarm leaving = nodes.get(0);
+    leaving.lock("count").acquire(SOON).close();
+    List<Token> tokens = Collections.synchronizedList(new ArrayList<>());
+    AtomicInteger inside = new AtomicInteger();
+    List<FutureTask<Integer>> threads = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      NamedLock lock = nodes.get(1 + i % 2).lock("count").atMost(SOON);
+      threads.add(new FutureTask<>(() -> mostInside(lock, inside, tokens)));
+      new Thread(threads.get(i)).start();
+    }
+    assertEquals(List.of(), leaving.leave().missed());
+    for (FutureTask<Integer> thread : threads) {
+      assertEquals(1, thread.get());
+    }
+    assertEquals(tokens.stream().distinct().sorted().toList(), tokens);
+
+    Lease held = nodes.get(1).lock("count").acquire(SOON);
+    FutureTask<Lease> waiter = new FutureTask<>(() -> nodes.get(2).lock("count").acquire(SOON));
+    Thread waiting = new Thread(waiter);
+    waiting.start();
+    waiting.interrupt();
+    Throwable cause = assertThrows(ExecutionException.class, waiter::get).getCause();
+    assertTrue(cause instanceof InterruptedException, () -> String.valueOf(cause));
+    held.close();
+    nodes.get(1).lock("count").acquire(SOON).close();
+  }
+
+  private static int mostInside(NamedLock lock, AtomicInteger inside, List<Token> tokens)
+      throws InterruptedException {
+    int most = 0;
+    for (int turn = 0; turn < 25; turn++) {
+      try (Lease lease = lock.acquire(SOON)) {
+        most = Math.max(most, inside.incrementAndGet());
+        tokens.add(lease.token());
+        inside.decrementAndGet();
+      }
+    }
+    return most;
   }
 
   @Test

@@ -170,6 +170,17 @@ class LocksTest {
   }
 
   @Test
+  void aGrantThatArrivesLateIsNotCurrent() {
+    CompletableFuture<Lease> late = on("c").atMost(ofSeconds(2)).acquireAsync(ZERO);
+    swarm.stop("c");
+    swarm.advance(ofSeconds(3));
+    take(on("b"));
+    swarm.resume("c");
+    assertTrue(late.isDone());
+    assertFalse(late.join().isCurrent());
+  }
+
+  @Test
   void aSuspendedMachineLosesItsLease() {
     Lease lease = take(on("c"));
     swarm.stepClock("c", ofMinutes(1));

@@ -16,23 +16,16 @@ class PlantedLockBugsTest {
   @SuppressWarnings("ImmutableEnumChecker") // Patch is a record of strings.
   enum Bug implements LongFunction<@Nullable String> {
     /** The commander answers before a majority has the grant. */
-    NO_MAJORITY(0, "lock/Replication", "&& isStored(confirmed + 1)", ""),
+    NO_MAJORITY(6, "lock/Replication", "&& isStored(confirmed + 1)", ""),
 
     /** A release ends the minimum holding time. */
     NO_MINIMUM(0, "lock/LockServer", "Action.RELEASE ? entry.minMillis() : 0", "null ? 1 : 0"),
 
     /** A new commander counts leases from their last stored change. */
-    RENEWALS_FORGOTTEN(0, "lock/Replication", "if (entry.leaseMillis() > 0) {", "if (false) {"),
+    RENEWALS_FORGOTTEN(1, "lock/Replication", "if (entry.leaseMillis() > 0) {", "if (false) {"),
 
     /** The holder takes its clock for as fast as the commander's. */
-    NO_MARGIN(0, "lock/LockTable", "return millis * 10 / 11;", "return millis;"),
-
-    /** The holder counts from the answer. */
-    LATE_START(
-        0,
-        "lock/LockClient",
-        "Deadline.after(claim.sent, answer.validMillis())",
-        "Deadline.after(now, answer.validMillis())"),
+    NO_MARGIN(6, "lock/LockTable", "return millis * 10 / 11;", "return millis;"),
 
     /** All grants of a term have one token. */
     SAME_TOKEN(0, "lock/LockServer", "table.version() + 1, from", "1, from"),
@@ -48,10 +41,7 @@ class PlantedLockBugsTest {
         0,
         "lock/LockServer",
         "entry == null || entry.freeMillis() == 0",
-        "entry == null || entry.freeMillis() + entry.leaseMillis() == 0"),
-
-    /** A new commander trusts its own copy. */
-    NO_READ(0, "lock/Replication", "!recovered && hasReadEnough()", "!recovered");
+        "entry == null || entry.freeMillis() + entry.leaseMillis() == 0");
 
     /** The seed that found the bug last time. The search begins there, which only saves time. */
     final int firstSeed;

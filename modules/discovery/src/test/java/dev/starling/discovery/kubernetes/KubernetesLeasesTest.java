@@ -63,6 +63,15 @@ class KubernetesLeasesTest {
   }
 
   @Test
+  void keepsAFullTableOfLocks() throws IOException {
+    String locks = "\"ä\"\t1\n".repeat(28_000);
+    StoredLease lease = new StoredLease("", "a", 7, ofSeconds(1), locks);
+    assertEquals(Optional.of(lease.withVersion("1")), store.write(lease, TIMEOUT));
+    assertEquals(locks, api.store().read(TIMEOUT).locks());
+    assertEquals(locks, api.field("metadata", "annotations", "starling.dev/locks"));
+  }
+
+  @Test
   void renewsWithOneRequestAndCountsChangesOfTheHolder() throws IOException {
     StoredLease first = write("", "a");
     String acquired = api.field("spec", "acquireTime");

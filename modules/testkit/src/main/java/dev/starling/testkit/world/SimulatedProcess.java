@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,7 @@ public final class SimulatedProcess implements Transport {
   private boolean turning;
 
   private double clockRate = 1;
+  private BiPredicate<String, Message> lost = (target, message) -> false;
   private long pings;
   private boolean timerMissed;
   private boolean dead;
@@ -206,6 +208,11 @@ public final class SimulatedProcess implements Transport {
   public Now now() {
     long nowNanos = world.nowNanos();
     return new Now(originNanos + nowNanos + (long) (nowNanos * (clockRate - 1)), clock.millis());
+  }
+
+  /** Sets which messages of this process, by receiver, are lost from now on. */
+  public void lose(BiPredicate<String, Message> messages) {
+    lost = messages;
   }
 
   /** Sets the speed of the monotonic clock, in seconds per second. Only before the first input. */
@@ -462,6 +469,9 @@ public final class SimulatedProcess implements Transport {
 
   @Override
   public void send(String target, Message intended) {
+    if (lost.test(target, intended)) {
+      return;
+    }
     Message message = world.electionBug().sent(this, target, intended);
     pings += message instanceof SessionMessage.Ping ? 1 : 0;
     for (Observer observer : observers) {
