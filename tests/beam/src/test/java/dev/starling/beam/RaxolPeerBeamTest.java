@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
@@ -324,6 +325,105 @@ class RaxolPeerBeamTest {
     String view = view(x);
     assertTrue(view.contains("camp"), view);
     assertFalse(view.contains("removed_by"), view);
+  }
+
+  @Test
+  void anEntryHasOneIdWhoeverWritesFirstAndItsFieldsHaveRaxolsTypes() {
+    Value.Dictionary flat =
+        Value.map(Map.of("position", Value.list(Value.of(45.0), Value.of(7.5))));
+    a.overlay().updateEntity("java", speed(1)).toCompletableFuture().join();
+    a.overlay().addAnnotation("note", speed(1)).toCompletableFuture().join();
+    cast(x, "{:update_entity, :raxol, %{speed: 1}}");
+    cast(x, "{:add_waypoint, %{id: :camp}}");
+    for (String id : List.of("java", "raxol", "camp", "note")) {
+      awaitInViews(id);
+    }
+    cast(x, "{:update_entity, :java, %{speed: 2}}");
+    cast(x, "{:add_annotation, :note, %{speed: 2}}");
+    Await.until(
+        "a has the note",
+        SOON,
+        () -> Value.of(2).equals(speedOf(a.overlay().snapshot().annotation("note"))));
+    a.overlay().updateEntity("raxol", flat);
+    a.overlay().updateEntity("java", Value.map(Map.of("position", Value.of("north"))));
+    a.overlay().addWaypoint(Value.map(Map.of("id", Value.of("camp"), "label", speed(1))));
+    awaitOnBoth(
+        """
+        Raxol.Swarm.TacticalOverlay.view() ===
+          {%{raxol: %{position: {45.0, 7.5, 0.0}}, java: %{"position" => "north"}},
+           [%{:id => :camp, "label" => %{"speed" => 1}}], %{note: %{speed: 2}}}
+        """);
+
+    // The age is on the clock of each receiver. Writing the same value again renews it.
+    String unit = ":sys.get_state(Raxol.Swarm.TacticalOverlay).entities.raxol.value";
+    String age = "(System.monotonic_time(:millisecond) - " + unit + ".last_updated)";
+    Value anHourAgo = Value.of(System.currentTimeMillis() - 3_600_000);
+    a.overlay().updateEntity("raxol", Value.map(Map.of("last_updated", anHourAgo)));
+    awaitOnBoth(age + " in 3_590_000..3_700_000");
+    a.overlay().updateEntity("raxol", Value.map(Map.of()));
+    awaitOnBoth(age + " in -10_000..100_000 and " + unit + ".id == :raxol");
+
+    a.overlay().removeEntity("java");
+    awaitOnBoth(
+        """
+        {entities, _, _} = Raxol.Swarm.TacticalOverlay.view()
+        map_size(entities) == 2 and entities.java[:status] == :offline
+        """);
+  }
+
+  @Test
+  void changesOfBothSidesSurviveTheTimeWithoutASharingNode() {
+    for (String id : List.of("raxol", "java")) {
+      b.overlay().updateEntity(id, speed(1));
+      b.overlay().addAnnotation(id, speed(1));
+      b.overlay().addWaypoint(Value.map(Map.of("id", Value.of(id))));
+    }
+    cast(x, "{:add_waypoint, %{id: :own}}");
+    cast(x, "{:add_waypoint, %{id: :kept}}");
+    awaitOnBoth(
+        """
+        clock = :sys.get_state(Raxol.Swarm.TacticalOverlay).waypoints.clock
+        Enum.count(clock, &match?({{:starling, _}, _}, &1)) == 4
+        """);
+    Await.until("b has all", SOON, () -> b.overlay().snapshot().size() == 8);
+    Await.until("b has met all", SOON, () -> b.monitor().healthy().size() == 3);
+
+    // Neither a nor the other overlay hears of these changes.
+    cast(y, "{:set_peers, []}");
+    y.eval(
+        """
+        alias Raxol.Swarm.TacticalOverlay, as: Overlay
+        Overlay.cast({:update_entity, "raxol", %{speed: 2}})
+        Overlay.cast({:add_annotation, "raxol", %{speed: 2}})
+        Overlay.cast({:remove_waypoint, "raxol"})
+        Overlay.cast({:remove_waypoint, :own})
+        """);
+    a.close();
+    b.overlay().updateEntity("java", speed(3));
+    b.overlay().addAnnotation("java", speed(3));
+    b.overlay().removeWaypoint("kept");
+    b.overlay().addWaypoint(Value.map(Map.of("id", Value.of("kept"), "label", Value.of("K"))));
+
+    awaitOnBoth(
+        """
+        both = %{"java" => %{"speed" => 3}, "raxol" => %{speed: 2}}
+        Raxol.Swarm.TacticalOverlay.view() ==
+          {both, [%{id: "java"}, %{id: :kept, label: "K"}], both}
+        """);
+    OverlaySnapshot data = b.overlay().snapshot();
+    assertEquals(Set.of("java", "kept"), data.waypoints().keySet());
+    assertEquals(Value.of(2), speedOf(data.entity("raxol")));
+    assertEquals(Value.of(2), speedOf(data.annotation("raxol")));
+  }
+
+  private void awaitOnBoth(String condition) {
+    for (Elixir raxol : List.of(x, y)) {
+      try {
+        Await.until(condition, SOON, () -> raxol.eval(condition).equals("true"));
+      } catch (AssertionError e) {
+        throw new AssertionError("the overlay is " + view(raxol), e);
+      }
+    }
   }
 
   private void evalOnBoth(String code) {

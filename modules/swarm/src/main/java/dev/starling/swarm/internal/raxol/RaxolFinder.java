@@ -14,9 +14,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the connected BEAM nodes with a Raxol overlay, also after a restart of the overlay. Only
@@ -40,6 +41,9 @@ final class RaxolFinder {
 
   /** Number of checks until a node is asked again, and the length of that pause. */
   private record Pause(int left, int length) {}
+
+  /** The overlay of a node, when it was found. */
+  record Found(String beam, RaxolState state, RaxolClock clock) {}
 
   RaxolFinder(ErlNode node, LocalSwarm swarm, RaxolSync sync) {
     this.node = node;
@@ -81,15 +85,19 @@ final class RaxolFinder {
   }
 
   private void find(List<String> beams) {
+    List<String> due = new ArrayList<>();
     for (String beam : beams) {
       Pause pause = pauses.getOrDefault(beam, new Pause(0, 0));
       if (pause.left == 0) {
-        sync.later(() -> find(beam));
+        due.add(beam);
         int next = Math.min(2 * pause.length + 1, MAX_PAUSE);
         pauses.put(beam, new Pause(next, next));
       } else {
         pauses.put(beam, new Pause(pause.left - 1, pause.length));
       }
+    }
+    if (!due.isEmpty()) {
+      sync.later(() -> attach(due));
     }
   }
 
@@ -99,40 +107,54 @@ final class RaxolFinder {
   }
 
   /**
-   * Attaches the overlay of a node, if it has one. The overlay sends its changes to this node only
-   * after that. A second read of its state fetches the writes that it made since the first read.
+   * Attaches the overlays of nodes together, since each may have the latest change of an entry. An
+   * overlay sends its changes to this node only after that. A second read of its state fetches the
+   * writes that it made since the first read.
    */
-  private void find(String beam) {
-    if (sync.isAttached(beam)) {
-      return;
-    }
+  private void attach(List<String> beams) {
     OverlaySnapshot before = new OverlaySnapshot(swarm.overlay().snapshot().store());
-    readState(
-        beam,
-        first -> {
-          if (first != null) {
-            sync.attach(beam, first, before);
-            readState(beam, second -> sync.handleSecondRead(beam, first, second));
-          }
-        });
+    List<CompletableFuture<Optional<Found>>> reads =
+        beams.stream().filter(beam -> !sync.isAttached(beam)).map(this::read).toList();
+    Runnable attach =
+        () -> {
+          List<Found> found = reads.stream().flatMap(read -> read.join().stream()).toList();
+          sync.attach(found, before).forEach(this::readAgain);
+        };
+    var unused =
+        CompletableFuture.allOf(reads.toArray(new CompletableFuture<?>[0]))
+            .thenRun(() -> sync.later(attach));
+  }
+
+  private CompletableFuture<Optional<Found>> read(String beam) {
+    return readState(beam)
+        .thenCompose(
+            state -> readClock(beam).thenApply(clock -> Optional.of(new Found(beam, state, clock))))
+        .exceptionally(none -> Optional.empty());
+  }
+
+  private void readAgain(Found first) {
+    var unused =
+        readState(first.beam)
+            .whenComplete(
+                (second, failure) ->
+                    sync.later(() -> sync.handleSecondRead(first.beam, first.state, second)));
   }
 
   /**
    * Reads the whole state of an overlay. Only OTP's module {@code sys} returns it with stamps.
-   *
-   * @param action receives null if the node has no overlay, or does not answer
+   * Fails if the node has no overlay, or does not answer.
    */
-  private void readState(String beam, Consumer<@Nullable RaxolState> action) {
+  private CompletableFuture<RaxolState> readState(String beam) {
     List<Term> arguments = List.of(Atom.of(RaxolOverlays.MODULE), IntegerTerm.of(TIMEOUT_MILLIS));
-    node.rpc(beam, "sys", "get_state", arguments, TIMEOUT)
-        .whenComplete(
-            (term, failure) -> {
-              RaxolState state = failure == null ? RaxolState.read(term) : null;
-              RaxolState allowed =
-                  state == null || swarm.permissions().allow(beam, Right.WRITE)
-                      ? state
-                      : state.emptied();
-              sync.later(() -> action.accept(allowed));
-            });
+    return node.rpc(beam, "sys", "get_state", arguments, TIMEOUT)
+        .thenApply(term -> Objects.requireNonNull(RaxolState.read(term), "not an overlay"))
+        .thenApply(state -> swarm.permissions().allow(beam, Right.WRITE) ? state : state.emptied())
+        .toCompletableFuture();
+  }
+
+  private CompletableFuture<RaxolClock> readClock(String beam) {
+    return node.rpc(beam, "erlang", "monotonic_time", List.of(Atom.of("microsecond")), TIMEOUT)
+        .thenApply(micros -> new RaxolClock(((IntegerTerm) micros).small(), System.nanoTime()))
+        .toCompletableFuture();
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.raxol;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Right;
@@ -25,7 +26,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +52,14 @@ final class RaxolOverlay {
    */
   Requests requests(RaxolSync sync) {
     return new Requests(swarm.permissions())
-        .queryAsync("get_all_entities", 0, args -> read(state -> records(state.entities())))
-        .queryAsync("get_all_waypoints", 0, args -> read(state -> records(state.waypoints())))
+        .queryAsync(
+            "get_all_entities",
+            0,
+            args -> read(state -> records(OverlayKind.ENTITY, state.entities())))
+        .queryAsync(
+            "get_all_waypoints",
+            0,
+            args -> read(state -> records(OverlayKind.WAYPOINT, state.waypoints())))
         .queryAsync("get_overlay_state", 0, args -> read(this::state))
         .query("subscribe", 0, args -> subscribe(args.caller()))
         .query("subscribe", 1, args -> subscribe(args.subscriber()))
@@ -93,20 +99,20 @@ final class RaxolOverlay {
     return CompletableFuture.supplyAsync(() -> view.apply(snapshot), reads);
   }
 
-  private static Term records(Map<String, Value.Dictionary> entries) {
+  private static Term records(OverlayKind kind, Map<String, Value.Dictionary> entries) {
     List<Term> records = new ArrayList<>(entries.size());
-    entries.forEach((id, value) -> records.add(RaxolRecords.record(id, value)));
+    entries.forEach((id, value) -> records.add(RaxolRecords.of(new OverlayKey(kind, id), value)));
     return new ListTerm(records);
   }
 
   private Term state(OverlaySnapshot snapshot) {
     return MapTerm.of(
         Atom.of("entities"),
-        byId(snapshot.entities(), RaxolRecords::record),
+        byId(OverlayKind.ENTITY, snapshot.entities()),
         Atom.of("waypoints"),
-        records(snapshot.waypoints()),
+        records(OverlayKind.WAYPOINT, snapshot.waypoints()),
         Atom.of("annotations"),
-        byId(snapshot.annotations(), (id, value) -> RaxolRecords.data(value)),
+        byId(OverlayKind.ANNOTATION, snapshot.annotations()),
         Atom.of("node_id"),
         Atom.of(swarm.self()),
         Atom.of("peers"),
@@ -117,11 +123,12 @@ final class RaxolOverlay {
                 .toList()));
   }
 
-  private static Term byId(
-      Map<String, Value.Dictionary> entries, BiFunction<String, Value.Dictionary, Term> record) {
+  private static Term byId(OverlayKind kind, Map<String, Value.Dictionary> entries) {
     Map<Term, Term> records = new TreeMap<>(Terms.KEY_ORDER);
     entries.forEach(
-        (id, value) -> records.put(RaxolRecords.id(id, value), record.apply(id, value)));
+        (id, value) ->
+            records.put(
+                RaxolRecords.id(id, value), RaxolRecords.of(new OverlayKey(kind, id), value)));
     return new MapTerm(records);
   }
 
@@ -146,10 +153,11 @@ final class RaxolOverlay {
           : null;
     }
     Term id = RaxolRecords.id(change.id(), after);
+    Term record = RaxolRecords.of(new OverlayKey(change.kind(), change.id()), after);
     return switch (change.kind()) {
-      case ENTITY -> event("entity_updated", id, RaxolRecords.record(change.id(), after));
-      case WAYPOINT -> event("waypoint_added", RaxolRecords.record(change.id(), after));
-      case ANNOTATION -> event("annotation_added", id, RaxolRecords.data(after));
+      case ENTITY -> event("entity_updated", id, record);
+      case WAYPOINT -> event("waypoint_added", record);
+      case ANNOTATION -> event("annotation_added", id, record);
     };
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.raxol;
 
+import dev.starling.core.api.OverlayKey;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
@@ -10,6 +11,7 @@ import dev.starling.erldist.term.TupleTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -29,8 +31,9 @@ final class RaxolOverlays {
 
   private long lastDot = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
 
-  /** An empty state of each overlay, by node. */
-  private final Map<String, RaxolState> overlays = new TreeMap<>();
+  private final Map<String, Attached> overlays = new TreeMap<>();
+
+  private record Attached(RaxolState empty, RaxolClock clock) {}
 
   /**
    * @param process sends to the overlays, and is notified when one ends
@@ -41,13 +44,16 @@ final class RaxolOverlays {
     this.dotOwner = Atom.of("starling " + self.name());
   }
 
-  /** Adds the overlay of a node. Returns false if it is known. */
-  boolean add(String beam, RaxolState state) {
-    boolean isNew = overlays.put(beam, state.emptied()) == null;
-    if (isNew) {
-      process.monitor(MODULE, beam);
-    }
-    return isNew;
+  void add(String beam, RaxolState state, RaxolClock clock) {
+    overlays.put(beam, new Attached(state.emptied(), clock));
+    process.monitor(MODULE, beam);
+  }
+
+  /** Returns the clock of each overlay, by node. */
+  Map<String, RaxolClock> clocks() {
+    Map<String, RaxolClock> clocks = new TreeMap<>();
+    overlays.forEach((beam, overlay) -> clocks.put(beam, overlay.clock));
+    return clocks;
   }
 
   void remove(String beam) {
@@ -60,6 +66,10 @@ final class RaxolOverlays {
 
   boolean contains(String beam) {
     return overlays.containsKey(beam);
+  }
+
+  Set<String> nodes() {
+    return Set.copyOf(overlays.keySet());
   }
 
   int count() {
@@ -105,14 +115,47 @@ final class RaxolOverlays {
     }
   }
 
+  void update(String beam, List<RaxolUpdate> updates) {
+    Attached overlay = overlays.get(beam);
+    if (overlay != null) {
+      send(beam, updates.stream().map(update -> update.toTerm(overlay.clock)).toList());
+    }
+  }
+
+  void updateAll(List<RaxolUpdate> updates) {
+    overlays.keySet().forEach(beam -> update(beam, updates));
+  }
+
+  /**
+   * Sends a write of one overlay to the others, and also to itself if the entry has several ids.
+   */
+  void forwardUpdates(String source, List<RaxolUpdate> updates) {
+    for (String beam : overlays.keySet()) {
+      if (!beam.equals(source) || updates.size() > 1) {
+        update(beam, updates);
+      }
+    }
+  }
+
+  /** See {@link RaxolState#receipts}. */
+  void sendReceipts(String beam, Map<OverlayKey, Long> receipts) {
+    Attached overlay = overlays.get(beam);
+    if (overlay != null && !receipts.isEmpty()) {
+      MapTerm state = overlay.empty.withReceipts(receipts);
+      cast(beam, TupleTerm.of(Atom.of("receive_full_state"), self, state));
+    }
+  }
+
   void addWaypoint(String beam, MapTerm waypoint) {
-    RaxolState state = overlays.get(beam);
-    if (state != null) {
+    Attached overlay = overlays.get(beam);
+    if (overlay != null) {
       IntegerTerm count = IntegerTerm.of(++lastDot);
       cast(
           beam,
           TupleTerm.of(
-              Atom.of("receive_full_state"), self, state.withWaypoint(waypoint, dotOwner, count)));
+              Atom.of("receive_full_state"),
+              self,
+              overlay.empty.withWaypoint(waypoint, dotOwner, count)));
     }
   }
 

@@ -1,8 +1,11 @@
 package dev.starling.swarm.internal.raxol;
 
+import static dev.starling.swarm.internal.beam.RaxolRecords.with;
+
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
@@ -11,6 +14,7 @@ import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.RaxolRecords;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 record RaxolState(MapTerm state) {
   private static final MapTerm NO_ENTRIES = MapTerm.EMPTY;
+
+  /** Tags the keys in the clock of the waypoints that hold {@link #receipts}. */
+  private static final Atom RECEIPT = Atom.of("starling");
 
   /** A last-writer-wins register. The higher stamp wins, then the greater node name. */
   record Register(Term value, long stamp, Atom node) {
@@ -44,6 +51,10 @@ record RaxolState(MapTerm state) {
       return stamp != other.stamp
           ? stamp > other.stamp
           : node.name().compareTo(other.node.name()) > 0;
+    }
+
+    boolean hasStampOf(@Nullable Register other) {
+      return other != null && stamp == other.stamp && node.equals(other.node);
     }
 
     boolean hasValueOf(Register other) {
@@ -85,9 +96,10 @@ record RaxolState(MapTerm state) {
   }
 
   /** Returns whether the state includes an update of an entity or annotation. */
-  boolean has(TupleTerm operation) {
-    String kind = operation.get(0).equals(Atom.of("update_entity")) ? "entities" : "annotations";
-    return operation.get(2).equals(map(state, kind).get(operation.get(1)));
+  boolean has(RaxolUpdate update) {
+    MapTerm registers =
+        map(state, update.kind() == OverlayKind.ENTITY ? "entities" : "annotations");
+    return update.register().hasStampOf(Register.read(registers.get(update.id())));
   }
 
   /** Returns the keys of the entities and annotations. */
@@ -147,10 +159,41 @@ record RaxolState(MapTerm state) {
     return state.get("peers") instanceof ListTerm peers ? peers.elements() : List.of();
   }
 
+  /**
+   * Returns, for each waypoint, the stamp of the newest write of the shared state that this overlay
+   * has had. The overlay keeps them until it restarts, because it merges its clock by maximum.
+   */
+  Map<OverlayKey, Long> receipts() {
+    Map<OverlayKey, Long> receipts = new HashMap<>();
+    map(waypointSet(), "clock")
+        .entries()
+        .forEach(
+            (owner, count) -> {
+              if (owner instanceof TupleTerm pair
+                  && pair.arity() == 2
+                  && pair.get(0).equals(RECEIPT)
+                  && count instanceof IntegerTerm stamp
+                  && stamp.isLong()) {
+                receipts.put(key(OverlayKind.WAYPOINT, pair.get(1)), stamp.small());
+              }
+            });
+    return receipts;
+  }
+
+  /** Adds {@link #receipts} to an {@linkplain #emptied empty} state. */
+  MapTerm withReceipts(Map<OverlayKey, Long> receipts) {
+    Map<Term, Term> clock = new TreeMap<>(Terms.KEY_ORDER);
+    receipts.forEach(
+        (key, stamp) ->
+            clock.put(TupleTerm.of(RECEIPT, BinaryTerm.utf8(key.id())), IntegerTerm.of(stamp)));
+    return with(state, "waypoints", with(waypointSet(), "clock", new MapTerm(clock)));
+  }
+
   /** Returns the same state without entries. */
   RaxolState emptied() {
     MapTerm none = with(map(waypointSet(), "removed"), "map", NO_ENTRIES);
     MapTerm set = with(with(waypointSet(), "entries", NO_ENTRIES), "removed", none);
+    set = with(set, "clock", NO_ENTRIES);
     return new RaxolState(
         MapTerm.of(
             Atom.of("entities"),
@@ -181,12 +224,5 @@ record RaxolState(MapTerm state) {
 
   private static MapTerm map(MapTerm map, String key) {
     return map.get(key) instanceof MapTerm inner ? inner : NO_ENTRIES;
-  }
-
-  private static MapTerm with(MapTerm map, String key, Term value) {
-    Map<Term, Term> entries = new TreeMap<>(Terms.KEY_ORDER);
-    entries.putAll(map.entries());
-    entries.put(Atom.of(key), value);
-    return new MapTerm(entries);
   }
 }

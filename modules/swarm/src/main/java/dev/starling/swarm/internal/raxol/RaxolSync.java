@@ -11,7 +11,6 @@ import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.node.ProcessHandler;
 import dev.starling.erldist.term.Atom;
-import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Reference;
@@ -21,18 +20,19 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.beam.BoundedExecutor;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.RaxolRecords;
+import dev.starling.swarm.internal.raxol.RaxolFinder.Found;
 import dev.starling.swarm.internal.raxol.RaxolState.Register;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +46,6 @@ final class RaxolSync implements ProcessHandler {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.raxol");
 
   private static final Value NODE = Value.atom("node");
-  private static final Atom UPDATE_ENTITY = Atom.of("update_entity");
-  private static final Atom ADD_ANNOTATION = Atom.of("add_annotation");
 
   private final LocalSwarm swarm;
   private final Executor serial;
@@ -66,7 +64,11 @@ final class RaxolSync implements ProcessHandler {
     this.finder = new RaxolFinder(node, swarm, this);
     Atom self = Atom.of(swarm.self());
     this.overlays = new RaxolOverlays(node.spawn(this).permanent(), self);
-    this.registers = new RaxolRegisters(self);
+    this.registers =
+        new RaxolRegisters(
+            self,
+            (key, id) ->
+                overlays.nodes().forEach(beam -> RaxolEraser.erase(node, beam, key.kind(), id)));
     this.waypoints = new RaxolWaypoints(overlays, writer);
   }
 
@@ -90,7 +92,7 @@ final class RaxolSync implements ProcessHandler {
   synchronized void stop() {
     overlays.clear();
     followIfNeeded();
-    registers.clear();
+    registers.retain(Set.of());
     waypoints.clear();
     writer.retainRefusals(Set.of());
   }
@@ -100,28 +102,48 @@ final class RaxolSync implements ProcessHandler {
   }
 
   /**
-   * Starts to share data with an overlay, and copies missing entries in both directions.
+   * Starts to share data with overlays, and copies missing entries in both directions.
    *
-   * @param before a snapshot of the shared state, taken before this node requested {@code theirs}
+   * @param before a snapshot of the shared state, taken before this node requested their states
+   * @return those that were not attached yet
    */
-  synchronized void attach(String beam, RaxolState theirs, OverlaySnapshot before) {
-    if (overlays.add(beam, theirs)) {
+  synchronized List<Found> attach(List<Found> found, OverlaySnapshot before) {
+    List<Found> fresh = found.stream().filter(each -> !overlays.contains(each.beam())).toList();
+    Map<String, RaxolClock> clocks = overlays.clocks();
+    fresh.forEach(each -> clocks.put(each.beam(), each.clock()));
+    Map<OverlayKey, Value.Dictionary> gone =
+        waypoints.catchUp(fresh.stream().map(Found::state).toList());
+    for (Found each : fresh) {
+      String beam = each.beam();
+      RaxolState theirs = each.state();
+      overlays.add(beam, theirs, each.clock());
       LOG.log(Level.INFO, "sharing data with the Raxol overlay of {0}", beam);
       followIfNeeded();
+      if (overlays.count() == 1) {
+        // An entry that no Raxol node has gets a first stamp again: the clock of a restarted node
+        // may be lower than the last one.
+        registers.retain(theirs.keys());
+        writer.retainRefusals(knownKeys());
+      }
+      forEachRegister(theirs, (key, register) -> compare(beam, key, register, before, clocks));
+      waypoints.handleFirstRead(beam, waypoints.without(gone, beam, theirs.waypoints()));
+      overlays.introduce(beam, theirs.peers());
+      fill(beam, theirs);
     }
-    if (overlays.count() == 1) {
-      // An entry that no Raxol node has gets a first stamp again: the clock of a restarted node
-      // may be lower than the last one.
-      registers.retain(theirs.keys());
-      writer.retainRefusals(knownKeys());
+    return fresh;
+  }
+
+  private void forEachRegister(RaxolState theirs, BiConsumer<OverlayKey, Register> action) {
+    theirs.entities().forEach((id, term) -> read(OverlayKind.ENTITY, id, term, action));
+    theirs.annotations().forEach((id, term) -> read(OverlayKind.ANNOTATION, id, term, action));
+  }
+
+  private void read(OverlayKind kind, Term id, Term term, BiConsumer<OverlayKey, Register> action) {
+    OverlayKey key = RaxolState.key(kind, id);
+    Register register = registers.read(key, id, term);
+    if (register != null) {
+      action.accept(key, register);
     }
-    theirs.entities().forEach((id, term) -> compare(beam, OverlayKind.ENTITY, id, term, before));
-    theirs
-        .annotations()
-        .forEach((id, term) -> compare(beam, OverlayKind.ANNOTATION, id, term, before));
-    waypoints.handleFirstRead(beam, theirs.waypoints());
-    overlays.introduce(beam, theirs.peers());
-    fill(beam, theirs);
   }
 
   /**
@@ -151,22 +173,19 @@ final class RaxolSync implements ProcessHandler {
                 return;
               }
               Value.Dictionary value = writer.current(key);
-              Register changed = value == null ? null : registers.change(key, value);
-              if (changed != null) {
+              if (value != null && registers.differs(key, value)) {
+                registers.replace(key, value, writer.writtenMillis(key));
                 writer.forgetRefusalIfStored(key);
-                overlays.forward(beam, operation(key, changed));
+                overlays.forwardUpdates(beam, registers.updates(key));
               }
             });
     waypoints.fill(beam);
-    List<Term> operations = new ArrayList<>();
-    registers.forEach(
-        (key, register) -> {
-          TupleTerm operation = operation(key, register);
-          if (!theirs.has(operation)) {
-            operations.add(operation);
-          }
-        });
-    overlays.send(beam, operations);
+    overlays.update(
+        beam,
+        registers.keys().stream()
+            .flatMap(key -> registers.updates(key).stream())
+            .filter(update -> !theirs.has(update))
+            .toList());
   }
 
   @Override
@@ -223,16 +242,18 @@ final class RaxolSync implements ProcessHandler {
   }
 
   private void mergeRegisters(String beam, RaxolState theirs) {
-    theirs.entities().forEach((id, term) -> merge(beam, OverlayKind.ENTITY, id, term));
-    theirs.annotations().forEach((id, term) -> merge(beam, OverlayKind.ANNOTATION, id, term));
+    Map<String, RaxolClock> clocks = overlays.clocks();
+    forEachRegister(theirs, (key, register) -> merge(beam, key, register, clocks));
   }
 
   private void apply(String beam, Term operation) {
     if (operation instanceof TupleTerm tuple && tuple.arity() == 3) {
-      if (tuple.get(0).equals(UPDATE_ENTITY)) {
-        write(beam, OverlayKind.ENTITY, tuple.get(1), tuple.get(2));
-      } else if (tuple.get(0).equals(ADD_ANNOTATION)) {
-        write(beam, OverlayKind.ANNOTATION, tuple.get(1), tuple.get(2));
+      BiConsumer<OverlayKey, Register> write =
+          (key, register) -> write(beam, key, register, System.currentTimeMillis());
+      if (tuple.get(0).equals(RaxolUpdate.UPDATE_ENTITY)) {
+        read(OverlayKind.ENTITY, tuple.get(1), tuple.get(2), write);
+      } else if (tuple.get(0).equals(RaxolUpdate.ADD_ANNOTATION)) {
+        read(OverlayKind.ANNOTATION, tuple.get(1), tuple.get(2), write);
       }
     } else if (operation instanceof TupleTerm tuple
         && tuple.arity() == 2
@@ -245,16 +266,16 @@ final class RaxolSync implements ProcessHandler {
    * Takes over a new write of a Raxol node. Its stamp is lower than that of an earlier write if the
    * other writer was started first. All overlays then get it with a higher one.
    */
-  private void write(String beam, OverlayKind kind, Term id, Term term) {
-    Register register = Register.read(term);
-    OverlayKey key = RaxolState.key(kind, id);
-    if (register == null || register.equals(registers.get(key))) {
+  private void write(String beam, OverlayKey key, Register register, long atMillis) {
+    Register known = registers.get(key);
+    if (known != null && register.hasStampOf(known) && register.hasValueOf(known)) {
       return;
     }
-    if (registers.merge(key, register)) {
-      overlays.forward(beam, TupleTerm.of(operationName(kind), id, term));
+    if (registers.merge(key, register, atMillis)) {
+      overlays.forwardUpdates(beam, registers.updates(key));
     } else {
-      overlays.sendToAll(operation(key, registers.replace(key, register.value())));
+      registers.replace(key, register.value(), atMillis);
+      overlays.updateAll(registers.updates(key));
     }
     writer.write(key, register.value());
   }
@@ -263,12 +284,11 @@ final class RaxolSync implements ProcessHandler {
    * Takes over a register unless a newer one is known. If only its stamp is new, the shared state
    * may already have a later value.
    */
-  private void merge(String beam, OverlayKind kind, Term id, Term term) {
-    Register register = Register.read(term);
-    OverlayKey key = RaxolState.key(kind, id);
+  private void merge(
+      String beam, OverlayKey key, Register register, Map<String, RaxolClock> clocks) {
     Register known = registers.get(key);
-    if (register != null && registers.merge(key, register)) {
-      overlays.forward(beam, TupleTerm.of(operationName(kind), id, term));
+    if (registers.merge(key, register, writtenMillis(key, register, clocks))) {
+      overlays.forwardUpdates(beam, registers.updates(key));
       if (known == null || !known.hasValueOf(register)) {
         writer.write(key, register.value());
       }
@@ -276,25 +296,42 @@ final class RaxolSync implements ProcessHandler {
   }
 
   /**
-   * Same as {@link #merge}, but an entry that has changed here since it was last shared keeps the
-   * value of this side, unless that came from a Raxol node: the overlay then has a newer one, which
-   * no node has shared yet. If a value from a Raxol node arrived after {@code before} was taken,
-   * the register may be stale. This method then skips the entry, and the second read of the state
-   * merges it.
+   * Same as {@link #merge}, for an overlay that was not attached. If this side has a value that no
+   * Raxol node wrote, the later write wins. A value that came from a Raxol node always yields: the
+   * overlay then has a newer one, which no node has shared yet. If such a value arrived after
+   * {@code before} was taken, the register may be stale. This method then skips the entry, and the
+   * second read of the state merges it.
    */
-  private void compare(String beam, OverlayKind kind, Term id, Term term, OverlaySnapshot before) {
-    OverlayKey key = RaxolState.key(kind, id);
-    Register register = Register.read(term);
+  private void compare(
+      String beam,
+      OverlayKey key,
+      Register register,
+      OverlaySnapshot before,
+      Map<String, RaxolClock> clocks) {
     Value.Dictionary ours = writer.current(key);
-    boolean isOfRaxol = ours != null && isOfRaxol(ours);
-    if (isOfRaxol && !Objects.equals(ours, before.get(kind, key.id()))) {
+    if (ours == null || isOfRaxol(ours)) {
+      if (ours == null || ours.equals(before.get(key.kind(), key.id()))) {
+        merge(beam, key, register, clocks);
+      }
       return;
     }
-    if (register != null && ours != null && !isOfRaxol && registers.differs(key, ours)) {
-      var unused = registers.merge(key, register);
+    long theirMillis = RaxolClock.writtenMillis(key.kind(), register, clocks);
+    if (theirMillis > writer.writtenMillis(key)
+        && !register.hasStampOf(registers.get(key))
+        && !RaxolRecords.isRemoved(register.value())) {
+      write(beam, key, register, theirMillis);
+    } else if (theirMillis == 0 && !registers.differs(key, ours)) {
+      merge(beam, key, register, clocks); // Its writer is unknown, so the stamps decide.
     } else {
-      merge(beam, kind, id, term);
+      // Keeps only its stamp: fill() then sends the value of this side with a higher one.
+      var unused = registers.merge(key, register, writer.writtenMillis(key));
     }
+  }
+
+  /** Returns when a register was written, as far as that is known; otherwise its entry here. */
+  private long writtenMillis(OverlayKey key, Register register, Map<String, RaxolClock> clocks) {
+    long millis = RaxolClock.writtenMillis(key.kind(), register, clocks);
+    return millis == 0 ? writer.writtenMillis(key) : millis;
   }
 
   /** Returns whether a Raxol node was the last to write an entity. Raxol adds its name. */
@@ -315,11 +352,27 @@ final class RaxolSync implements ProcessHandler {
       return;
     }
     if (event instanceof SwarmEvent.OverlayChanged change) {
-      export(new OverlayKey(change.kind(), change.id()));
+      OverlayKey key = new OverlayKey(change.kind(), change.id());
+      export(key, isRepetition(key, change));
+      if (key.kind() == OverlayKind.WAYPOINT) {
+        waypoints.sendReceipts(overlays.nodes(), List.of(key));
+      }
     } else {
       exportRemovals();
       swarm.overlay().snapshot().forEach((key, value) -> export(key));
+      waypoints.sendReceipts(overlays.nodes(), waypoints.keys());
     }
+  }
+
+  /** Returns whether an entity was written again, which keeps it from becoming stale in Raxol. */
+  private boolean isRepetition(OverlayKey key, SwarmEvent.OverlayChanged change) {
+    Value.Dictionary before = change.before();
+    Value.Dictionary after = change.after();
+    return key.kind() == OverlayKind.ENTITY
+        && before != null
+        && after != null
+        && after.equals(writer.current(key))
+        && RaxolRecords.isSame(key, RaxolRecords.of(key, before), after);
   }
 
   /** Exports removals whose events were dropped, or happened while no overlay was attached. */
@@ -334,7 +387,7 @@ final class RaxolSync implements ProcessHandler {
   /** Returns the keys of all entries that Raxol nodes have. */
   private Set<OverlayKey> knownKeys() {
     Set<OverlayKey> keys = new HashSet<>(waypoints.keys());
-    registers.forEach((key, register) -> keys.add(key));
+    keys.addAll(registers.keys());
     return keys;
   }
 
@@ -346,6 +399,10 @@ final class RaxolSync implements ProcessHandler {
 
   /** Sends the current value of an entry to all Raxol nodes, unless they have it. */
   private void export(OverlayKey key) {
+    export(key, false);
+  }
+
+  private void export(OverlayKey key, boolean evenIfSame) {
     Value.Dictionary value = writer.current(key);
     if (value != null) {
       writer.forgetRefusalIfStored(key);
@@ -356,23 +413,12 @@ final class RaxolSync implements ProcessHandler {
       waypoints.export(key, value);
       return;
     }
-    Register changed = value == null ? registers.remove(key) : registers.change(key, value);
-    if (changed != null) {
-      overlays.sendToAll(operation(key, changed));
+    if (value != null && (evenIfSame || registers.differs(key, value))) {
+      registers.replace(key, value, writer.writtenMillis(key));
+      overlays.updateAll(registers.updates(key));
+    } else if (value == null && registers.remove(key)) {
+      overlays.updateAll(registers.updates(key));
     }
-  }
-
-  private static TupleTerm operation(OverlayKey key, Register register) {
-    Term original = register.value() instanceof MapTerm record ? record.get("id") : null;
-    Term id =
-        original != null && RaxolRecords.text(original).equals(key.id())
-            ? original
-            : BinaryTerm.utf8(key.id());
-    return TupleTerm.of(operationName(key.kind()), id, register.toTerm());
-  }
-
-  private static Atom operationName(OverlayKind kind) {
-    return kind == OverlayKind.ENTITY ? UPDATE_ENTITY : ADD_ANNOTATION;
   }
 
   @Override

@@ -7,6 +7,8 @@ import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.RaxolRecords;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies waypoints between the shared state and Raxol overlays. Unlike registers, waypoints have no
- * timestamps. Not thread-safe: {@link RaxolSync} holds the lock.
+ * timestamps, and their tombstones no names. {@link RaxolState#receipts} tell a waypoint that an
+ * overlay has removed from one that it has never had. Not thread-safe: {@link RaxolSync} holds the
+ * lock.
  */
 final class RaxolWaypoints {
   private static final Atom ADD = Atom.of("add_waypoint");
@@ -53,6 +57,70 @@ final class RaxolWaypoints {
     firstReads.clear();
   }
 
+  /**
+   * Removes the waypoints that one of these overlays has had, and has removed or replaced while no
+   * Starling node listened.
+   *
+   * @return their last values
+   */
+  Map<OverlayKey, Value.Dictionary> catchUp(Collection<RaxolState> states) {
+    Map<OverlayKey, Value.Dictionary> gone = new HashMap<>();
+    for (RaxolState state : states) {
+      Map<OverlayKey, List<MapTerm>> theirs = new HashMap<>();
+      for (MapTerm waypoint : state.waypoints()) {
+        theirs.computeIfAbsent(RaxolState.keyOf(waypoint), any -> new ArrayList<>()).add(waypoint);
+      }
+      state
+          .receipts()
+          .forEach(
+              (key, stamp) -> {
+                Value.Dictionary ours = writer.current(key);
+                List<MapTerm> left = theirs.getOrDefault(key, List.of());
+                if (ours != null
+                    && stamp.equals(writer.stamp(key))
+                    && (left.isEmpty()
+                        || !left.stream().allMatch(one -> RaxolRecords.isSame(key, one, ours)))) {
+                  gone.put(key, ours);
+                }
+              });
+    }
+    for (OverlayKey key : gone.keySet()) {
+      writer.removeWaypoint(key);
+      export(key, null);
+    }
+    return gone;
+  }
+
+  /** Removes the results of {@link #catchUp} from an overlay, and returns its other waypoints. */
+  List<MapTerm> without(Map<OverlayKey, Value.Dictionary> gone, String beam, List<MapTerm> theirs) {
+    List<MapTerm> rest = new ArrayList<>();
+    for (MapTerm waypoint : theirs) {
+      OverlayKey key = RaxolState.keyOf(waypoint);
+      Value.Dictionary removed = gone.get(key);
+      if (key != null && removed != null && RaxolRecords.isSame(key, waypoint, removed)) {
+        overlays.send(beam, List.of(TupleTerm.of(REMOVE, waypoint)));
+      } else {
+        rest.add(waypoint);
+      }
+    }
+    return rest;
+  }
+
+  /** Tells overlays which writes of these waypoints they have had. Call it after sending them. */
+  void sendReceipts(Collection<String> beams, Collection<OverlayKey> keys) {
+    Map<OverlayKey, Long> receipts = new HashMap<>();
+    for (OverlayKey key : keys) {
+      // The stamp is read first: a write in between then leaves a receipt that is merely outdated.
+      Long stamp = writer.stamp(key);
+      Value.Dictionary ours = writer.current(key);
+      MapTerm sent = known.get(key);
+      if (stamp != null && ours != null && sent != null && RaxolRecords.isSame(key, sent, ours)) {
+        receipts.put(key, stamp);
+      }
+    }
+    beams.forEach(beam -> overlays.sendReceipts(beam, receipts));
+  }
+
   /** Imports the new waypoints of an overlay. {@link #handleSecondRead} must follow. */
   void handleFirstRead(String beam, List<MapTerm> theirs) {
     for (MapTerm waypoint : theirs) {
@@ -61,7 +129,10 @@ final class RaxolWaypoints {
         continue;
       }
       if (writer.current(key) != null) {
-        known.put(key, waypoint);
+        MapTerm other = known.putIfAbsent(key, waypoint);
+        if (other != null && !other.equals(waypoint)) {
+          overlays.send(beam, List.of(TupleTerm.of(REMOVE, waypoint)));
+        }
       } else if (!Objects.equals(waypoint, known.get(key)) || writer.wasRefused(key)) {
         add(beam, waypoint);
       }
@@ -103,6 +174,7 @@ final class RaxolWaypoints {
         overlays.addWaypoint(beam, waypoint);
       }
     }
+    sendReceipts(List.of(beam), known.keySet());
   }
 
   /** Applies an operation of an overlay. Ignores unknown operations. */
@@ -118,7 +190,11 @@ final class RaxolWaypoints {
     recordChange(waypoint);
     OverlayKey key = RaxolState.keyOf(waypoint);
     if (key != null) {
-      known.put(key, waypoint);
+      MapTerm old = known.put(key, waypoint);
+      if (old != null && !old.equals(waypoint)) {
+        recordChange(old);
+        overlays.sendToAll(TupleTerm.of(REMOVE, old));
+      }
       overlays.forwardWaypoint(beam, waypoint);
       writer.write(key, waypoint);
     }
@@ -140,8 +216,7 @@ final class RaxolWaypoints {
    */
   void export(OverlayKey key, Value.@Nullable Dictionary value) {
     MapTerm old = known.get(key);
-    MapTerm next = value == null ? null : RaxolRecords.of(key, value);
-    if (Objects.equals(old, next)) {
+    if (old != null && value != null && RaxolRecords.isSame(key, old, value)) {
       return;
     }
     if (old != null) {
@@ -149,7 +224,12 @@ final class RaxolWaypoints {
       known.remove(key);
       overlays.sendToAll(TupleTerm.of(REMOVE, old));
     }
-    if (next != null) {
+    if (value != null) {
+      MapTerm next = RaxolRecords.of(key, value);
+      Term id = old == null ? null : old.get("id");
+      if (id != null) {
+        next = RaxolRecords.with(next, "id", id);
+      }
       recordChange(next);
       known.put(key, next);
       overlays.addWaypointToAll(next);

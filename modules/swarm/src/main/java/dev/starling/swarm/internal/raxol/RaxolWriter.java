@@ -3,6 +3,8 @@ package dev.starling.swarm.internal.raxol;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
+import dev.starling.crdt.HybridClock;
+import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.term.Term;
@@ -57,6 +59,19 @@ final class RaxolWriter {
     return overlay.snapshot().store().get(key);
   }
 
+  /** Returns the stamp of the write behind {@link #current}; null if it has none yet. */
+  @Nullable Long stamp(OverlayKey key) {
+    Write<?, ?> write = pending.containsKey(key) ? null : overlay.snapshot().store().write(key);
+    return write == null ? null : write.stamp();
+  }
+
+  /** Returns when {@link #current} was written, since the epoch. */
+  long writtenMillis(OverlayKey key) {
+    Long stamp = stamp(key);
+    long now = System.currentTimeMillis();
+    return stamp == null ? now : Math.min(now, HybridClock.millisOf(stamp));
+  }
+
   /** Returns whether the shared state lacks an entry because it refused the write. */
   boolean wasRefused(OverlayKey key) {
     return refusals.contains(key);
@@ -81,7 +96,7 @@ final class RaxolWriter {
     }
     Term shared = RaxolRecords.shared(record);
     Value.Dictionary current = current(key);
-    if (current != null && shared.equals(RaxolRecords.of(key, current))) {
+    if (current != null && RaxolRecords.isSame(key, record, current)) {
       return;
     }
     try {
