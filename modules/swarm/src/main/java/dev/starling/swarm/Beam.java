@@ -55,7 +55,7 @@ public interface Beam {
    * not connected or is lost.
    *
    * <p>The call comes after all handlers have finished the messages that this node received from
-   * {@code node} before. It does not wait for a handler that spends over 5 s on one message.
+   * {@code node} before. It stops waiting for a handler that spends 5 to 10 s on one message.
    */
   Subscription monitor(String node, String process, Consumer<? super Value> ended);
 

@@ -24,6 +24,7 @@ class BeamFromJavaPageTest {
       import dev.starling.swarm.Swarm;
       import java.time.Duration;
       import java.util.List;
+      import java.util.Map;
 
       public class Example {
         public static void main(String[] args) throws Exception {

@@ -263,6 +263,23 @@ class PubSubBeamTest {
   }
 
   @Test
+  void aHandlerMayWaitForAMonitor() {
+    CompletableFuture<Value> reason = new CompletableFuture<>();
+    Subscription waiter =
+        jvm.beam()
+            .register(
+                "waiter",
+                message -> {
+                  jvm.beam().monitor(APP, "nobody", reason::complete);
+                  reason.join();
+                });
+    elixir.eval("send({:waiter, :\"jvm@127.0.0.1\"}, 1)");
+    Await.until("the monitor fires", SOON, reason::isDone);
+    assertEquals(Value.atom("noproc"), reason.join());
+    waiter.close();
+  }
+
+  @Test
   void errorsOfCalledFunctionsAndJobsThatQuantumLosesAreLogged() {
     List<String> errors = new CopyOnWriteArrayList<>();
     Handler recorder =

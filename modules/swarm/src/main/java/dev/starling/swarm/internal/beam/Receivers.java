@@ -186,6 +186,7 @@ public final class Receivers {
     }
 
     /** Queues the call that handles a message. Returns false if the message is lost. */
+    @SuppressWarnings("deprecation")
     synchronized boolean offer(String from, Term message, Runnable call) {
       if (inbox.offer(from, ENTRY_BYTES + TermMemory.bytes(message), () -> run(call))) {
         gap = null;
