@@ -19,11 +19,12 @@ unshare -n true || { say "this user cannot create network namespaces; run this a
 # The orchestrator runs in the folder of its module, as the tests do, so paths must be absolute.
 arguments=()
 spring=false
+patience=90 # In seconds. Spring needs much longer to start.
 while [ $# -gt 0 ]; do
   case $1 in
     --from=* | --out=* | --check=*) arguments+=("${1%%=*}=$(realpath -m "${1#*=}")") ;;
     --from | --out | --check) arguments+=("$1=$(realpath -m "${2:?$1 needs a path}")") && shift ;;
-    --spring) arguments+=("$1") && spring=true ;;
+    --spring) arguments+=("$1") && spring=true && patience=300 ;;
     *) arguments+=("$1") ;;
   esac
   shift
@@ -45,5 +46,5 @@ mkdir -p "$module/target"
 ) 9>"$module/target/.build-lock"
 
 cd "$module"
-exec unshare -n "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$module/target/test-classes:$(<"$class_path")" \
-  dev.starling.deployment.Orchestrator "${arguments[@]}"
+exec unshare -n "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dstarling.patience=$patience \
+  -cp "$module/target/test-classes:$(<"$class_path")" dev.starling.deployment.Orchestrator "${arguments[@]}"

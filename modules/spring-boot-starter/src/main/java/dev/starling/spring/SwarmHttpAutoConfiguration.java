@@ -37,6 +37,9 @@ public class SwarmHttpAutoConfiguration {
 
     @Override
     public void start() {
+      if (!Settings.isSet(settings.address())) {
+        return;
+      }
       SwarmServerBuilder builder =
           SwarmServer.builder(swarm).http(Objects.requireNonNull(settings.address()));
       String token = settings.token();

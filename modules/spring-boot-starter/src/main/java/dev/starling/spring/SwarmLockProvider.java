@@ -57,7 +57,9 @@ final class SwarmLockProvider
       Optional<Lease> lease =
           swarm.lock(lock.getName()).atMost(atMost(lock)).atLeast(atLeast(lock)).tryAcquire();
       if (lease.isPresent() && isTooLate(lock, askedNanos)) {
-        withdraw(lease.get());
+        try (Lease late = lease.get()) {
+          late.extend(Duration.ZERO, atMost(lock)); // Takes back the minimum.
+        }
         return skip(
             lock, "the answer took longer than lockAtLeastFor, so it may have run elsewhere");
       }
@@ -88,12 +90,6 @@ final class SwarmLockProvider
             .orElse(waited);
     Duration allowed = max(atLeast(lock), PROMPT);
     return !atLeast(lock).isZero() && min(waited, commanded).compareTo(allowed) > 0;
-  }
-
-  private static void withdraw(Lease lease) {
-    try (lease) {
-      lease.extend(Duration.ZERO, SHORTEST);
-    }
   }
 
   private static Optional<SimpleLock> skip(LockConfiguration lock, String why) {

@@ -36,7 +36,8 @@ final class TestIsolation {
           "tls.cert",
           "tls.key",
           "tls.ca",
-          "tls.mode");
+          "tls.mode",
+          "http.address");
 
   private TestIsolation() {}
 
@@ -52,7 +53,6 @@ final class TestIsolation {
     values.put("starling.discovery.strategies", "none");
     values.put("starling.join-only", false);
     values.put("starling.dist-port", 0);
-    values.put("starling.http.address", "false"); // The condition of the server reads this as off.
     MapPropertySource source = new MapPropertySource(SOURCE, values);
     MutablePropertySources sources = environment.getPropertySources();
     if (sources.contains(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME)) {

@@ -24,6 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -262,6 +264,33 @@ class CommanderOnlyTest {
     a.start();
     both.get(1).stop();
     await("a commands", () -> first.topology().role() == Role.COMMANDER);
+  }
+
+  static class InBackground extends Job {
+    @Override
+    @Async
+    public void work() {
+      note();
+    }
+  }
+
+  @EnableAsync
+  static class Background {}
+
+  @Test
+  void anAsynchronousMethodHasTheTermOnItsOwnThread() {
+    Job job = new InBackground();
+    job.runs = runs;
+    var off =
+        contexts.start(
+            "off",
+            context -> {
+              context.register(Background.class);
+              context.registerBean(Job.class, () -> job);
+            },
+            "starling.enabled=false");
+    off.getBean(Work.class).work();
+    await("the job runs", () -> runs.equals(List.of("nonode@nohost")));
   }
 
   @Test

@@ -1,11 +1,15 @@
 package dev.starling.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
+import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.server.SwarmServerBuilder;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
@@ -14,6 +18,9 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +28,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -181,6 +192,39 @@ class PropertiesTest {
         "the node without TLS is refused",
         () -> refused.isCompletedExceptionally() || !plain.problems().isEmpty());
     assertEquals(2, bundle.topology().nodeCount());
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  void aReloadedKeyStoreIsUsed(@TempDir Path folder) throws IOException, GeneralSecurityException {
+    PrivateAuthority authority = PrivateAuthority.open(folder.resolve("ca"));
+    DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("swarm", issue(authority));
+    BundleKeys keys = new BundleKeys(bundles, "swarm");
+    TlsFiles identity = new TlsFiles(NodeName.parse("a@127.0.0.1"), keys::own, keys::authorities);
+
+    bundles.updateBundle("swarm", issue(authority));
+    X509Certificate renewed = PemFiles.certificates(authority.certificate("127.0.0.1")).get(0);
+    assertNotEquals(renewed, identity.certificate());
+    identity.refresh();
+    assertEquals(renewed, identity.certificate());
+
+    bundles.updateBundle("swarm", SslBundle.of(SslStoreBundle.NONE));
+    identity.refresh();
+    assertEquals(renewed, identity.certificate(), "an unusable bundle changes nothing");
+  }
+
+  private static SslBundle issue(PrivateAuthority authority)
+      throws IOException, GeneralSecurityException {
+    authority.issue("127.0.0.1", List.of(), Duration.ofDays(30));
+    var own = PemFiles.keyPair(authority.certificate("127.0.0.1"), authority.key("127.0.0.1"));
+    KeyStore keys = KeyStore.getInstance("JKS");
+    keys.load(null, null);
+    keys.setKeyEntry(
+        "node", own.key(), "secret".toCharArray(), own.chain().toArray(X509Certificate[]::new));
+    KeyStore trusted = KeyStore.getInstance("JKS");
+    trusted.load(null, null);
+    trusted.setCertificateEntry("ca", PemFiles.certificates(authority.certificate()).get(0));
+    return SslBundle.of(SslStoreBundle.of(keys, "secret", trusted));
   }
 
   @Test

@@ -17,8 +17,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** ShedLock's contract, across instances. */
@@ -99,6 +101,27 @@ class ShedLockTest {
     assertFalse(isFree(all.get(1), "hourly"));
     running.unlock();
     assertTrue(isFree(all.get(1), "running"));
+  }
+
+  @Test
+  void aGrantThatTakesLongerThanTheMinimumIsGivenBack() {
+    var context = contexts.start("a");
+    Swarm swarm = context.getBean(Swarm.class);
+    await("a commands", () -> swarm.topology().role() == Role.COMMANDER);
+    MethodInterceptor slowLocks =
+        call -> {
+          if (call.getMethod().getName().equals("lock")) {
+            Thread.sleep(1_200);
+          }
+          return call.proceed();
+        };
+    ProxyFactory slow = new ProxyFactory(Swarm.class, slowLocks);
+    slow.setTarget(swarm);
+    LockProvider locks = new SwarmLockProvider((Swarm) slow.getProxy());
+
+    assertEquals(
+        Optional.empty(), locks.lock(new LockConfiguration(Instant.now(), "late", HOUR, SHORT)));
+    await("the lock is free", () -> isFree(context, "late"));
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The running instances, and what an orchestrator can do with them and wait for. */
 final class Fleet implements AutoCloseable {
   /** Limits every wait. Long enough that only a swarm that is stuck reaches it. */
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("starling.patience", 90));
 
   private static final List<String> JVM = List.of("-Xmx128m", "-XX:-UsePerfData");
 
