@@ -31,17 +31,14 @@ class PlantedLockBugsTest {
     SAME_TOKEN(0, "lock/LockServer", "table.version() + 1, from", "1, from"),
 
     /** A voter starts without the locks on its disk. */
-    DISK_IGNORED(0, "lock/LockManager", "table.apply(now, kept);", ""),
+    DISK_IGNORED(72, "lock/LockManager", "table.apply(now, kept);", ""),
 
     /** A new commander ignores the locks in the lease store. */
-    RECORD_IGNORED(0, "lock/LockManager", "table(now).apply(now, locks);", ""),
+    RECORD_IGNORED(28, "lock/LockManager", "table(now).apply(now, locks);", ""),
 
     /** The lock of a holder that has died is never free again. */
     NEVER_FREE(
-        0,
-        "lock/LockServer",
-        "entry == null || entry.freeMillis() == 0",
-        "entry == null || entry.freeMillis() + entry.leaseMillis() == 0");
+        0, "lock/LockTable", "Math.max(0, entry.holdMillis() - passed)", "entry.holdMillis()");
 
     /** The seed that found the bug last time. The search begins there, which only saves time. */
     final int firstSeed;
