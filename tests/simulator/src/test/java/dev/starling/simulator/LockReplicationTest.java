@@ -11,6 +11,7 @@ import dev.starling.core.lock.Claim;
 import dev.starling.core.lock.Deadline;
 import dev.starling.core.lock.LockTerms;
 import dev.starling.core.message.LockMessage;
+import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Shutdown;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Copies of the locks that lag behind, which random faults rarely produce. */
 class LockReplicationTest implements Claim.Holder, Claim.Caller {
-  private final Service service = new Service(1, Quorum.majorityOf(3), false).start("a", "b", "c");
+  private Service service = new Service(1, Quorum.majorityOf(3), false).start("a", "b", "c");
   private String result = "";
 
   @Override
@@ -86,6 +87,23 @@ class LockReplicationTest implements Claim.Holder, Claim.Caller {
     assertEquals(
         List.of("Answer", "Request", "Store", "Store", "Stored", "Stored"),
         sent.stream().sorted().toList());
+  }
+
+  @Test
+  void aMemberOfALargeSwarmConnectsToTheCommander() {
+    service = new Service(1, Quorum.ONE, false);
+    service.world.setViews(node -> new ViewConfig(4, 1));
+    service.start("a", "b", "c", "d", "e", "f", "g", "h").await(90);
+    String distant =
+        service.world.nodes().stream()
+            .filter(
+                node ->
+                    !node.equals("a")
+                        && !service.world.requireProcess(node).connectedTo().contains("a"))
+            .findFirst()
+            .orElseThrow();
+    assertEquals("granted", tryAcquire(distant, "job"));
+    assertEquals("TAKEN", tryAcquire("a", "job"));
   }
 
   @Test

@@ -64,7 +64,7 @@ class PlantedLockBugsTest {
   static List<Bug> bugs() {
     return Boolean.getBoolean("starling.long")
         ? List.of(Bug.values())
-        : List.of(Bug.NO_MAJORITY, Bug.NO_MINIMUM);
+        : List.of(Bug.NO_MAJORITY, Bug.NEVER_FREE);
   }
 
   @ParameterizedTest

@@ -98,7 +98,7 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
     var unused =
         granted.whenComplete(
             (result, failure) -> {
-              if (failure != null && !(failure instanceof LockException)) {
+              if (!lease.equals(result) && !(failure instanceof LockException)) {
                 lease.withdraw();
               }
             });
