@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Passes the messages of other processes to the handlers of the program. A handler is like an
  * Erlang process: all its subscriptions share one {@link Inbox}. Thread-safe.
  */
+@SuppressWarnings("deprecation") // TermMemory is deprecated only for applications.
 public final class Receivers {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.messages");
 
