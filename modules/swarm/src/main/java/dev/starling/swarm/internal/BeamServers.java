@@ -4,6 +4,7 @@ import dev.starling.erldist.node.ErlNode;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.internal.beam.BoundedExecutor;
 import dev.starling.swarm.internal.beam.LocalSwarm;
+import dev.starling.swarm.internal.beam.LockRequests;
 import dev.starling.swarm.internal.beam.NodeRequests;
 import dev.starling.swarm.internal.beam.QuantumProbe;
 import dev.starling.swarm.internal.beam.RemoteShell;
@@ -35,6 +36,7 @@ public final class BeamServers {
     Requests requests = new Requests(swarm.permissions());
     NodeRequests.addTo(requests, self, swarm);
     new StarlingRequests(swarm, subscribers, reads).addTo(requests);
+    new LockRequests(node, swarm.locks()).addTo(requests);
     requests.registerFunctions(node, STARLING);
     RemoteShell.register(node);
     QuantumProbe.register(node);

@@ -40,9 +40,11 @@ import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.RightsInFile;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -286,7 +288,10 @@ public final class SwarmNode implements Swarm {
 
   @Override
   public Map<String, Long> counters() {
-    return parts.counters.read();
+    Map<String, Long> counters = new TreeMap<>(parts.counters.read());
+    views.locks.addCounters(counters);
+    parts.beamViews.locks.addCounters(counters);
+    return Collections.unmodifiableMap(counters);
   }
 
   @Override
@@ -296,7 +301,9 @@ public final class SwarmNode implements Swarm {
 
   @Override
   public Map<String, Long> gauges() {
-    return loop.gauges();
+    Map<String, Long> gauges = new TreeMap<>(loop.gauges());
+    gauges.put("locks_held", views.locks.held() + parts.beamViews.locks.held());
+    return Collections.unmodifiableMap(gauges);
   }
 
   @Override

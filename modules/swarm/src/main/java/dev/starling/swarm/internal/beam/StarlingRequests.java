@@ -134,7 +134,7 @@ public final class StarlingRequests {
   }
 
   /** Erlang orders these tuples in the same way as Java orders tokens. */
-  private static Term token(Token token) {
+  static Term token(Token token) {
     return TupleTerm.of(
         IntegerTerm.of(token.term()), IntegerTerm.of(token.birth()), Atom.of(token.node()));
   }

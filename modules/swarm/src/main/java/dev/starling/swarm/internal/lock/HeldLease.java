@@ -70,22 +70,27 @@ final class HeldLease implements Lease, Claim.Holder {
     token = granted;
     if (!ended) {
       end = until;
-      locks.open.add(this);
+      locks.grants.add(locks.open.add(this) ? 1 : 0);
     }
   }
 
   @Override
   public void lost(String why) {
     if (stop()) {
-      locks.core.afterInput(() -> lost.complete(why));
+      locks.core.afterInput(() -> reportLoss(why));
     }
   }
 
   /** Ends this lease outside of an input. */
   void end(String why) {
     if (stop()) {
-      lost.complete(why);
+      reportLoss(why);
     }
+  }
+
+  private void reportLoss(String why) {
+    locks.losses.increment();
+    lost.complete(why);
   }
 
   /** Returns whether this call has ended the lease. */
@@ -131,7 +136,7 @@ final class HeldLease implements Lease, Claim.Holder {
     locks.input(
         (client, now) -> {
           String why = client.lapse(Objects.requireNonNull(claim));
-          locks.core.afterInput(() -> lost.complete(why));
+          locks.core.afterInput(() -> reportLoss(why));
         });
     return Duration.ZERO;
   }

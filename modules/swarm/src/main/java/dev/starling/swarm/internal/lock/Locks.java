@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,6 +51,10 @@ public final class Locks {
 
   /** The leases that are granted, and neither closed nor lost. */
   final Set<HeldLease> open = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  final LongAdder grants = new LongAdder();
+  final LongAdder losses = new LongAdder();
+  private final LongAdder failures = new LongAdder();
 
   /**
    * Creates the locks.
@@ -89,6 +95,18 @@ public final class Locks {
         .toList();
   }
 
+  /** Adds to the counters of the node. */
+  public void addCounters(Map<String, Long> counters) {
+    counters.merge("locks_acquired", grants.sum(), Long::sum);
+    counters.merge("locks_lost", losses.sum(), Long::sum);
+    counters.merge("locks_failed", failures.sum(), Long::sum);
+  }
+
+  /** Returns the number of leases that are neither closed nor lost. */
+  public long held() {
+    return open.size();
+  }
+
   /** This thread makes the node leave, and so will not close the leases that it has acquired. */
   public void giveUpOwn() {
     List.copyOf(open).forEach(HeldLease::giveUpIfOwn);
@@ -114,6 +132,7 @@ public final class Locks {
 
       @Override
       public void failed(LockException why) {
+        failures.add(why.reason() == LockException.Reason.TAKEN ? 0 : 1);
         core.afterInput(() -> future.completeExceptionally(why));
       }
     };

@@ -1,0 +1,245 @@
+package dev.starling.swarm.internal.beam;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.HeldLock;
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.Right;
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.node.LimitExceededException;
+import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.node.ProcessHandler;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.Pid;
+import dev.starling.erldist.term.Reference;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.Terms;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.internal.lock.Locks;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of BEAM nodes for named locks. Used on the event loop.
+ *
+ * <p>Each lease has a process here that is linked to its holder. So a holder that does not trap
+ * exits ends when it loses the lock, also if this node can no longer tell it.
+ */
+public final class LockRequests {
+  private static final int MAX_HOLDERS = 1_000;
+  private static final Atom ERROR = Atom.of("error");
+  private static final List<Term> OPTIONS =
+      List.of(Atom.of("wait"), Atom.of("at_least"), Atom.of("at_most"), Atom.of("owner"));
+
+  private final ErlNode node;
+  private final Locks locks;
+  private final Map<Key, Holder> holders = new HashMap<>();
+
+  private record Key(Pid pid, String name) {}
+
+  public LockRequests(ErlNode node, Locks locks) {
+    this.node = node;
+    this.locks = locks;
+  }
+
+  /** Adds all requests to {@code requests}. */
+  public void addTo(Requests requests) {
+    requests
+        .command(Right.WRITE, "lock", 1, args -> lock(key(args), MapTerm.EMPTY))
+        .command(Right.WRITE, "lock", 2, args -> lock(key(args), options(args)))
+        .queryAsync("unlock", 1, args -> unlock(key(args)))
+        .queryAsync(
+            "locks",
+            0,
+            args -> locks.list().thenApply(LockRequests::list).exceptionally(LockRequests::error));
+  }
+
+  private static Key key(RequestArguments args) {
+    if (!args.caller().node().name().equals(args.node())) {
+      throw new IllegalArgumentException("a node can lock only for its own processes");
+    }
+    if (args.ack() != Ack.LOCAL) {
+      throw new IllegalArgumentException("a lock takes no ack; the voters always confirm it");
+    }
+    return new Key(args.caller(), args.name(0));
+  }
+
+  private static MapTerm options(RequestArguments args) {
+    if (args.term(1) instanceof MapTerm map && OPTIONS.containsAll(map.entries().keySet())) {
+      return map;
+    }
+    throw args.wrong(1, "a map with some of the keys wait, at_least, at_most and owner");
+  }
+
+  private static Duration millis(@Nullable Term option) {
+    return option == null ? Duration.ZERO : Duration.ofMillis(Terms.integer(option));
+  }
+
+  private CompletionStage<Term> lock(Key key, MapTerm options) {
+    Term owner = options.get("owner");
+    Term maximum = options.get("at_most");
+    NamedLock lock =
+        locks
+            .lock(key.name)
+            .ownedBy(owner == null ? describe(key.pid) : Terms.text(owner))
+            .atLeast(millis(options.get("at_least")));
+    Holder earlier = holders.get(key);
+    if (earlier != null && !earlier.lost) {
+      throw new IllegalStateException("this process already holds or waits for that lock");
+    } else if (earlier != null) {
+      var unused = earlier.release();
+    } else if (holders.size() >= MAX_HOLDERS) {
+      throw new IllegalStateException("BEAM processes have " + MAX_HOLDERS + " locks, the maximum");
+    }
+    CompletableFuture<Lease> request =
+        (maximum == null ? lock : lock.atMost(millis(maximum)))
+            .acquireAsync(millis(options.get("wait")));
+    try {
+      return new Holder(key, maximum != null, request).start();
+    } catch (LimitExceededException e) {
+      request.cancel(false);
+      var unused = request.thenAccept(Lease::closeAsync);
+      throw e;
+    }
+  }
+
+  /** Shortens the name so that it fits the owner of a lock. */
+  private static String describe(Pid pid) {
+    String name = pid.node().name().replaceAll("[^ -~]", "?");
+    return "%s <0.%s.%s>"
+        .formatted(name.substring(0, Math.min(name.length(), 100)), pid.id(), pid.serial());
+  }
+
+  private CompletionStage<Term> unlock(Key key) {
+    Holder holder = holders.get(key);
+    if (holder == null) {
+      throw new IllegalStateException("this process does not hold that lock");
+    }
+    return holder.release().thenApply(done -> Atom.OK);
+  }
+
+  private static Term list(List<HeldLock> all) {
+    return new ListTerm(all.stream().map(LockRequests::entry).toList());
+  }
+
+  private static Term entry(HeldLock lock) {
+    return MapTerm.of(
+        Atom.of("name"),
+        BinaryTerm.utf8(lock.name()),
+        Atom.of("node"),
+        Atom.of(lock.node()),
+        Atom.of("owner"),
+        BinaryTerm.utf8(lock.owner()),
+        Atom.of("token"),
+        StarlingRequests.token(lock.token()),
+        Atom.of("released"),
+        Atom.of(lock.released()),
+        Atom.of("remaining_ms"),
+        IntegerTerm.of(lock.remaining().toMillis()));
+  }
+
+  private static Term error(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof LockException refused
+        ? TupleTerm.of(
+            ERROR,
+            TupleTerm.of(
+                RequestArguments.lowerCase(refused.reason()),
+                BinaryTerm.utf8(String.valueOf(refused.getMessage()))))
+        : Requests.error(failure);
+  }
+
+  /** A process that waits for a lock, holds it, or has lost it and has not unlocked it yet. */
+  private final class Holder implements ProcessHandler {
+    private final Key key;
+    private final boolean hasMaximum;
+    private final LocalProcess process = node.spawn(this);
+    private final CompletableFuture<Lease> request;
+    private @Nullable Lease lease;
+    private boolean lost;
+
+    Holder(Key key, boolean hasMaximum, CompletableFuture<Lease> request) {
+      this.request = request;
+      this.key = key;
+      this.hasMaximum = hasMaximum;
+    }
+
+    CompletionStage<Term> start() {
+      holders.put(key, this);
+      var unused = process.monitor(key.pid);
+      return request.thenApply(this::hold).exceptionally(this::refuse);
+    }
+
+    private Term hold(Lease granted) {
+      lease = granted;
+      process.link(key.pid);
+      granted.onLost(this::lose);
+      return TupleTerm.of(Atom.OK, StarlingRequests.token(granted.token()));
+    }
+
+    private Term refuse(Throwable failure) {
+      forget();
+      return error(failure);
+    }
+
+    /** Keeps the lease open, because a holder that traps exits may need time to stop. */
+    private void lose(String why) {
+      if (holders.get(key) == this) {
+        lost = true;
+        process.unlink(key.pid);
+        process.exit(
+            key.pid,
+            TupleTerm.of(Atom.of("lock_lost"), BinaryTerm.utf8(key.name), BinaryTerm.utf8(why)));
+      }
+    }
+
+    CompletionStage<Void> release() {
+      forget();
+      request.cancel(false);
+      return lease == null ? CompletableFuture.completedFuture(null) : lease.closeAsync();
+    }
+
+    private void forget() {
+      if (holders.remove(key, this)) {
+        process.unlink(key.pid);
+        process.exit(Atom.of("normal"));
+      }
+    }
+
+    @Override
+    public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
+      if (lease != null && hasMaximum && reason.equals(Atom.of("noconnection"))) {
+        // The holder may only be cut off, and can count on its maximum.
+        forget();
+      } else {
+        var unused = release();
+      }
+    }
+
+    /** Another process has killed this one, and the link has told the holder. */
+    @Override
+    public void terminated(LocalProcess self, Term reason) {
+      if (holders.get(key) == this) {
+        var unused = release();
+      }
+    }
+
+    /** The monitor reports the end of the holder. */
+    @Override
+    public void exitSignal(LocalProcess self, Pid from, Term reason) {}
+
+    @Override
+    public void message(LocalProcess self, Term message) {}
+  }
+}
