@@ -31,6 +31,17 @@ class ServiceTest {
       assertThat(page.locator("#drawer")).not().containsText("offline");
       page.keyboard().press("Escape");
 
+      assertThat(page.locator("#locks")).isHidden();
+      stub.locks =
+          """
+          [{"name":"<b>job</b>","node":"a@h","owner":"cron","token":"1.2.a@h","released":true,
+            "remainingMs":42000}]""";
+      assertThat(page.locator("#locks-rows tr > *"))
+          .hasText(new String[] {"<b>job</b>", "a", "cron", "at minimum", "42 s"});
+      assertThat(page.locator("#locks")).isVisible();
+      stub.locks = "[]";
+      assertThat(page.locator("#locks-note")).hasText("No lock is taken.");
+
       page.locator("#add-waypoint").click();
       assertThat(page.locator("#tactical")).isVisible();
       assertEquals(List.of(), chromium.errors);

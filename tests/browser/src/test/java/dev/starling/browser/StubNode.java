@@ -37,6 +37,9 @@ final class StubNode implements AutoCloseable {
   /** The answer of {@code /voters}. */
   volatile String voters = "{\"wanted\":0,\"seats\":[]}";
 
+  /** The answer of {@code /locks}. */
+  volatile String locks = "[]";
+
   StubNode(Scene scene) throws IOException {
     this.scene = scene;
     server =
@@ -62,6 +65,7 @@ final class StubNode implements AutoCloseable {
       case "/api/v1/links" -> json(exchange, scene.links());
       case "/api/v1/topology" -> json(exchange, scene.topology());
       case "/api/v1/voters" -> json(exchange, voters);
+      case "/api/v1/locks" -> json(exchange, locks);
       case "/api/v1/entries" -> json(exchange, entries(exchange.getRequestURI().getQuery()));
       case "/metrics" -> send(exchange, "text/plain", scene.metrics());
       default -> file(exchange, path.substring(path.lastIndexOf('/') + 1));

@@ -44,7 +44,14 @@ final class SwarmMeters {
           "candidates", "Number of nodes that are connected, being dialed, or known to discovery",
           "overlay_unsettled_members", "Number of members with which changes are being exchanged",
           "store_bytes", "Estimated memory of all shared data",
-          "store_limit_bytes", "Memory above which this node refuses writes that need more");
+          "store_limit_bytes", "Memory above which this node refuses writes that need more",
+          "locks_held", "Number of locks that this node holds, also for HTTP and BEAM clients");
+
+  private static final Map<String, String> COUNTER_HELP =
+      Map.of(
+          "locks_acquired", "Number of locks that were granted to this node",
+          "locks_lost", "Number of locks of this node that ended before they were released",
+          "locks_failed", "Number of requests about locks that failed, unless the lock was taken");
 
   private final Swarm swarm;
   private final MeterRegistry registry;
@@ -244,6 +251,7 @@ final class SwarmMeters {
   private void addCounter(String name) {
     FunctionCounter.builder(
             "starling." + name, counters, current -> current.get().getOrDefault(name, 0L))
+        .description(COUNTER_HELP.getOrDefault(name, ""))
         .tags(tags)
         .register(registry);
   }

@@ -12,6 +12,7 @@ import { Graph, legend } from "./graph.js";
 import * as header from "./header.js";
 import * as inspector from "./inspector.js";
 import * as live from "./live.js";
+import * as locks from "./locks.js";
 import { summarize, TacticalMap } from "./map.js";
 import * as nodes from "./nodes-table.js";
 import { store } from "./store.js";
@@ -89,3 +90,4 @@ onTokenNeeded(
 );
 
 live.start();
+locks.start();

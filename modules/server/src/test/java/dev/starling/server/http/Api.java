@@ -6,6 +6,7 @@ import dev.starling.server.http.endpoint.NodeHandle;
 import dev.starling.server.http.transport.HttpSocket;
 import dev.starling.server.http.transport.LimitCounters;
 import dev.starling.server.http.transport.Tokens;
+import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,6 +58,13 @@ public final class Api implements AutoCloseable {
   public static Api started(@Nullable String token, Duration idleTimeout) throws IOException {
     Api api = new Api(new NodeHandle(true), token, idleTimeout);
     api.handle.started(api.swarm);
+    return api;
+  }
+
+  /** Creates a server for a real node. */
+  static Api of(Swarm node, String token) throws IOException {
+    Api api = new Api(new NodeHandle(true), token, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
+    api.handle.started(node);
     return api;
   }
 

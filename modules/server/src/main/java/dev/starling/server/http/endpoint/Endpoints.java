@@ -31,6 +31,7 @@ public final class Endpoints {
         new JsonEndpoint(PREFIX + "/topology", () -> TopologyJson.of(node.swarm().topology())));
     endpoints.add(new PromoteEndpoint(PREFIX + "/topology/promote", node));
     endpoints.addAll(VotersEndpoint.all(node));
+    endpoints.addAll(LocksEndpoint.all(node));
     endpoints.add(new OverlayEndpoint(node));
     endpoints.addAll(OverlayWriteEndpoint.all(node));
     endpoints.addAll(SharedEndpoint.all(node));

@@ -198,7 +198,7 @@ final class WriteRequests {
     return new IllegalStateException("a write failed", cause);
   }
 
-  private static String sentence(Exception error) {
+  static String sentence(Exception error) {
     String message = String.valueOf(error.getMessage());
     String end = message.endsWith(".") ? "" : ".";
     return Character.toUpperCase(message.charAt(0)) + message.substring(1) + end;

@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,17 @@ public final class Exchange {
   /** Returns whether this is a health check, which is always served. */
   boolean isHealthCheck() {
     return path().startsWith("/health/");
+  }
+
+  /** Returns whether this request may wait for a lock. */
+  boolean acquiresLock() {
+    return method().equals("POST") && path().startsWith("/api/v1/locks/");
+  }
+
+  /** Cancels a future if the client closes its connection before it is completed. */
+  public <T> CompletableFuture<T> cancelledIfClientLeaves(CompletableFuture<T> future) {
+    connection.cancelWhenClosed(future);
+    return future;
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.starling.server.http.transport;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
@@ -16,6 +17,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.concurrent.Future;
@@ -24,6 +26,7 @@ import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Date;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +104,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Runs {@code action} on the event loop when this connection has ended. */
   void whenClosed(Runnable action) {
     var unused = channel.closeFuture().addListener(closed -> action.run());
+  }
+
+  /** Cancels a future if this connection ends first. */
+  void cancelWhenClosed(CompletableFuture<?> future) {
+    ChannelFutureListener cancel = closed -> future.cancel(false);
+    ChannelFuture end = channel.closeFuture().addListener(cancel);
+    var unused = future.whenComplete((result, failure) -> end.removeListener(cancel));
+    // Only a read notices the end. This one takes no message from the queue of that handler.
+    ChannelHandlerContext queue = channel.pipeline().context(FlowControlHandler.class);
+    if (queue != null) {
+      queue.read();
+    }
   }
 
   boolean isSecure() {

@@ -32,13 +32,18 @@ public record Query(Exchange exchange) {
 
   /** Returns an integer from 1 to {@code max}; {@code absent} without the parameter. */
   public int number(String name, int max, int absent) {
+    return number(name, 1, max, absent);
+  }
+
+  /** Same as {@link #number(String, int, int)}, from {@code min}, which is not negative. */
+  public int number(String name, int min, int max, int absent) {
     String text = exchange.queryParam(name);
     if (text == null) {
       return absent;
     }
-    int number = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
-    if (number < 1 || number > max) {
-      throw unusable(name, "an integer from 1 to " + max);
+    int number = text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
+    if (number < min || number > max) {
+      throw unusable(name, "an integer from " + min + " to " + max);
     }
     return number;
   }

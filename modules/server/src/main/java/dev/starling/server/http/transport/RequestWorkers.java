@@ -17,18 +17,24 @@ import java.util.function.Function;
  */
 public final class RequestWorkers {
   private static final int RESERVED_THREADS = 16;
+
+  /** Requests for a lock have places of their own, so that they cannot crowd out renewals. */
+  private static final int MAX_LOCK_REQUESTS = 64;
+
   private static final int IDLE_SECONDS = 30;
   private static final int MAX_END_SECONDS = 1;
 
   private final LimitCounters limits;
   private final Function<Exchange, ChannelFuture> handler;
   private final Semaphore places;
+  private final Semaphore lockPlaces = new Semaphore(MAX_LOCK_REQUESTS);
   private final ThreadPoolExecutor threads;
 
   /**
    * Creates the threads when they are needed.
    *
-   * @param maxRequests maximum number of concurrent requests other than health checks
+   * @param maxRequests maximum number of concurrent requests other than health checks and those for
+   *     a lock
    * @param handler handles a request; the result is completed when the response was sent
    */
   public RequestWorkers(
@@ -39,7 +45,7 @@ public final class RequestWorkers {
     this.threads =
         new ThreadPoolExecutor(
             0,
-            maxRequests + RESERVED_THREADS,
+            maxRequests + MAX_LOCK_REQUESTS + RESERVED_THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
@@ -49,11 +55,12 @@ public final class RequestWorkers {
   /** Handles a request on a worker thread, or refuses it. Does not block. */
   public void handle(Exchange exchange) {
     boolean limited = !exchange.isHealthCheck();
-    if (limited && !places.tryAcquire()) {
+    Semaphore free = exchange.acquiresLock() ? lockPlaces : places;
+    if (limited && !free.tryAcquire()) {
       refuse(exchange);
       return;
     }
-    Runnable release = limited ? places::release : () -> {};
+    Runnable release = limited ? free::release : () -> {};
     try {
       threads.execute(
           () -> handler.apply(exchange).addListener((ChannelFuture sent) -> release.run()));

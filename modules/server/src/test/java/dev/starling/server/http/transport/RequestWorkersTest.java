@@ -31,6 +31,6 @@ class RequestWorkersTest {
     }
     end.countDown();
     workers.close();
-    assertEquals(17, runs.get(), "one thread for requests and 16 for health checks");
+    assertEquals(81, runs.get(), "one thread for requests, 64 for locks and 16 for health checks");
   }
 }

@@ -1,0 +1,182 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.HeldLock;
+import dev.starling.core.api.LockException;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpMethod;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.http.transport.Query;
+import dev.starling.server.json.PathId;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.NamedLock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists, acquires, renews and releases named locks.
+ *
+ * <p>Each lease has a maximum holding time, which only a request of its client prolongs. So it ends
+ * if the client vanishes, and lasts as long as the client was told, even if this node ends.
+ */
+final class LocksEndpoint {
+  private static final String PATH = "/api/v1/locks";
+  private static final int DEFAULT_TTL_MILLIS = 30_000;
+  private static final int MAX_MILLIS = (int) Duration.ofDays(7).toMillis();
+
+  /** Shorter than the time that commands and proxies wait for an answer. */
+  private static final int MAX_WAIT_MILLIS = 15_000;
+
+  private final NodeHandle node;
+
+  /** The open leases, whose number the node limits. Unlike a token, an id is never listed. */
+  private final Map<String, Held> byId = new ConcurrentHashMap<>();
+
+  private record Held(Lease lease, Duration ttl, long minimumEndNanos) {}
+
+  private record LeaseJson(String name, String lease, String token, long validMs) {}
+
+  private record LockJson(
+      String name, String node, String owner, String token, boolean released, long remainingMs) {}
+
+  private interface Handler {
+    void handle(Exchange exchange) throws InterruptedException;
+  }
+
+  private record Call(HttpMethod method, String path, Handler handler) implements Endpoint {
+    @Override
+    public void handle(Exchange exchange) throws InterruptedException {
+      handler.handle(exchange);
+    }
+  }
+
+  private LocksEndpoint(NodeHandle node) {
+    this.node = node;
+  }
+
+  static List<Endpoint> all(NodeHandle node) {
+    LocksEndpoint locks = new LocksEndpoint(node);
+    return List.of(
+        new Call(HttpMethod.GET, PATH, locks::list),
+        new Call(HttpMethod.POST, PATH + "/{name}", locks::acquire),
+        new Call(HttpMethod.PUT, PATH + "/{name}/{lease}", locks::renew),
+        new Call(HttpMethod.DELETE, PATH + "/{name}/{lease}", locks::release));
+  }
+
+  private void list(Exchange exchange) throws InterruptedException {
+    exchange.json(await(node.swarm().locks()).stream().map(LocksEndpoint::json).toList());
+  }
+
+  private static LockJson json(HeldLock lock) {
+    return new LockJson(
+        lock.name(),
+        lock.node(),
+        lock.owner(),
+        lock.token().toString(),
+        lock.released(),
+        lock.remaining().toMillis());
+  }
+
+  private void acquire(Exchange exchange) throws InterruptedException {
+    Query query = new Query(exchange);
+    Duration wait = Duration.ofMillis(query.number("waitMs", 0, MAX_WAIT_MILLIS, 0));
+    Duration ttl = Duration.ofMillis(query.number("ttlMs", MAX_MILLIS, DEFAULT_TTL_MILLIS));
+    Duration minimum = Duration.ofMillis(query.number("atLeastMs", 0, MAX_MILLIS, 0));
+    NamedLock lock =
+        WriteRequests.checked(
+            () ->
+                node.swarm()
+                    .lock(segment(exchange, 0))
+                    .ownedBy(query.text("owner"))
+                    .atLeast(minimum)
+                    .atMost(longer(ttl, minimum)));
+    CompletableFuture<Lease> granted = lock.acquireAsync(wait);
+    Lease lease;
+    try {
+      lease = await(exchange.cancelledIfClientLeaves(granted));
+    } catch (CancellationException e) {
+      throw new ApiError(HttpStatus.BAD_REQUEST, "The client has closed its connection.");
+    } finally {
+      granted.cancel(false);
+    }
+    String id = UUID.randomUUID().toString();
+    byId.put(id, new Held(lease, ttl, System.nanoTime() + minimum.toNanos()));
+    lease.onLost(why -> byId.remove(id));
+    answer(exchange.status(HttpStatus.CREATED), id, lease);
+  }
+
+  private void renew(Exchange exchange) throws InterruptedException {
+    Held held = held(exchange);
+    Duration minimum = Duration.ofNanos(Math.max(0, held.minimumEndNanos - System.nanoTime()));
+    if (!await(held.lease.extendAsync(minimum, longer(held.ttl, minimum)))) {
+      throw noLease();
+    }
+    answer(exchange, segment(exchange, 1), held.lease);
+  }
+
+  private void release(Exchange exchange) throws InterruptedException {
+    Held held = held(exchange);
+    byId.remove(segment(exchange, 1));
+    await(held.lease.closeAsync());
+    exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private Held held(Exchange exchange) {
+    Held held = byId.get(segment(exchange, 1));
+    if (held == null
+        || !held.lease.name().equals(segment(exchange, 0))
+        || !held.lease.isCurrent()) {
+      throw noLease();
+    }
+    return held;
+  }
+
+  private static ApiError noLease() {
+    return new ApiError(
+        HttpStatus.NOT_FOUND, "This lease has ended, or another node has granted it.");
+  }
+
+  private static void answer(Exchange exchange, String id, Lease lease) {
+    exchange.json(
+        new LeaseJson(lease.name(), id, lease.token().toString(), lease.remaining().toMillis()));
+  }
+
+  /** Returns a parameter of the path. */
+  private static String segment(Exchange exchange, int index) {
+    String[] segments = exchange.path().substring(PATH.length() + 1).split("/", -1);
+    return WriteRequests.checked(() -> PathId.decode(segments[index]));
+  }
+
+  private static Duration longer(Duration one, Duration other) {
+    return one.compareTo(other) > 0 ? one : other;
+  }
+
+  /** Waits for a request. The node ends each one by itself. */
+  private static <T extends @Nullable Object> T await(CompletionStage<T> request)
+      throws InterruptedException {
+    try {
+      return request.toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof LockException refused)) {
+        throw WriteRequests.refusal(e.getCause());
+      }
+      throw new ApiError(
+          switch (refused.reason()) {
+            case TAKEN -> HttpStatus.CONFLICT;
+            case NOT_ALLOWED -> HttpStatus.FORBIDDEN;
+            case FULL -> HttpStatus.INSUFFICIENT_STORAGE;
+            case UNAVAILABLE, UNSUPPORTED -> HttpStatus.SERVICE_UNAVAILABLE;
+          },
+          WriteRequests.sentence(refused));
+    }
+  }
+}
