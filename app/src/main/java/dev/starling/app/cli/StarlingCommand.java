@@ -21,6 +21,8 @@ import dev.starling.app.cli.data.RestoreCommand;
 import dev.starling.app.cli.data.SendCommand;
 import dev.starling.app.cli.data.SetCommand;
 import dev.starling.app.cli.data.WaypointCommand;
+import dev.starling.app.cli.lock.LockCommand;
+import dev.starling.app.cli.lock.LocksCommand;
 import dev.starling.app.cli.node.DemoCommand;
 import dev.starling.app.cli.node.NodeCommand;
 import dev.starling.app.cli.node.SimCommand;
@@ -42,6 +44,8 @@ import picocli.CommandLine.Command;
       "3:node not reachable",
       "4:a node has stopped without handing everything over",
       "5:outcome unknown: a write with --ack was not confirmed, but may have happened",
+      "75:the lock is taken, and the command has not run",
+      "76:the command was stopped, because its lock was lost or --at-most was over",
     })
 final class StarlingCommand extends CommandGroup {
   private static final List<Class<?>> COMMANDS =
@@ -62,6 +66,8 @@ final class StarlingCommand extends CommandGroup {
           MapCommand.class,
           SetCommand.class,
           CounterCommand.class,
+          LockCommand.class,
+          LocksCommand.class,
           RecoverCommand.class,
           BackupCommand.class,
           RestoreCommand.class,

@@ -1,5 +1,6 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.lock.LockCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class UnknownVariables {
             .filter(variable -> variable.getKey().startsWith(PREFIX))
             .filter(variable -> !isOfService(variable.getKey(), variable.getValue()))
             .map(Map.Entry::getKey)
+            .filter(name -> !name.equals(LockCommand.TOKEN_VARIABLE))
             .sorted()
             .toList();
     if (candidates.stream().allMatch(name -> isKnown(root, name))) {

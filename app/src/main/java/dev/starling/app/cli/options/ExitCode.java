@@ -9,5 +9,9 @@ public final class ExitCode {
   public static final int HANDOVER_INCOMPLETE = 4;
   public static final int OUTCOME_UNKNOWN = 5;
 
+  // These are far from the usual codes of the command that "starling lock" runs.
+  public static final int LOCK_TAKEN = 75;
+  public static final int LOCK_LOST = 76;
+
   private ExitCode() {}
 }
