@@ -22,10 +22,19 @@ final class CuratorElection implements Election {
   private final String servers;
 
   CuratorElection() throws IOException {
-    servers = Processes.java("zookeeper", Servers.class, List.of()).inputReader().readLine();
+    servers = startServers(TICK_MILLIS);
+  }
+
+  /** Returns the addresses of the servers, separated by commas. */
+  static String startServers(int tickMillis) throws IOException {
+    String servers =
+        Processes.java("zookeeper", Servers.class, List.of("" + tickMillis))
+            .inputReader()
+            .readLine();
     if (servers == null) {
       throw new IOException("ZooKeeper did not start; see zookeeper.log");
     }
+    return servers;
   }
 
   @Override
@@ -61,24 +70,25 @@ final class CuratorElection implements Election {
     Thread.currentThread().join();
   }
 
-  /** Runs the servers, and prints their addresses. */
+  /** Runs the servers, and prints their addresses. The argument is the tick in milliseconds. */
   static final class Servers {
     /** A free port, or the default number of connections. */
     private static final int ANY = -1;
 
     private Servers() {}
 
-    public static void main(String[] none) throws Exception {
+    public static void main(String[] arguments) throws Exception {
+      int tickMillis = Integer.parseInt(arguments[0]);
       // These limits are in ticks. They keep the 20 s and 10 s of ZooKeeper's sample settings.
       Map<String, Object> limits =
-          Map.of("initLimit", "" + 20_000 / TICK_MILLIS, "syncLimit", "" + 10_000 / TICK_MILLIS);
+          Map.of("initLimit", "" + 20_000 / tickMillis, "syncLimit", "" + 10_000 / tickMillis);
       List<InstanceSpec> servers = new ArrayList<>();
       for (int id = 1; id <= 3; id++) {
         File directory =
             Files.createDirectory(Path.of("zookeeper-" + id).toAbsolutePath()).toFile();
         servers.add(
             new InstanceSpec(
-                directory, ANY, ANY, ANY, false, id, TICK_MILLIS, ANY, limits, "127.0.0.1"));
+                directory, ANY, ANY, ANY, false, id, tickMillis, ANY, limits, "127.0.0.1"));
       }
       TestingCluster cluster = new TestingCluster(servers);
       cluster.start();

@@ -55,6 +55,17 @@ final class EtcdElection implements Election {
     }
   }
 
+  /** Returns the URL of the server that leads. */
+  String leaderUrl() {
+    for (String url : clientUrls) {
+      JsonNode status = call(url, "maintenance/status", Map.of()).join();
+      if (status.path("leader").equals(status.path("header").path("member_id"))) {
+        return url;
+      }
+    }
+    throw new IllegalStateException("etcd has no leader");
+  }
+
   private static String freeUrl() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return "http://127.0.0.1:" + socket.getLocalPort();
@@ -109,7 +120,7 @@ final class EtcdElection implements Election {
     won.join();
   }
 
-  private static CompletableFuture<JsonNode> call(String url, String path, Map<String, ?> body) {
+  static CompletableFuture<JsonNode> call(String url, String path, Map<String, ?> body) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
             .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
@@ -124,7 +135,7 @@ final class EtcdElection implements Election {
             });
   }
 
-  private static String base64(String text) {
+  static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.benchmarks.leader;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +15,11 @@ final class Processes {
     return new ProcessBuilder(command).redirectError(new File(log + ".log")).start();
   }
 
-  /** All JVMs have the same options, which keep their starts short. */
+  /** All JVMs have the options of this one. */
   static Process java(String log, Class<?> main, List<String> arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(arguments);
     return start(log, command);
