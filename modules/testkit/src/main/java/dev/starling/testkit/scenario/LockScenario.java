@@ -186,7 +186,7 @@ public final class LockScenario implements DeploymentScenario.Service {
     private void extend(LockClient client, Now now) {
       if (!closed) {
         hasMaximum = true;
-        long max = 1 + random.nextInt(20_000);
+        long max = 1L + random.nextInt(20_000);
         long min = minimum(max);
         client.extend(now, claim, min, max, caller(use.extend(min), () -> {}));
       }
