@@ -18,7 +18,7 @@ export async function start() {
 }
 
 async function read() {
-  if (!store.topology.commander) {
+  if (!store.commander()) {
     show([], "Unknown, because there is no commander.");
     return;
   }
