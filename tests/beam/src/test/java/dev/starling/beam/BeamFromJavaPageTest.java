@@ -19,12 +19,17 @@ class BeamFromJavaPageTest {
 
   private static final String PROGRAM =
       """
+      import dev.starling.core.api.BeamAddress;
+      import dev.starling.core.api.ElixirStruct;
       import dev.starling.core.api.Value;
+      import dev.starling.swarm.Presence;
       import dev.starling.swarm.PubSub;
       import dev.starling.swarm.Swarm;
       import java.time.Duration;
+      import java.time.LocalDate;
       import java.util.List;
       import java.util.Map;
+      import java.util.concurrent.CompletableFuture;
 
       public class Example {
         public static void main(String[] args) throws Exception {

@@ -3,7 +3,10 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +23,44 @@ class MixPackageBeamTest {
   private static final Path PACKAGE = Path.of("..", "..", "modules", "elixir").toAbsolutePath();
   private static final String COOKIE = "mix-package";
   private static final Duration BUILD = Duration.ofMinutes(3);
+
+  /** Starts singletons whose child tells the test its pid and token, and ignores a shutdown. */
+  private static final String SINGLETONS =
+      """
+      defmodule Job do
+        def start_link(test, token, startup) do
+          :proc_lib.start_link(Kernel, :apply, [fn ->
+            Process.flag(:trap_exit, true)
+            send(test, {:started, self(), token})
+            Process.sleep(startup)
+            :proc_lib.init_ack({:ok, self()})
+            Process.sleep(:infinity)
+          end, []])
+        end
+
+        def supervise(options) do
+          {job, options} = Keyword.split(options, [:shutdown, :startup])
+          test = self()
+          child = fn token ->
+            start = {Job, :start_link, [test, token, job[:startup] || 0]}
+            %{id: Job, start: start, shutdown: job[:shutdown] || 10}
+          end
+          spec = {Starling.Singleton, [child: child] ++ options}
+          {:ok, pid} = Supervisor.start_link([spec], strategy: :one_for_one, max_restarts: 100)
+          pid
+        end
+
+        def started, do: receive(do: ({:started, pid, token} -> {pid, token}))
+
+        def ended(pid) do
+          monitor = Process.monitor(pid)
+          receive do: ({:DOWN, ^monitor, _, _, _} -> :ended)
+        end
+
+        def stop(supervisor), do: with(:ok <- Supervisor.stop(supervisor), do: flush())
+        defp flush, do: receive(do: (_ -> flush()), after: (0 -> :ok))
+      end
+      """;
 
   @TempDir static Path build;
 
@@ -43,6 +84,7 @@ class MixPackageBeamTest {
         next = fn -> receive do message -> message after 30_000 -> :nothing end end
         """
             .formatted(build));
+    elixir.eval(SINGLETONS);
   }
 
   @AfterAll
@@ -56,8 +98,13 @@ class MixPackageBeamTest {
     return new ProcessBuilder("sh", "-ec", command).directory(folder.toFile());
   }
 
+  private static SwarmBuilder builder(String name) {
+    return Swarm.builder().name(name + "@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port());
+  }
+
+  /** Returns a swarm of one node. Without its name it would merge with those of other tests. */
   private static Swarm node(String name) {
-    return Swarm.builder().name(name + "@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port()).start();
+    return builder(name).swarmName(name).start();
   }
 
   private static void check(String expected, String code) {
@@ -126,6 +173,121 @@ class MixPackageBeamTest {
     }
     check("false", ":ok = Starling.unsubscribe(subscription); Process.alive?(subscription)");
     check(":ok", "Starling.unsubscribe(subscription)");
+  }
+
+  @Test
+  void aLockExcludesJava() throws InterruptedException {
+    try (Lease lease = jvm.lock("invoice").acquire(BUILD)) {
+      elixir.eval("{:error, {:taken, _}} = Starling.Lock.run(jvm, \"invoice\", & &1)");
+    }
+    elixir.eval("{:ok, lock} = Starling.Lock.acquire(jvm, \"invoice\", wait: 30_000)");
+    assertEquals(Optional.empty(), jvm.lock("invoice").tryAcquire());
+    elixir.eval(
+        "{:error, \"\" <> _} = GenServer.call({:starling, jvm}, {:extend, \"invoice\", 1})");
+    check(":ok", "Starling.Lock.release(lock)");
+    check("{:ok, true}", "Starling.Lock.run(jvm, \"invoice\", &(&1 > lock.token))");
+    check(
+        ":out",
+        "try do Starling.Lock.run(jvm, \"invoice\", fn _ -> throw(:out) end) catch x -> x end");
+    jvm.lock("invoice").tryAcquire().orElseThrow().close();
+  }
+
+  @Test
+  void aSingletonRunsOnceAndMovesOn() throws InterruptedException {
+    jvm.lock("elected").acquire(BUILD).close();
+    elixir.eval(
+        """
+        first = Job.supervise(nodes: jvm, name: "billing", lease: 60_000)
+        {job, token} = Job.started()
+        second = Job.supervise(nodes: jvm, name: "billing", lease: 60_000)
+        [{_, waiting, _, _}] = Supervisor.which_children(second)
+        %{running: nil, request: {_, _}} = :sys.get_state(waiting)
+        """);
+    assertEquals(Optional.empty(), jvm.lock("billing").tryAcquire());
+    elixir.eval("Supervisor.stop(first); {next_job, next_token} = Job.started()");
+    check("{false, true}", "{Process.alive?(job), next_token > token}");
+    check("true", "Process.exit(next_job, :kill); elem(Job.started(), 1) > next_token");
+    elixir.eval("Job.stop(second)");
+    jvm.lock("billing").acquire(BUILD).close();
+  }
+
+  @Test
+  void aSingletonStopsWithItsNode() throws InterruptedException {
+    try (Swarm other = node("other")) {
+      other.lock("elected").acquire(BUILD).close();
+      elixir.eval(
+          """
+          supervisor = Job.supervise(nodes: :"other@127.0.0.1", name: "report", lease: 600_000)
+          {job, _} = Job.started()
+          Node.disconnect(:"other@127.0.0.1")
+          """);
+      check(":ended", "Job.ended(job)");
+      elixir.eval("Job.stop(supervisor)");
+      assertEquals(Optional.empty(), other.lock("report").tryAcquire(), "the lease still runs");
+    }
+  }
+
+  /** A process stands in for a JVM node that goes silent once the child has started. */
+  @Test
+  void aSingletonKillsItsChildWhenTheLeaseRunsOut() {
+    for (String job : new String[] {"shutdown: :infinity", "startup: :infinity"}) {
+      check(
+          ":ended",
+          """
+          silent = spawn(fn ->
+            for _ <- 1..1_000 do
+              receive do
+                {:"$gen_call", from, _} -> GenServer.reply(from, {:ok, 1_500})
+                :silence -> Process.sleep(:infinity)
+              end
+            end
+          end)
+          Process.register(silent, :starling)
+          supervisor = Job.supervise(nodes: node(), name: "mail", lease: 1_500, %s)
+          {job, _} = Job.started()
+          send(silent, :silence)
+          Job.ended(job)
+          Process.exit(silent, :kill)
+          Job.stop(supervisor)
+          Job.ended(silent)
+          """
+              .formatted(job));
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  void aSingletonLeavesAFrozenNodeForAnother() throws Exception {
+    try (StarlingProcess a =
+            StarlingProcess.start(
+                "a@127.0.0.1", COOKIE, epmd.port(), "--voters", "3", "--swarm", "voters");
+        Swarm b = voter("b");
+        Swarm c = voter("c")) {
+      b.connect("a@127.0.0.1").toCompletableFuture().join();
+      c.connect("a@127.0.0.1").toCompletableFuture().join();
+      b.awaitReady(BUILD);
+      c.awaitReady(BUILD);
+      elixir.eval(
+          """
+          first = Job.supervise(nodes: :"a@127.0.0.1", name: "poll", lease: 10_000)
+          {job, token} = Job.started()
+          second = Job.supervise(nodes: :"b@127.0.0.1", name: "poll", lease: 10_000)
+          [{_, singleton, _, _}] = Supervisor.which_children(first)
+          deadline = :sys.get_state(singleton).deadline
+          """);
+      Await.until(
+          "the first lease is over",
+          BUILD,
+          () -> elixir.eval("System.monotonic_time(:millisecond) > deadline").equals("true"));
+      check("true", "Process.alive?(job)");
+      a.signal("-STOP");
+      check("{true, false}", "{elem(Job.started(), 1) > token, Process.alive?(job)}");
+      elixir.eval("Job.stop(first); Job.stop(second)");
+    }
+  }
+
+  private static Swarm voter(String name) {
+    return builder(name).swarmName("voters").quorum(Quorum.majorityOf(3)).start();
   }
 
   @Test

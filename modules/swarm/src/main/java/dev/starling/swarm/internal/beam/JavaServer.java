@@ -21,7 +21,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /** The process of a {@link BeamServer}. Passes its messages on in order, off the event loop. */
-@SuppressWarnings("deprecation") // TermMemory is deprecated only for applications.
 final class JavaServer implements GenServer {
   private static final Atom GEN_CALL = Atom.of("$gen_call");
 

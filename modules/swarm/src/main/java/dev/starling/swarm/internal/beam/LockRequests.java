@@ -58,6 +58,7 @@ public final class LockRequests {
     requests
         .command(Right.WRITE, "lock", 1, args -> lock(key(args), MapTerm.EMPTY))
         .command(Right.WRITE, "lock", 2, args -> lock(key(args), options(args)))
+        .command(Right.WRITE, "extend", 2, args -> extend(key(args), millis(args.term(1))))
         .queryAsync("unlock", 1, args -> unlock(key(args)))
         .queryAsync(
             "locks",
@@ -119,6 +120,23 @@ public final class LockRequests {
     String name = pid.node().name().replaceAll("[^ -~]", "?");
     return "%s <0.%s.%s>"
         .formatted(name.substring(0, Math.min(name.length(), 100)), pid.id(), pid.serial());
+  }
+
+  /** Answers how long the lease lasts at least, so that its holder can stop in time by itself. */
+  private CompletionStage<Term> extend(Key key, Duration maximum) {
+    Holder holder = holders.get(key);
+    Lease lease = holder == null ? null : holder.lease;
+    if (holder == null || lease == null || !holder.hasMaximum) {
+      throw new IllegalStateException("this process does not hold that lock with at_most");
+    }
+    return lease
+        .extendAsync(Duration.ZERO, maximum)
+        .<Term>thenApply(
+            extended ->
+                extended
+                    ? TupleTerm.of(Atom.OK, IntegerTerm.of(lease.remaining().toMillis()))
+                    : TupleTerm.of(ERROR, BinaryTerm.utf8("the lease has ended")))
+        .exceptionally(LockRequests::error);
   }
 
   private CompletionStage<Term> unlock(Key key) {
