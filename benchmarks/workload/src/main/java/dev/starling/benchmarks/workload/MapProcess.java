@@ -4,6 +4,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 /**
@@ -17,6 +19,9 @@ public final class MapProcess {
   private static final int THREADS = 8;
   private static final int KEYS = 10_000;
   private static final String TEXT = "x".repeat(90);
+
+  /** A slow contender makes fewer writes in a round, so that its row still ends. */
+  private static final long MAX_ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final SharedText map;
 
@@ -40,11 +45,12 @@ public final class MapProcess {
     int operations = Integer.parseInt(words[0]);
     int rounds = Integer.parseInt(words[1]);
     int readCount = Integer.parseInt(words[2]);
-    writes(readCount == 0 ? operations : KEYS);
+    // Reads need all keys.
+    writes(readCount == 0 ? operations : KEYS, readCount == 0 ? MAX_ROUND_NANOS : Long.MAX_VALUE);
     Map<String, String> bare = new ConcurrentHashMap<>();
     IntStream.range(0, KEYS).forEach(i -> bare.put(key(i), TEXT + i));
     for (int round = 0; round <= rounds; round++) {
-      double writes = writes(operations);
+      double writes = writes(operations, MAX_ROUND_NANOS);
       double median = writeMedian(operations / THREADS);
       double reads = reads(readCount);
       double bareReads = bareReads(bare, readCount);
@@ -63,7 +69,8 @@ public final class MapProcess {
   }
 
   /** Each thread waits for its write before the next one. Returns the writes per second. */
-  private double writes(int count) {
+  private double writes(int count, long maxNanos) {
+    LongAdder done = new LongAdder();
     long start = System.nanoTime();
     CompletableFuture<?>[] threads =
         IntStream.range(0, THREADS)
@@ -71,26 +78,31 @@ public final class MapProcess {
                 thread ->
                     CompletableFuture.runAsync(
                         () -> {
-                          for (int i = thread; i < count; i += THREADS) {
+                          for (int i = thread;
+                              i < count && System.nanoTime() - start < maxNanos;
+                              i += THREADS) {
                             map.put(key(i), TEXT + i);
+                            done.increment();
                           }
                         },
                         task -> new Thread(task).start()))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(threads).join();
-    return perSecond(count, start);
+    return perSecond(done.intValue(), start);
   }
 
   /** Returns the median duration of a write, in microseconds. */
   private double writeMedian(int count) {
     long[] nanos = new long[count];
-    for (int i = 0; i < count; i++) {
+    long begin = System.nanoTime();
+    int done = 0;
+    for (; done < count && System.nanoTime() - begin < MAX_ROUND_NANOS; done++) {
       long start = System.nanoTime();
-      map.put(key(i), TEXT + i);
-      nanos[i] = System.nanoTime() - start;
+      map.put(key(done), TEXT + done);
+      nanos[done] = System.nanoTime() - start;
     }
-    Arrays.sort(nanos);
-    return nanos[count / 2] / 1e3;
+    Arrays.sort(nanos, 0, done);
+    return nanos[done / 2] / 1e3;
   }
 
   /** Returns the reads per second by one thread. */
