@@ -214,9 +214,9 @@ final class DataWorld {
 
   /** Returns the bytes of all rows in the pages of departed processes. */
   long rowBytes(String node) {
-    long[] bytes = {0};
-    store(node).forEach(write -> bytes[0] += rowBytes(write.value()));
-    return bytes[0];
+    return store(node).range(0, Integer.MAX_VALUE).stream()
+        .mapToLong(write -> rowBytes(write.value()))
+        .sum();
   }
 
   private static int rowBytes(Value.Dictionary stored) {

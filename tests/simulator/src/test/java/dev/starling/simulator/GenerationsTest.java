@@ -274,8 +274,13 @@ class GenerationsTest {
     if (generation % 200 == 0 || generation == GENERATIONS) {
       var store = swarm.store(any());
       System.out.printf(
-          "%s: %d crashed, %d entries, %,d bytes, %d entries in the vector%n",
-          where, crashed, store.size(), store.heapBytes(), store.vector().size());
+          "%s: %d crashed, %d entries, %,d bytes, %,d of them in rows, %d entries in the vector%n",
+          where,
+          crashed,
+          store.size(),
+          store.heapBytes(),
+          swarm.rowBytes(orchestrator.instances().get(0)),
+          store.vector().size());
     }
   }
 }

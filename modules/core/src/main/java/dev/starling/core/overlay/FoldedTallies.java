@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -29,18 +28,14 @@ final class FoldedTallies {
   /** Reads a page again, and returns the ids that it has gained or lost. */
   long[] update(OverlayKey page, CausalStore<OverlayKey, Value.Dictionary> store) {
     long[] before = pages.getOrDefault(page, new long[0]);
-    long[] after = idsIn(RowPage.of(store.writes(page), 1)).sorted().distinct().toArray();
+    long[] after =
+        RowPage.firstColumn(RowPage.of(store.writes(page), 1)).sorted().distinct().toArray();
     pages.put(page, after);
     return LongStream.concat(missing(before, after), missing(after, before)).toArray();
   }
 
   private static LongStream missing(long[] ids, long[] in) {
     return Arrays.stream(ids).filter(id -> Arrays.binarySearch(in, id) < 0);
-  }
-
-  private static LongStream idsIn(List<RowPage> pages) {
-    return pages.stream()
-        .flatMapToLong(page -> IntStream.range(0, page.size()).mapToLong(row -> page.get(row, 0)));
   }
 
   /** Returns the write that adds a tally to the first page that is not full. */
@@ -50,7 +45,8 @@ final class FoldedTallies {
       OverlayKey key = new OverlayKey(OverlayKind.ANNOTATION, PREFIX + number);
       List<RowPage> page = RowPage.of(store.writes(key), 1);
       if (RowPage.haveRoom(page)) {
-        LongStream ids = LongStream.concat(idsIn(page), LongStream.of(Tally.id(tally)));
+        LongStream ids =
+            LongStream.concat(RowPage.firstColumn(page), LongStream.of(Tally.id(tally)));
         return Map.of(
             key, Value.map(Map.of(RowPage.KEY, RowPage.toStored(ids.sorted().distinct()))));
       }

@@ -5,6 +5,7 @@ import dev.starling.core.api.Value;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -28,9 +29,18 @@ record RowPage(Value.Bytes bytes, int columns) {
     return pages;
   }
 
-  /** Returns whether these concurrent writes of one key have room for another row. */
+  /**
+   * Returns whether these concurrent writes of one key have room for another row. They mostly have
+   * the same rows, and the next write replaces them by one page.
+   */
   static boolean haveRoom(List<RowPage> pages) {
-    return pages.stream().mapToInt(RowPage::size).sum() < FULL;
+    return pages.stream().allMatch(page -> page.size() < FULL)
+        && firstColumn(pages).distinct().count() < FULL;
+  }
+
+  static LongStream firstColumn(List<RowPage> pages) {
+    return pages.stream()
+        .flatMapToLong(page -> IntStream.range(0, page.size()).mapToLong(row -> page.get(row, 0)));
   }
 
   /** Returns the stored form of the numbers of all rows. */
