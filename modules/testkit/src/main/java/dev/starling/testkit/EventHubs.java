@@ -180,7 +180,7 @@ final class EventHubs {
 
   Observer observe(SimulatedProcess process) {
     Listeners listeners = new Listeners(process, this, () -> all.remove(process.creation()));
-    listeners.shared.load(process.core().overlay().snapshot());
+    listeners.shared.load(process.core().overlay());
     all.put(process.creation(), listeners);
     return listeners;
   }

@@ -6,7 +6,6 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.port.Now;
-import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Write;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +17,9 @@ final class ChangeEvents {
   static @Nullable SwarmEvent of(
       Now now,
       OverlayKey key,
-      CausalStore<OverlayKey, Value.Dictionary> before,
-      CausalStore<OverlayKey, Value.Dictionary> after) {
+      @Nullable Write<OverlayKey, Value.Dictionary> old,
+      @Nullable Write<OverlayKey, Value.Dictionary> shown) {
     SharedKey shared = SharedKey.of(key);
-
-    Write<OverlayKey, Value.Dictionary> old = before.write(key);
-    Write<OverlayKey, Value.Dictionary> shown = after.write(key);
     boolean changed = old == null ? shown != null : shown == null || !shown.dot().equals(old.dot());
     if (!changed) {
       return null;

@@ -463,14 +463,15 @@ final class OverlayReplica {
 
   private void emitChange(
       Now now, OverlayKey key, CausalStore<OverlayKey, Value.Dictionary> before) {
+    Write<OverlayKey, Value.Dictionary> shown = store.write(key);
     if (SharedKey.isShared(key)) {
-      expiry.changed(now, key, store.write(key), self, wallMillis);
+      expiry.changed(now, key, shown, self, wallMillis);
     }
     if (ShareIndex.covers(key)) {
       shares.update(now.epochMillis(), key, store, staged.get(key) != null, events);
       return;
     }
-    SwarmEvent event = ChangeEvents.of(now, key, before, store);
+    SwarmEvent event = ChangeEvents.of(now, key, before.write(key), shown);
     if (event != null) {
       events.emit(event);
     }

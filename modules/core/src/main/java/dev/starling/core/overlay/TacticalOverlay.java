@@ -6,6 +6,7 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
@@ -440,6 +441,11 @@ public final class TacticalOverlay implements Timed {
   /** Returns the current state. */
   public OverlaySnapshot snapshot() {
     return replica.snapshot();
+  }
+
+  /** Same as {@link CounterShare#totalsIn} for the current state, without reading all of it. */
+  public Map<SharedKey, Long> counterTotals() {
+    return replica.shares.totals();
   }
 
   /** Returns the current state including writes that are not on disk yet. */

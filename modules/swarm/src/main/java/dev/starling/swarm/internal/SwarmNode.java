@@ -117,7 +117,7 @@ public final class SwarmNode implements Swarm {
 
   private void open(List<DiscoveryStrategy> strategies) {
     if (parts.disk != null) {
-      parts.disk.start(loop::input);
+      parts.disk.start(loop::diskAnswered);
     }
     try {
       parts.node.start().toCompletableFuture().join();

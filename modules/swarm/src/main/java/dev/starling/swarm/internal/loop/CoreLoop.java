@@ -86,7 +86,7 @@ public final class CoreLoop implements CoreAccess {
     this.fromOtherThreads = new InputQueue<>(eventLoop, this::handle);
     this.listeners = listeners;
     this.core = core.apply(this::handleEvent);
-    shared.load(this.core.overlay().snapshot());
+    shared.load(this.core.overlay());
     this.snapshots = new CoreSnapshots(this.core, now());
   }
 
@@ -163,6 +163,18 @@ public final class CoreLoop implements CoreAccess {
       return true;
     }
     return fromOtherThreads.add(input);
+  }
+
+  /**
+   * Takes an answer of the disk. It overtakes the queued writes of a fast writer, behind which it
+   * would look as if the disk did not answer.
+   */
+  public void diskAnswered(BiConsumer<SwarmCore, Now> answer) {
+    if (eventLoop.inEventLoop()) {
+      handle(answer);
+    } else {
+      fromOtherThreads.addUrgent(answer);
+    }
   }
 
   /** Schedules all queued inputs, so that they run before any task submitted after this call. */

@@ -33,6 +33,8 @@ public final class InputQueue<T> {
   private final Consumer<T> handler;
   private final Queue<T> waiting = new ConcurrentLinkedQueue<>();
 
+  private final Queue<T> urgent = new ConcurrentLinkedQueue<>();
+
   /** Whether {@link #handleSome} is scheduled and has not started yet. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -48,11 +50,20 @@ public final class InputQueue<T> {
 
   /** Returns false if the loop has ended. A loop that is ending may accept an input and drop it. */
   boolean add(T input) {
+    return add(input, waiting);
+  }
+
+  /** Same as {@link #add} for an input that overtakes all those of that method. */
+  boolean addUrgent(T input) {
+    return add(input, urgent);
+  }
+
+  private boolean add(T input, Queue<T> queue) {
     if (loop.isShutdown()) {
       return false;
     }
-    waiting.add(input);
-    return schedule() || !waiting.remove(input);
+    queue.add(input);
+    return schedule() || !queue.remove(input);
   }
 
   /** Schedules all queued inputs, so that they run before any task submitted after this call. */
@@ -82,13 +93,21 @@ public final class InputQueue<T> {
   }
 
   private void handle(int atMost) {
+    handleUrgent();
     T input = waiting.poll();
     for (int taken = 1; input != null; taken++) {
       T next = taken < atMost ? waiting.poll() : null;
       if (next == null || !(input instanceof Mergeable first && first.merge(next))) {
+        handleUrgent();
         handler.accept(input);
         input = next;
       }
+    }
+  }
+
+  private void handleUrgent() {
+    for (T input = urgent.poll(); input != null; input = urgent.poll()) {
+      handler.accept(input);
     }
   }
 }

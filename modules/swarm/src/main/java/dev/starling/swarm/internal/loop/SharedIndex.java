@@ -11,7 +11,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
-import dev.starling.core.overlay.CounterShare;
+import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,8 +81,9 @@ public final class SharedIndex {
   private List<SwarmEvent> changes = new ArrayList<>();
   private final List<List<Draft>> ended = new ArrayList<>();
 
-  /** Adds all entries of a snapshot. Call it before anything else. */
-  public synchronized void load(OverlaySnapshot snapshot) {
+  /** Adds all stored entries. Call it before anything else. */
+  public synchronized void load(TacticalOverlay data) {
+    OverlaySnapshot snapshot = data.snapshot();
     snapshot
         .store()
         .forEach(
@@ -93,7 +94,7 @@ public final class SharedIndex {
                 table(key).set(key.key(), entry.value());
               }
             });
-    CounterShare.totalsIn(snapshot.store())
+    data.counterTotals()
         .forEach((key, total) -> counter(key.collection()).setShare(key.key(), total));
     counters.keySet().forEach(this::publishCounter);
     overlay.load(snapshot);

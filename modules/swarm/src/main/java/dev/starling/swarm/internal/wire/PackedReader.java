@@ -125,7 +125,7 @@ final class PackedReader {
       case PackedFormat.LIST -> new Value.Sequence(elements(count(), depth));
       case PackedFormat.TUPLE -> new Value.Tuple(elements(count(), depth));
       case PackedFormat.MAP -> map(elements(count(), depth), depth);
-      case PackedFormat.MAP_WITH_NEW_NAMES -> map(newNames(depth), depth);
+      case PackedFormat.MAP_WITH_NEW_NAMES -> mapWithNewNames(depth);
       case PackedFormat.MAP_WITH_KNOWN_NAMES ->
           map(nameLists.get(index("list of names", nameLists.size())), depth);
       default -> throw fail("no value has the tag " + tag);
@@ -140,11 +140,11 @@ final class PackedReader {
     return elements;
   }
 
-  private Value map(List<Value> keys, int depth) throws FieldException {
+  private Value.Dictionary map(List<Value> keys, int depth) throws FieldException {
     return Value.map(keys, elements(keys.size(), depth));
   }
 
-  private List<Value> newNames(int depth) throws FieldException {
+  private Value mapWithNewNames(int depth) throws FieldException {
     List<Value> names = elements(count(), depth);
     if (!PackedFormat.areNames(names)) {
       throw fail(
@@ -152,8 +152,12 @@ final class PackedReader {
               + PackedFormat.MAX_NAME_LENGTH
               + " characters");
     }
+    int index = nameLists.size();
     nameLists.add(names);
-    return names;
+    Value.Dictionary map = map(names, depth);
+    // Maps share equal names, and find these objects without comparing their text.
+    nameLists.set(index, List.copyOf(map.entries().keySet()));
+    return map;
   }
 
   private double real() throws FieldException {

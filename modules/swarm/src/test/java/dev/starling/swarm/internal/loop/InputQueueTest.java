@@ -60,6 +60,18 @@ class InputQueueTest {
   }
 
   @Test
+  void urgentInputsOvertakeTheOthersInOrder() throws Exception {
+    CompletableFuture<Void> allAdded = new CompletableFuture<>();
+    loop.execute(allAdded::join);
+    IntStream.range(2, INPUTS).forEach(queue::add);
+    IntStream.range(0, 2).forEach(queue::addUrgent);
+    allAdded.complete(null);
+
+    assertTrue(missing.await(10, TimeUnit.SECONDS));
+    assertEquals(IntStream.range(0, INPUTS).boxed().toList(), handled);
+  }
+
+  @Test
   void inputsOfSeveralThreadsAreHandledOnce() throws Exception {
     IntStream.range(0, INPUTS).parallel().forEach(queue::add);
 
