@@ -58,7 +58,7 @@ class ShedLockTest {
     SimpleLock stale = lock(one, "stale", Duration.ZERO, SHORT).orElseThrow();
     await("lockAtMostFor ends the locks", () -> isFree(other, "most") && isFree(other, "stale"));
     assertEquals(Optional.empty(), expired.extend(HOUR, Duration.ZERO));
-    lock(other, "stale", Duration.ZERO, HOUR).orElseThrow();
+    assertTrue(lock(other, "stale", Duration.ZERO, HOUR).isPresent());
     stale.unlock();
     assertFalse(isFree(one, "stale"), "a late unlock does not free the next holder's lock");
 
