@@ -61,7 +61,8 @@ final class ChannelEvents {
   /** Returns whether {@link #DISPATCHER} can send a message to clients. */
   static boolean isEvent(Term message) {
     return message instanceof MapTerm map
-        && BROADCAST.equals(map.get(STRUCT))
+        && map.get(STRUCT) instanceof Atom struct
+        && struct.equals(BROADCAST)
         && isText(map.get("topic"))
         && isText(map.get("event"))
         && map.get("payload") instanceof MapTerm payload
