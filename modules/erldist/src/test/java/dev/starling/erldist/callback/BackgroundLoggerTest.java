@@ -25,17 +25,19 @@ class BackgroundLoggerTest {
         }
 
         @Override
-        public boolean isLoggable(Level level) {
+        public boolean isLoggable(System.Logger.Level level) {
           return true;
         }
 
         @Override
-        public void log(Level level, ResourceBundle bundle, String text, Throwable thrown) {
+        public void log(
+            System.Logger.Level level, ResourceBundle bundle, String text, Throwable thrown) {
           lines.add(text);
         }
 
         @Override
-        public void log(Level level, ResourceBundle bundle, String format, Object... parameters) {
+        public void log(
+            System.Logger.Level level, ResourceBundle bundle, String format, Object... parameters) {
           lines.add(format);
         }
       };
