@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Writes become visible, complete and fail as those of {@link Overlay}. They throw a {@link
  * dev.starling.core.api.ValueException} if a key or a value cannot be converted. A value that could
- * not be read back as the declared type is refused in the same way, and so is such a key. Reads
- * never wait. Listeners run as described in {@link Swarm}.
+ * not be read back is refused in the same way, or reported as a problem if a class declares the
+ * values. Reads never wait. Listeners run as described in {@link Swarm}.
  *
  * <p>Another program may write an entry that does not fit the types. {@link #get} then throws for
  * that key, and {@link #size} counts it; listings and listeners leave it out. It is logged, and

@@ -79,19 +79,6 @@ public record SharedKey(SharedKind kind, String collection, String key) {
   }
 
   /**
-   * Same as {@link #textOf} for a key that is to be stored.
-   *
-   * @throws ValueException if {@link #keyOf} would not return this key
-   */
-  public static <K> String readableTextOf(K key, Class<K> type) {
-    String text = textOf(key);
-    if (type != String.class) {
-      ValueWriter.checkKey(key, text, JavaType.of(type));
-    }
-    return text;
-  }
-
-  /**
    * Returns the key with that text.
    *
    * @throws ValueException if the text does not fit the type

@@ -359,7 +359,7 @@ enum ValueWriter {
   }
 
   /** Refuses a key that would be read as another one. A {@link Value} only has to be readable. */
-  static void checkKey(Object key, String text, JavaType declared) {
+  private static void checkKey(Object key, String text, JavaType declared) {
     Object read =
         declared.kind == Kind.UNSUPPORTED
             ? null

@@ -25,11 +25,7 @@ import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
-import java.math.BigDecimal;
 import java.time.Duration;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +36,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 /** What a program can rely on, whether it runs on a real node or on one of the test kit. */
 abstract class SharedDataContract {
@@ -52,24 +47,6 @@ abstract class SharedDataContract {
   }
 
   private record Price(String currency, long cents) {}
-
-  private sealed interface Event {}
-
-  private record Paid(long cents) implements Event {}
-
-  private record Refunded(long cents) implements Event {}
-
-  private static final class Bean implements Event {}
-
-  private record Box<T>(T content) {}
-
-  private record Order(List<String> lines) {
-    Order {
-      if (lines.isEmpty()) {
-        throw new IllegalArgumentException("no lines");
-      }
-    }
-  }
 
   /** Starts a node that ends with the test, and is connected to those started before. */
   abstract Swarm start(String name);
@@ -217,61 +194,10 @@ abstract class SharedDataContract {
 
     assertEquals(Optional.of(prices), typed.get("k"));
     assertEquals(Optional.of(List.of("a", 1)), untyped.get("k"));
-    assertRefused("TypeRef", () -> untyped.put("k", prices));
-    assertRefused("Optional", () -> typed.put("k", null));
-    assertEquals(Optional.of(List.of("a", 1)), untyped.get("k"));
-  }
-
-  @Test
-  void aClassDeclaresOnlyValuesThatAreReadBackAsTheyWereWritten() {
-    Swarm node = start("a");
-    Price price = new Price("EUR", 5);
-
-    assertReadBack(node, Object.class, Map.of("a", List.of(1, 1L << 40, 0.5, true, "text")));
-    assertReadBack(node, Event.class, new Paid(1));
-    assertReadBack(node, Event.class, new Refunded(1));
-    assertReadBack(node, Box.class, new Box<>("text"));
-    assertReadBack(node, ZoneId.class, ZoneOffset.UTC);
-    assertRefused("TypeRef", () -> put(node, Object.class, price));
-    assertRefused("Value.from", () -> put(node, Object.class, 5L));
-    assertRefused("TypeRef", () -> put(node, Box.class, new Box<>(price)));
-    assertRefused("Codec", () -> put(node, Event.class, new Bean()));
-    assertRefused("Codec", () -> put(node, Number.class, 5));
-    assertRefused("Codec", () -> put(node, Record.class, price));
-    assertRefused("Codec", () -> put(node, BigDecimal.class, new BigDecimal(1) {}));
-    assertRefused("Optional", () -> put(node, Price.class, null));
-    List<String> lines = new ArrayList<>(List.of("a"));
-    Order order = new Order(lines);
-    lines.clear();
-    assertRefused("no lines", () -> put(node, Order.class, order));
-  }
-
-  @Test
-  void aKeyThatWouldBeListedAsAnotherOneIsRefused() {
-    Swarm node = start("a");
-    SharedSet<Object> any = node.set("any", Object.class);
-
-    any.add("text");
-
-    assertRefused("declare the keys as Integer", () -> any.add(5));
-    assertRefused("declare the keys as Side", () -> any.add(Side.BUY, Duration.ofDays(1)));
-    assertRefused(
-        "declare the keys as Long", () -> node.map("m", Number.class, String.class).put(5L, "v"));
-    assertEquals(Set.of("text"), any.elements());
-  }
-
-  private static <V> CompletionStage<Void> put(Swarm node, Class<V> type, V value) {
-    return node.map(type.getSimpleName(), String.class, type).put("k", value);
-  }
-
-  private <V> void assertReadBack(Swarm node, Class<V> type, V value) {
-    await(put(node, type, value));
-    assertEquals(Optional.of(value), node.map(type.getSimpleName(), String.class, type).get("k"));
-  }
-
-  private static void assertRefused(String cure, Executable write) {
-    String message = assertThrows(ValueException.class, write).getMessage();
-    assertTrue(message.contains(cure), message);
+    untyped.put("k", prices);
+    assertEquals(1, untyped.size());
+    until("the cure is reported", () -> problems(node).toString().contains("TypeRef"));
+    assertThrows(ValueException.class, () -> typed.put("k", null));
   }
 
   @Test

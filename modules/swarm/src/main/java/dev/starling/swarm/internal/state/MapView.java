@@ -29,19 +29,23 @@ final class MapView<K, V> implements SharedMap<K, V> {
   private final Class<K> keyType;
   private final Codec<V> codec;
 
-  MapView(NamedCollection data, Class<K> keyType, Codec<V> codec) {
+  /** Whether a class declares the values. Such maps take all that {@link Value#from} converts. */
+  private final boolean byClass;
+
+  MapView(NamedCollection data, Class<K> keyType, Codec<V> codec, boolean byClass) {
+    this.byClass = byClass;
     this.data = data;
     this.keyType = keyType;
     this.codec = Objects.requireNonNull(codec, "codec");
   }
 
   <T> MapView<K, T> withCodec(Codec<T> other) {
-    return new MapView<>(data, keyType, other);
+    return new MapView<>(data, keyType, other, false);
   }
 
   @Override
   public SharedMap<K, V> withAck(Ack ack, Duration timeout) {
-    return new MapView<>(data.withAck(ack, timeout), keyType, codec);
+    return new MapView<>(data.withAck(ack, timeout), keyType, codec, byClass);
   }
 
   @Override
@@ -102,18 +106,32 @@ final class MapView<K, V> implements SharedMap<K, V> {
 
   @Override
   public CompletionStage<Void> put(K key, V value) {
-    String text = SharedKey.readableTextOf(key, keyType);
+    String text = SharedKey.textOf(key);
     return data.put(text, new SharedEntry(encode(text, value), 0));
   }
 
   @Override
   public CompletionStage<Void> put(K key, V value, Duration ttl) {
-    String text = SharedKey.readableTextOf(key, keyType);
+    String text = SharedKey.textOf(key);
     return data.put(text, SharedEntry.expiring(encode(text, value), ttl));
   }
 
-  /** Keeps the fields that a newer version of the program has added. */
   private Value encode(String key, V value) {
+    try {
+      return encodeReadably(key, value);
+    } catch (ValueException e) {
+      if (!byClass) {
+        throw e;
+      }
+      // Programs write such values for readers with other types, or on BEAM nodes.
+      Value plain = Value.from(value);
+      var unused = data.unreadable(key, e);
+      return plain;
+    }
+  }
+
+  /** Keeps the fields that a newer version of the program has added. */
+  private Value encodeReadably(String key, V value) {
     if (value == null && !(codec instanceof TypeRef<V> type && type.type() == Value.class)) {
       throw new ValueException(
           "null cannot be read back; remove the key, or declare the values as Optional", null);

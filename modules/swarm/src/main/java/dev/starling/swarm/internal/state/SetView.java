@@ -76,12 +76,12 @@ final class SetView<E> implements SharedSet<E> {
 
   @Override
   public CompletionStage<Void> add(E element) {
-    return data.put(SharedKey.readableTextOf(element, type), new SharedEntry(Value.TRUE, 0));
+    return data.put(SharedKey.textOf(element), new SharedEntry(Value.TRUE, 0));
   }
 
   @Override
   public CompletionStage<Void> add(E element, Duration ttl) {
-    return data.put(SharedKey.readableTextOf(element, type), SharedEntry.expiring(Value.TRUE, ttl));
+    return data.put(SharedKey.textOf(element), SharedEntry.expiring(Value.TRUE, ttl));
   }
 
   @Override
