@@ -506,6 +506,10 @@ public final class SwarmCore implements Timed {
     @Override
     public void connect(Now now, String node) {
       view.connect(now, node);
+      if (!peers.contains(node) && !view.isActive()) {
+        // A lease store can name a commander that discovery has not reported yet.
+        connector.handleReachable(now, node);
+      }
     }
   }
 

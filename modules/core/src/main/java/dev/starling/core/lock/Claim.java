@@ -73,6 +73,9 @@ public final class Claim {
   /** When the lease ends, or the attempts to release it; null before the grant. */
   @Nullable Deadline end;
 
+  /** Whether the lease had run out when it was closed, so that its release only saves time. */
+  boolean lapsed;
+
   /** The maximum holding time; null if there is none. */
   @Nullable Deadline limit;
 

@@ -119,7 +119,7 @@ public final class LockClient {
   public void release(Now now, Claim claim, boolean used, Claim.Caller caller) {
     if (claim.isHeld()) {
       // The table has a lease for longer than its holder counts on it.
-      claims.putIfAbsent(claim.id, claim);
+      claim.lapsed = claims.putIfAbsent(claim.id, claim) == null;
     } else if (!claims.containsKey(claim.id)) {
       caller.done(null);
       return;
@@ -271,7 +271,9 @@ public final class LockClient {
     }
     claim.sent = now;
     LockTerms terms = claim.terms;
-    effects.connect(now, commander.node());
+    if (mandate.ownTerm(now) == 0) {
+      effects.connect(now, commander.node());
+    }
     send.accept(
         commander.node(),
         new Request(
@@ -384,7 +386,7 @@ public final class LockClient {
   /** Returns the names of the locks that this node has taken and not given back. */
   public List<String> unreturned() {
     return claims.values().stream()
-        .filter(claim -> claim.isHeld() || claim.action == Action.RELEASE)
+        .filter(claim -> claim.isHeld() || (claim.action == Action.RELEASE && !claim.lapsed))
         .map(claim -> claim.terms.name())
         .toList();
   }

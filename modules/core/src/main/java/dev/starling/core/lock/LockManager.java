@@ -33,7 +33,7 @@ public final class LockManager implements LockKeeper {
     /** Returns whether a connected member runs a release without locks. */
     boolean lacksLocks(String node);
 
-    /** Opens a connection to a member of a large swarm, or keeps it open. */
+    /** Opens a connection to the commander, or keeps it open. */
     void connect(Now now, String node);
   }
 
