@@ -170,6 +170,31 @@ class LocksTest {
   }
 
   @Test
+  void extendToTheShortestMaximumFreesTheLock() {
+    for (String node : List.of("a", "b")) {
+      for (Duration minimum : List.of(ZERO, ofMillis(1))) {
+        Lease lease = take(on(node).atMost(ofHours(1)).atLeast(ofHours(1)));
+        assertFalse(lease.extend(minimum, ofMillis(1)));
+        swarm.advance(ofSeconds(1));
+        take(on("c")).close();
+      }
+    }
+  }
+
+  @Test
+  void aLeaseThatIsShortenedDuringAPartitionFreesTheLockAfterIt() {
+    Lease lease = take(on("c").atMost(ofHours(1)).atLeast(ofHours(1)));
+    isolate("c");
+    swarm.advance(ofMinutes(1));
+    assertFalse(lease.extend(ZERO, ofMillis(1)));
+    swarm.advance(ofMinutes(1));
+    assertTrue(on("b").tryAcquire().isEmpty());
+    swarm.healAll();
+    swarm.advance(ofMinutes(2));
+    assertTrue(on("b").tryAcquire().isPresent());
+  }
+
+  @Test
   void aGrantThatArrivesLateIsNotCurrent() {
     CompletableFuture<Lease> late = on("c").atMost(ofSeconds(2)).acquireAsync(ZERO);
     swarm.stop("c");

@@ -73,8 +73,13 @@ public final class Claim {
   /** When the lease ends, or the attempts to release it; null before the grant. */
   @Nullable Deadline end;
 
-  /** Whether the lease had run out when it was closed, so that its release only saves time. */
+  /**
+   * Whether the lease had run out before it was given back, so that its release only saves time.
+   */
   boolean lapsed;
+
+  /** The longest maximum that was asked for, which the table may still have. */
+  long longestMillis;
 
   /** The maximum holding time; null if there is none. */
   @Nullable Deadline limit;
@@ -83,6 +88,7 @@ public final class Claim {
     this.id = id;
     this.action = action;
     this.terms = terms;
+    this.longestMillis = terms.maxMillis();
     this.holder = holder;
     this.sent = now;
   }

@@ -93,7 +93,7 @@ public final class LockClient {
       return false;
     }
     claims.put(claim.id, claim);
-    ask(now, claim, claim.action, caller);
+    ask(now, claim, caller);
     return true;
   }
 
@@ -108,7 +108,12 @@ public final class LockClient {
     Deadline shortest = Deadline.after(now, LockTable.withoutMargin(maxMillis));
     claim.hold(token(claim), end(claim).orEarlier(now, shortest));
     claim.terms = new LockTerms(claim.terms.name(), claim.terms.owner(), minMillis, maxMillis);
-    ask(now, claim, Action.EXTEND, caller);
+    claim.longestMillis = Math.max(claim.longestMillis, maxMillis);
+    claim.action = Action.EXTEND;
+    addCaller(now, claim, caller);
+    // Also if the new maximum is so short that the lease has ended already.
+    send(now, claim);
+    advance(now, claim);
   }
 
   /**
@@ -128,24 +133,27 @@ public final class LockClient {
       claim.answerCallers(null);
       giveUp(now, claim, used ? Action.RELEASE : Action.WITHDRAW);
     }
-    ask(now, claim, claim.action, caller);
+    ask(now, claim, caller);
   }
 
   /** From now on the claim only frees what the table may have, for as long as that could last. */
   private void giveUp(Now now, Claim claim, Action how) {
     claim.action = how;
-    claim.end = Deadline.after(now, claim.terms.maxMillis() + leaseMillis());
+    claim.end = Deadline.after(now, claim.longestMillis + leaseMillis());
     claim.sendNanos = now.nanos();
   }
 
-  private void ask(Now now, Claim claim, Action action, Claim.Caller caller) {
+  private void ask(Now now, Claim claim, Claim.Caller caller) {
+    addCaller(now, claim, caller);
+    claim.sendNanos = now.nanos();
+    advance(now, claim);
+  }
+
+  private void addCaller(Now now, Claim claim, Claim.Caller caller) {
     if (claim.callers.isEmpty()) {
       claim.patienceNanos = now.nanos() + leaseMillis() * NANOS_PER_MILLI;
     }
     claim.callers.add(caller);
-    claim.action = action;
-    claim.sendNanos = now.nanos();
-    advance(now, claim);
   }
 
   void handleAnswer(Now now, Answer answer) {
@@ -326,7 +334,18 @@ public final class LockClient {
       return false;
     }
     lose(claim, whyOver(claim));
+    freeIfUnconfirmed(now, claim);
     return true;
+  }
+
+  /** A lease has run out. Unless its new times are confirmed, the table may have longer ones. */
+  private void freeIfUnconfirmed(Now now, Claim claim) {
+    if (claim.action == Action.EXTEND) {
+      claims.put(claim.id, claim);
+      claim.lapsed = true;
+      giveUp(now, claim, claim.terms.minMillis() > 0 ? Action.RELEASE : Action.WITHDRAW);
+      advance(now, claim);
+    }
   }
 
   private String whyOver(Claim claim) {
@@ -336,18 +355,23 @@ public final class LockClient {
   }
 
   /** The program has seen a lease run out, perhaps just before its renewal. Returns the cause. */
-  public String lapse(Claim claim) {
+  public String lapse(Now now, Claim claim) {
+    forget(claim);
+    freeIfUnconfirmed(now, claim);
+    return whyOver(claim);
+  }
+
+  private void forget(Claim claim) {
     if (claim.isHeld()) {
       claims.remove(claim.id);
       claim.answerCallers(null);
     }
-    return whyOver(claim);
   }
 
   /** The program will not close a lease. One with a maximum stays until then. */
   public void abandon(Now now, Claim claim) {
     if (claim.terms.maxMillis() > 0) {
-      lapse(claim);
+      forget(claim);
     } else {
       release(now, claim, true, Claim.Caller.NONE);
     }

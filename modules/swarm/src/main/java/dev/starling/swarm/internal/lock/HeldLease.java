@@ -135,7 +135,7 @@ final class HeldLease implements Lease, Claim.Holder {
     // The reader has seen the end first, and a renewal that arrives now must not undo it.
     locks.input(
         (client, now) -> {
-          String why = client.lapse(Objects.requireNonNull(claim));
+          String why = client.lapse(now, Objects.requireNonNull(claim));
           locks.core.afterInput(() -> reportLoss(why));
         });
     return Duration.ZERO;
