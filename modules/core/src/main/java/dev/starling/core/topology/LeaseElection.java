@@ -76,7 +76,7 @@ final class LeaseElection implements Election {
     this.store = store;
     this.effects = effects;
     this.order = new CandidateOrder(electorate);
-    this.vacancy = new Vacancy(now, electorate.config.claimTimeout().toNanos(), random);
+    this.vacancy = new Vacancy(now, electorate.config.claimTimeout()::toNanos, random);
     this.suspension = new MachineSuspension(now);
     this.longestNanos = electorate.leaseNanos;
     this.nextNanos = now.nanos();

@@ -41,6 +41,9 @@ final class QuorumElection implements Election {
   /** A node that has had no commander for this many leases joins the set of any other one. */
   private static final int ABANDONED_LEASES = 3;
 
+  /** An election needs two writes in a row, and each may have to wait for an earlier one. */
+  private static final int WRITES_PER_ELECTION = 4;
+
   /** A request that only a {@linkplain VoteRule#isTemporary temporary} rule forbids. */
   private record Deferred(PeerState candidate, VoteMessage.Request request, long sinceNanos) {}
 
@@ -55,7 +58,6 @@ final class QuorumElection implements Election {
   private final VoteRules rules;
   private final QuorumReport report;
   private final MachineSuspension suspension;
-  private final long candidacyNanos;
   private ElectionState state = new Searching();
   private @Nullable Deferred deferred;
   private boolean couldWin;
@@ -68,16 +70,27 @@ final class QuorumElection implements Election {
     this.peers = electorate.peers;
     this.voter = electorate.voter;
     this.effects = effects;
-    this.candidacyNanos =
-        Math.min(electorate.config.claimTimeout().toNanos(), electorate.leaseNanos);
     this.recovery = new VoteRecovery(now, electorate, effects);
     this.order = new CandidateOrder(electorate);
     this.prospects = new Prospects(electorate, order);
-    this.vacancy = new Vacancy(now, candidacyNanos, random);
+    this.vacancy = new Vacancy(now, this::timeoutNanos, random);
     this.rules = new VoteRules(electorate, recovery, vacancy, order);
     this.report = new QuorumReport(electorate, recovery, vacancy);
     this.suspension = new MachineSuspension(now);
     this.commandedNanos = now.nanos();
+  }
+
+  /** Returns the election timeout. If it ignored slow disks, each candidate would give up. */
+  private long timeoutNanos() {
+    long disksNanos = WRITES_PER_ELECTION * voter.storeNanos();
+    long claimNanos = electorate.config.claimTimeout().toNanos();
+    return Math.min(Math.max(claimNanos, disksNanos), electorate.leaseNanos);
+  }
+
+  /** Until its own vote is stored, a candidate does not know how slow its disk is. */
+  private long untilGivingUpNanos(Now now, Candidacy own) {
+    long waitNanos = own.hasRequested() ? timeoutNanos() : electorate.leaseNanos;
+    return own.startNanos + waitNanos - now.nanos();
   }
 
   @Override
@@ -291,7 +304,7 @@ final class QuorumElection implements Election {
 
   @Override
   public void handleVoteStored(Now now, Vote vote) {
-    voter.handleStored(vote);
+    voter.handleStored(now, vote);
     sendVote(now);
   }
 
@@ -442,7 +455,7 @@ final class QuorumElection implements Election {
     if (waiting == null) {
       return;
     }
-    if (now.nanos() - waiting.sinceNanos() > candidacyNanos
+    if (now.nanos() - waiting.sinceNanos() > timeoutNanos()
         || !waiting.candidate().connected
         || waiting.candidate().releasedTerm >= waiting.request().term()) {
       deferred = null;
@@ -495,7 +508,7 @@ final class QuorumElection implements Election {
       electorate.observe(token(own));
       vacancy.resetBackOff();
       state = new Leader(new Command(now, own, electorate, order, effects));
-    } else if (now.nanos() - own.startNanos >= candidacyNanos) {
+    } else if (untilGivingUpNanos(now, own) <= 0) {
       release(now);
     }
   }
@@ -607,7 +620,7 @@ final class QuorumElection implements Election {
     if (state instanceof Follower follower) {
       until = Math.min(until, follower.untilNanos() - now.nanos());
     } else if (state instanceof Candidate candidate) {
-      until = Math.min(until, candidate.candidacy().startNanos + candidacyNanos - now.nanos());
+      until = Math.min(until, untilGivingUpNanos(now, candidate.candidacy()));
     } else if (state instanceof Leader leader) {
       until = Math.min(until, leader.command().untilNextNanos(now));
     }

@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.port.Now;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +13,7 @@ final class Vacancy {
   /** The pause after a failed candidacy doubles at most this often. */
   private static final int MAX_DOUBLINGS = 5;
 
-  private final long candidacyNanos;
-  private final long shortPauseNanos;
+  private final LongSupplier timeoutNanos;
   private final RandomGenerator random;
   private boolean open = true;
   private long sinceNanos;
@@ -33,11 +33,10 @@ final class Vacancy {
   /**
    * Opens the first vacancy.
    *
-   * @param candidacyNanos how long a candidate waits for votes
+   * @param timeoutNanos how long a candidate waits for votes
    */
-  Vacancy(Now now, long candidacyNanos, RandomGenerator random) {
-    this.candidacyNanos = candidacyNanos;
-    this.shortPauseNanos = candidacyNanos / 20;
+  Vacancy(Now now, LongSupplier timeoutNanos, RandomGenerator random) {
+    this.timeoutNanos = timeoutNanos;
     this.random = random;
     this.sinceNanos = now.nanos();
     this.nextCandidacyNanos = now.nanos();
@@ -72,6 +71,7 @@ final class Vacancy {
    */
   boolean allowsAnyCandidate(Now now) {
     if (anyCandidateNanos == null) {
+      long candidacyNanos = timeoutNanos.getAsLong();
       anyCandidateNanos = now.nanos() + candidacyNanos;
       takeOverNanos = anyCandidateNanos + random.nextLong(candidacyNanos / 2 + 1);
     }
@@ -95,7 +95,8 @@ final class Vacancy {
 
   /** This node has given up a term. It pauses for a random time that grows with each failure. */
   void backOff(Now now) {
-    long doubledNanos = shortPauseNanos << Math.min(failures++, MAX_DOUBLINGS);
+    long candidacyNanos = timeoutNanos.getAsLong();
+    long doubledNanos = (candidacyNanos / 20) << Math.min(failures++, MAX_DOUBLINGS);
     long meanNanos = Math.max(1, Math.min(candidacyNanos, doubledNanos));
     nextCandidacyNanos = now.nanos() + meanNanos / 2 + random.nextLong(meanNanos);
   }

@@ -31,6 +31,8 @@ final class Voter {
   private Vote stored;
   private @Nullable Vote writing;
   private @Nullable Reply pending;
+  private long writingSinceNanos;
+  private long storeNanos;
 
   /** Until when the candidate of the last vote may count on it; null if it does not. */
   private @Nullable Long boundUntilNanos;
@@ -98,6 +100,7 @@ final class Voter {
   void store(Now now) {
     if (!isStored() && !current.equals(writing)) {
       writing = current;
+      writingSinceNanos = now.nanos();
       store.store(now, current);
     }
   }
@@ -151,11 +154,17 @@ final class Voter {
     boundUntilNanos = now.nanos() + Electorate.withMargin(current.leaseMillis() * 1_000_000);
   }
 
-  void handleStored(Vote vote) {
+  void handleStored(Now now, Vote vote) {
     stored = vote;
     if (vote.equals(writing)) {
       writing = null;
+      storeNanos = Math.max(storeNanos / 2, now.nanos() - writingSinceNanos);
     }
+  }
+
+  /** Returns how long the disk has needed for a vote lately. Each write halves earlier times. */
+  long storeNanos() {
+    return storeNanos;
   }
 
   /** Returns the reply once its vote is on disk. The candidate counts on it from now on. */
