@@ -56,6 +56,7 @@ class JavadocExamplesTest {
         tools.jackson.databind.ObjectMapper mapper;
         SharedMap<String, Price> prices;
         abstract void show(Object page);
+        abstract void write(Token token);
 
         Swarm swarm;
         Path directory;
