@@ -15,7 +15,7 @@
 
   <properties>
     <!-- More than the cores: these tests mostly wait. -->
-    <test.forks>5</test.forks>
+    <test.forks>6</test.forks>
   </properties>
 
   <dependencies>

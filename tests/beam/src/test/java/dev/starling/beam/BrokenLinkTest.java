@@ -12,6 +12,7 @@ class BrokenLinkTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void brokenLinkMarksNoNodeAsDown() throws Exception {
     Lan.runScenario(BrokenLinkScenario.class, "500ms", "3s", "8s");
   }

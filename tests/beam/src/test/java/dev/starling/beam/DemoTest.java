@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,19 +48,13 @@ class DemoTest {
     assertTrue(summary.path("agree").asBoolean(), summary.toString());
     assertEquals(3, summary.path("nodes").size());
     Set<String> met = new TreeSet<>();
-    Set<String> priorities = new TreeSet<>();
     for (JsonNode line : lines) {
       assertTrue(line.path("at").isNumber(), line.toString());
       assertTrue(NAMES.contains(line.path("node").asString()), line.toString());
       if (line.path("type").asString().equals("node_up")) {
         met.add(line.path("node").asString() + " " + line.path("peer").asString());
       }
-      if (line.path("type").asString().equals("message_received")) {
-        priorities.add(line.path("priority").asString());
-      }
     }
-    // On a busy machine, links may be too slow for lower priorities.
-    assertTrue(priorities.containsAll(Set.of("critical", "high")), priorities.toString());
     assertEquals(6, met.size(), met.toString());
     for (JsonNode node : summary.path("nodes")) {
       assertEquals(2, node.path("saw").size(), summary.toString());
@@ -71,6 +66,7 @@ class DemoTest {
   /** In the second case, the time is over before the nodes have found each other. */
   @ParameterizedTest
   @CsvSource({"8s, 2s", "1ms, 1ms"})
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void electsAnotherCommanderAfterAFailure(String length, String killAfter) throws Exception {
     Process demo = start("--for", length, "--kill-commander-after", killAfter, "--json");
     String last = "";
@@ -95,13 +91,19 @@ class DemoTest {
   }
 
   @Test
-  void processesEndWhenTheDemoIsKilled() throws Exception {
-    Process demo = start();
+  void sendsMessagesAndEndsItsProcessesWhenItIsKilled() throws Exception {
+    Process demo = start("--json");
     List<ProcessHandle> children;
     try (BufferedReader out = reader(demo)) {
-      String line = out.readLine();
-      while (line != null && !line.contains("every node sees every other")) {
-        line = out.readLine();
+      // On a busy machine, links may be too slow for lower priorities.
+      Set<String> awaited = new TreeSet<>(Set.of("critical", "high"));
+      while (!awaited.isEmpty()) {
+        String text = out.readLine();
+        assertTrue(text != null, "the demo has ended without messages of " + awaited);
+        JsonNode line = JsonMapper.shared().readTree(text);
+        if (line.path("type").asString().equals("message_received")) {
+          awaited.remove(line.path("priority").asString());
+        }
       }
       children = demo.descendants().toList();
       assertEquals(3, children.size());

@@ -13,6 +13,7 @@ class DiscoveryNetworkTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void nodesConnectByRecordsAndTolerateServerFailures() throws Exception {
     Lan.runScenario(DnsScenario.class);
   }

@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests discovery strategies between processes on one host. */
 class DiscoveryProcessesTest {
@@ -119,6 +120,7 @@ class DiscoveryProcessesTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void forgedHeartbeatsCauseLimitedDialsAndMemory() throws Exception {
     epmd = Epmd.freePort();
     int port = Epmd.freePort();

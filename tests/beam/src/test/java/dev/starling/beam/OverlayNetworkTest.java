@@ -17,11 +17,13 @@ class OverlayNetworkTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void newAndLongDisconnectedNodesReceiveEverything() throws Exception {
     Lan.runScenario(OverlayJoinScenario.class);
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void changesAreForwardedAlthoughTheForwarderAndTheWriterFail() throws Exception {
     Lan.runScenario(OverlayForwardScenario.class);
   }
@@ -39,6 +41,7 @@ class OverlayNetworkTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void historyExplainsMapsSetsAndCountersAfterPartitionsAndKills() throws Exception {
     String seconds = Boolean.getBoolean("starling.long") ? "180" : "15";
     Lan.runScenario(SharedHistoryScenario.class, seconds, "1");
@@ -50,16 +53,19 @@ class OverlayNetworkTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void restartedVotersWaitUntilTheLeaseOfADisconnectedCommanderEnds() throws Exception {
     Lan.runScenario(TopologyRestartScenario.class);
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void commanderThatCanOnlyReceiveIsReplaced() throws Exception {
     Lan.runScenario(TopologyOneWayScenario.class, "one-way");
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void partiallyConnectedNodesHaveOneCommander() throws Exception {
     Lan.runScenario(TopologyOneWayScenario.class, "views");
   }

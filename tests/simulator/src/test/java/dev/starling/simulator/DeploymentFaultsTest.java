@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Through all deployments and faults there is at most one commander, and the swarm finds one. */
 class DeploymentFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 40);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 20);
 
   @Test
   void oneCommanderThroughEveryDeployment() {

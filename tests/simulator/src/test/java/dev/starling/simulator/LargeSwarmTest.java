@@ -114,6 +114,7 @@ class LargeSwarmTest {
 
   /** The checker fails if a node counts its own suspension as the silence of another one. */
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void anAlertDoesNotCountTheSuspensionOfItsReceiver() {
     form(NODES);
     List<String> observers = swarm.nodes().stream().limit(20).toList();
@@ -188,6 +189,7 @@ class LargeSwarmTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void killedNodeIsDownForAllAtOnceAndCausesLittleTraffic() {
     form(80);
     long bytes = swarm.bytes();

@@ -43,6 +43,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A swarm in which each node connects to only a few others behaves like a full mesh. */
 class PartialViewTest {
@@ -257,6 +258,7 @@ class PartialViewTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void oldIncarnationsAreRetired() {
     form();
     String node = unconnected(commander("n0"));

@@ -2,6 +2,7 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.testkit.scenario.TopologyScenario;
 import dev.starling.testkit.world.ElectionBug;
@@ -10,9 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,12 +38,19 @@ class PlantedBugsTest {
           PlantedBug.COUNTED_TWICE,
           0);
 
+  /** One for each scenario. Of the others, the short tests check only that the patch compiles. */
+  private static final Set<PlantedBug> SHORT =
+      Set.of(PlantedBug.DROPPED_REMOVAL, PlantedBug.DELIVERED_WHEN_SENT, PlantedBug.COUNTED_TWICE);
+
   @TempDir Path directory;
 
   @ParameterizedTest
   @EnumSource
   void findsPlantedBug(PlantedBug bug) throws Exception {
     try (URLClassLoader patched = Patch.load(bug.patches, directory)) {
+      assumeTrue(
+          Boolean.getBoolean("starling.long") || SHORT.contains(bug),
+          "only ./test --long searches for each bug");
       Object copy = patched.loadClass(PlantedBug.class.getName()).getEnumConstants()[bug.ordinal()];
       @SuppressWarnings("unchecked")
       LongFunction<@Nullable String> problem = (LongFunction<@Nullable String>) copy;
@@ -50,6 +60,7 @@ class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void findsPlantedElectionBug(ElectionBug bug) {
     assertFound(bug, seed -> problem(seed, bug));
   }

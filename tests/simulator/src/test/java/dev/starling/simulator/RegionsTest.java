@@ -7,6 +7,7 @@ import dev.starling.testkit.scenario.RegionsScenario.Cost;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The simulation of {@code docs/guides/large-swarms.md}. All times are virtual. */
 class RegionsTest {
@@ -16,6 +17,7 @@ class RegionsTest {
   private static final Duration SETTLED = Duration.ofSeconds(50);
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void swarmInThreeRegionsSurvivesAPartitionWithFewConnections() {
     RegionsScenario swarm = new RegionsScenario(7, NODES);
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  */
 class TopologyFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 40);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 15);
   private static final int WORKERS = 2;
 
   @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SynchronizerTest {
-  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 1_000 : 150;
+  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 1_000 : 50;
   private static final Duration SOON = Duration.ofSeconds(3);
 
   private OverlayBench bench = new OverlayBench(1, 1_000);
