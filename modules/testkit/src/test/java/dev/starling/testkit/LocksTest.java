@@ -106,6 +106,22 @@ class LocksTest {
   }
 
   @Test
+  void aRequestWaitsThroughASlowFirstStart() {
+    swarm = new VirtualSwarm(1, true, Quorum.majorityOf(3));
+    swarm.add("a", "b", "c");
+    swarm.start("a");
+    swarm.advance(ofMinutes(1));
+    CompletableFuture<Lease> waiter = on("a").acquireAsync(ofMinutes(5));
+    swarm.advance(ofSeconds(1));
+    assertFalse(waiter.isDone());
+    swarm.start("b");
+    swarm.start("c");
+    swarm.advance(ofMinutes(1));
+    assertTrue(waiter.isDone());
+    assertTrue(waiter.join().isCurrent());
+  }
+
+  @Test
   void aMinorityLosesItsLeaseAndFailsAtOnce() throws InterruptedException {
     Lease lease = take(on("c"));
     isolate("c");

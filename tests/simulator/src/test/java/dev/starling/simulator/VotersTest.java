@@ -48,7 +48,11 @@ class VotersTest {
             .startsWith("a commands"));
     service.world.kill("a");
     service.world.kill("b");
-    service.start("a", "b").await(30);
+    service.world.start("a");
+    service.world.start("b");
+    String early = service.await(5).voters("b").whyNoCommander();
+    assertTrue(early.endsWith("still trying to reach them"), early);
+    service.await(40);
     assertEquals("nobody", service.commander());
     for (String host : List.of("a", "b", "c")) {
       assertFalse(service.isReady(host));

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param safe whether any two quorums share a voter
  * @param unready why this node cannot vote or take over a vote; null if it can
  * @param problem why nobody commands, once that lasts; otherwise null
+ * @param hopeless whether the problem is more than a start or an election that takes long
  */
 record ElectionStatus(
     Quorum quorum,
@@ -19,7 +20,8 @@ record ElectionStatus(
     boolean safe,
     Voters voters,
     @Nullable String unready,
-    @Nullable String problem) {
+    @Nullable String problem,
+    boolean hopeless) {
   /** Returns whether the swarm has voters, and this node cannot reach a majority of them. */
   boolean lacksMajority() {
     return !voters.seats().isEmpty() && present < quorum.size();

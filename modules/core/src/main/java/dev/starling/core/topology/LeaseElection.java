@@ -331,7 +331,13 @@ final class LeaseElection implements Election {
     String unready =
         seen != null ? null : problem != null ? problem : store.name() + " has not answered yet";
     return new ElectionStatus(
-        Quorum.ONE, 1, true, new Voters(0, List.of(), 0, commanded ? "" : why), unready, problem);
+        Quorum.ONE,
+        1,
+        true,
+        new Voters(0, List.of(), 0, commanded ? "" : why),
+        unready,
+        problem,
+        problem != null);
   }
 
   @Override

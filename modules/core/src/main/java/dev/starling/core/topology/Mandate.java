@@ -72,9 +72,11 @@ public final class Mandate {
     return why.isEmpty() ? "the nodes are choosing a commander" : why;
   }
 
-  /** Returns whether no commander can be expected soon, for example in a minority. */
+  /**
+   * Returns whether no commander can be expected soon, for example after the loss of a majority.
+   */
   public boolean isHopeless() {
-    return shown.commander() == null && participation.problem() != null;
+    return shown.commander() == null && participation.status().hopeless();
   }
 
   /** Returns whether a connected member keeps a copy of the locks. */

@@ -29,6 +29,9 @@ final class QuorumReport {
   /** Whether this node has been able to vote or to take over a vote since its start. */
   private boolean able;
 
+  /** Whether this node has had a commander and reached a majority at once since its start. */
+  private boolean hadMajority;
+
   private String lastDenial = "";
 
   QuorumReport(Electorate electorate, VoteRecovery recovery, Vacancy vacancy) {
@@ -59,7 +62,12 @@ final class QuorumReport {
     List<Voters.Voter> seats = set == null ? List.of() : seats(set);
     int present = set == null ? openVoters(electorate.peers.reachable()) : present(seats);
     boolean met = present >= quorum.size();
-    String why = commanded && met ? "" : why(quorum, present, seats);
+    hadMajority |= commanded && met;
+    boolean longVacant =
+        vacancy.lengthNanos(now) > LASTING_LEASES * Math.max(electorate.leaseNanos, 5_000_000_000L);
+    // An observer may be the node of "starling doctor", which ends before a vacancy has lasted.
+    boolean mayBeGone = hadMajority || longVacant || !electorate.selfVotes();
+    String why = commanded && met ? "" : why(quorum, present, seats, mayBeGone);
 
     // Discovery may list only ready nodes, so the first ones of a swarm are ready without others.
     boolean first = !hasKnownCommander && isAmongFirst(set);
@@ -70,11 +78,8 @@ final class QuorumReport {
       unready = recovery.isRunning() ? justStarted() : "the commander does not have its vote yet";
     }
 
-    boolean lasts =
-        met
-            ? vacancy.lengthNanos(now)
-                > LASTING_LEASES * Math.max(electorate.leaseNanos, 5_000_000_000L)
-            : started || hasKnownCommander;
+    boolean lasts = met ? longVacant : started || hasKnownCommander;
+    String problem = !commanded && lasts && !electorate.isLeaving() ? why : null;
     int wanted = set == null ? quorum.seats() : set.wanted();
     return new ElectionStatus(
         quorum,
@@ -82,7 +87,8 @@ final class QuorumReport {
         isSafe(set),
         new Voters(wanted, seats, set == null ? 0 : set.version(), commanded ? "" : why),
         unready,
-        !commanded && lasts && !electorate.isLeaving() ? why : null);
+        problem,
+        problem != null && hadMajority && !met);
   }
 
   /** Returns whether this node starts a new swarm, or restarts one from its data directory. */
@@ -129,7 +135,12 @@ final class QuorumReport {
         .allMatch(theirs -> theirs != null && theirs.id() == set.id());
   }
 
-  private String why(Quorum quorum, int present, List<Voters.Voter> seats) {
+  /**
+   * Returns why this node has no commander or no majority.
+   *
+   * @param mayBeGone false while this node may still be connecting to the missing voters
+   */
+  private String why(Quorum quorum, int present, List<Voters.Voter> seats, boolean mayBeGone) {
     String count =
         "this node sees %d of the %d voters that a commander needs"
             .formatted(present, quorum.size());
@@ -137,8 +148,10 @@ final class QuorumReport {
       return count
           + "; missing: "
           + String.join(", ", new Voters(0, seats, 0, "").missing())
-          + ". Restore the network, or start them with their data directories. If they are gone"
-          + " for good, run \"starling voters reset\" on one node";
+          + (mayBeGone
+              ? ". Restore the network, or start them with their data directories. If they are"
+                  + " gone for good, run \"starling voters reset\" on one node"
+              : ". This node is still trying to reach them");
     }
     if (electorate.options.joinOnly() && !hasKnownCommander && isFounding(seats)) {
       return "this node has found no swarm, and may not found one (join-only); check discovery"

@@ -78,13 +78,15 @@ final class SeniorityElection implements Election {
       unready = "this node has found no swarm, and may not found one (join-only)";
     }
     String why = unready != null ? unready : "the nodes are still looking for each other";
+    String problem = !mayFound() && electorate.search.isOver() ? unready : null;
     return new ElectionStatus(
         electorate.config.quorum(),
         present,
         Quorum.ONE.isSafe(known),
         commanded ? Voters.NONE : new Voters(0, List.of(), 0, why),
         unready,
-        !mayFound() && electorate.search.isOver() ? unready : null);
+        problem,
+        problem != null);
   }
 
   private boolean mayFound() {

@@ -90,6 +90,20 @@ class LocksTest {
     }
   }
 
+  @Test
+  void aBodyIsRefused() throws Exception {
+    JsonNode held = call(201, "POST", "/kept?ttlMs=600000");
+    for (String method : List.of("POST", "PUT", "DELETE")) {
+      String path = LOCKS + (method.equals("POST") ? "/with-body" : pathOf(held));
+      HttpResponse<String> answer =
+          api.send(method, path, "{\"ttlMs\":2000}", "Authorization", "Bearer " + TOKEN);
+      assertEquals(400, answer.statusCode(), answer.body());
+      assertTrue(answer.body().contains("query string"), answer.body());
+    }
+    assertTrue(listed("with-body").isMissingNode());
+    call(204, "DELETE", pathOf(held));
+  }
+
   private static Token token(JsonNode lease) {
     return Token.parse(lease.path("token").asString());
   }

@@ -11,6 +11,7 @@ import dev.starling.server.http.transport.Query;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,13 @@ final class LocksEndpoint {
 
   private record Call(HttpMethod method, String path, Handler handler) implements Endpoint {
     @Override
-    public void handle(Exchange exchange) throws InterruptedException {
+    public void handle(Exchange exchange) throws IOException, InterruptedException {
+      if (exchange.body().read() >= 0) {
+        throw new ApiError(
+            HttpStatus.BAD_REQUEST,
+            "Requests for locks have no body. Put parameters into the query string,"
+                + " as in POST /api/v1/locks/job?ttlMs=2000&owner=me.");
+      }
       handler.handle(exchange);
     }
   }
