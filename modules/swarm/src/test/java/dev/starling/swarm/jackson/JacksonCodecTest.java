@@ -59,6 +59,7 @@ class JacksonCodecTest {
 
   @Test
   void numbersBytesAndTimesLoseNothing() {
+    @SuppressWarnings("ArrayRecordComponent") // The codec must convert arrays.
     record All(BigDecimal exact, double nan, float small, long large, Instant at, byte[] bytes) {}
     Codec<All> codec = JacksonCodec.of(MAPPER, All.class);
     All all =

@@ -99,6 +99,6 @@ class JavaViewsTest {
     map.replaceAll((key, value) -> 1);
 
     assertEquals(100, map.values().stream().mapToInt(value -> value).sum());
-    assertFalse(map.containsKey("1"));
+    assertFalse(map.containsKey((Object) "1"));
   }
 }

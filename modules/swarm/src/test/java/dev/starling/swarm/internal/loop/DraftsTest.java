@@ -47,7 +47,7 @@ class DraftsTest {
 
   @AfterEach
   void end() {
-    executor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var unused = executor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
   private void store() {
