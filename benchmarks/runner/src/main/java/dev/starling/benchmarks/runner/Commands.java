@@ -217,7 +217,7 @@ record Commands(Path benchmarks, Path java) {
     Path target = benchmarks.resolve("store/target");
     return List.of(
         java.toString(),
-        "-Xmx3g",
+        "-Xmx4g",
         "-cp",
         target.resolve("benchmark.jar") + ":" + target.resolve("lib") + "/*",
         "dev.starling.benchmarks.store.StoreSteps",
