@@ -13,6 +13,7 @@ import dev.starling.swarm.internal.state.SharedData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -131,6 +132,30 @@ public interface Swarm extends AutoCloseable {
 
   /** Returns the message service, which sends and receives messages by priority. */
   Comms comms();
+
+  /**
+   * Returns the topic with this name. Sends nothing yet.
+   *
+   * @param name 1 to 64 bytes of UTF-8 without control characters
+   * @param type the type of its values, as for {@link #map(String, Class, Class)}
+   * @throws IllegalArgumentException if {@code name} is not usable
+   */
+  default <T> Topic<T> topic(String name, Class<T> type) {
+    return topic(name, Codec.of(type));
+  }
+
+  /**
+   * Same as {@link #topic(String, Class)} for values of a generic type, given by a {@link
+   * dev.starling.core.api.TypeRef}, or of any class that a codec converts.
+   */
+  default <T> Topic<T> topic(String name, Codec<T> values) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no topics");
+  }
+
+  /** Returns the topics that have a subscriber, each with the names of the subscribing nodes. */
+  default SortedMap<String, SortedSet<String>> topics() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no topics");
+  }
 
   /**
    * Returns access to the processes of BEAM nodes.

@@ -1,0 +1,42 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.SendOutcome;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The result of {@link Topic#publish}.
+ *
+ * @param outcomes the final outcome for each node that subscribed; empty if none did. Only a
+ *     critical message is ever {@link SendOutcome#DELIVERED}, which means that it has entered the
+ *     queue of every subscriber on that node. Others are at best {@link SendOutcome#SENT}
+ */
+public record Receipt(SortedMap<String, SendOutcome> outcomes) {
+  /** Copies the outcomes. */
+  public Receipt {
+    outcomes = Collections.unmodifiableSortedMap(new TreeMap<>(outcomes));
+  }
+
+  /** Returns the nodes that have confirmed a critical message. */
+  public SortedSet<String> delivered() {
+    SortedSet<String> nodes = new TreeSet<>(outcomes.keySet());
+    nodes.removeIf(node -> !SendOutcome.DELIVERED.equals(outcomes.get(node)));
+    return nodes;
+  }
+
+  /** Returns the nodes for which the message was dropped or rejected, each with the reason. */
+  public SortedMap<String, SendOutcome.Reason> failed() {
+    SortedMap<String, SendOutcome.Reason> failed = new TreeMap<>();
+    outcomes.forEach(
+        (node, outcome) -> {
+          SendOutcome.Reason reason = outcome.reason();
+          if (reason != null) {
+            failed.put(node, reason);
+          }
+        });
+    return failed;
+  }
+}

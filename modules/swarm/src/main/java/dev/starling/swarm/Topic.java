@@ -1,0 +1,71 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.Priority;
+import java.util.SortedSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * A named channel from any node to the nodes that subscribe to it, which may include the publisher.
+ * Nothing is stored: a subscriber receives what is published while it subscribes.
+ *
+ * <pre>{@code
+ * Topic<String> evictions = swarm.topic("evictions", String.class);
+ * evictions.subscribe(key -> System.out.println("evict " + key));
+ * evictions.publish("ACME");
+ * }</pre>
+ *
+ * <p>A subscriber receives each message at most once. Messages of one publisher with one {@link
+ * Priority} arrive in order; a higher priority may overtake a lower one.
+ *
+ * <p>Each subscription has its own queue, and its handler gets one message at a time on {@link
+ * SwarmBuilder#listenerExecutor}. A slow one delays nobody else. It misses messages while 100,000
+ * wait for it, or while they exceed its part of {@link SwarmBuilder#bufferMemory}.
+ */
+public interface Topic<T> {
+  /** Returns the name of this topic. */
+  String name();
+
+  /** Same as {@link #publish(Object, Priority)} with {@link Priority#HIGH}. */
+  default CompletionStage<Receipt> publish(T value) {
+    return publish(value, Priority.HIGH);
+  }
+
+  /**
+   * Sends a value to each node that subscribes. Returns at once, unless the calling thread
+   * publishes faster than a good link can follow.
+   *
+   * @return completes when the outcome is final for each of these nodes. Fails with a {@link
+   *     TopicException}, which is also logged, if this node lacks the right to send
+   * @throws TopicException if the value is too large, or contains text that is not valid Unicode
+   * @throws dev.starling.core.api.ValueException if the value cannot be converted
+   */
+  CompletionStage<Receipt> publish(T value, Priority priority);
+
+  /**
+   * Same as {@link #subscribe(Consumer, Consumer)}, and only logs and counts the missed messages.
+   */
+  default Subscription subscribe(Consumer<? super T> handler) {
+    return subscribe(handler, missed -> {});
+  }
+
+  /**
+   * Calls {@code handler} with each value, and {@code missed} in place of messages that it cannot
+   * get. Waits until the members know the subscription, so that it gets what any of them publishes
+   * after this call. Waits at most 2 s for a member that does not answer.
+   *
+   * @throws TopicException if this node subscribes to too many topics
+   */
+  Subscription subscribe(
+      Consumer<? super T> handler, Consumer<? super TopicEvent.Missed<T>> missed);
+
+  /**
+   * Subscribes without waiting. The listener also learns the sender and priority of each message.
+   *
+   * @throws TopicException if this node subscribes to too many topics
+   */
+  TopicSubscription listen(Consumer<? super TopicEvent<T>> listener);
+
+  /** Returns the names of the nodes that subscribe, as far as this node knows. Never waits. */
+  SortedSet<String> subscribers();
+}

@@ -1,0 +1,31 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.Priority;
+
+/** What a subscriber of a {@link Topic} receives. */
+public sealed interface TopicEvent<T> {
+  /**
+   * A published value.
+   *
+   * @param from the full name of the publisher's node
+   */
+  record Message<T>(String from, Priority priority, T value) implements TopicEvent<T> {}
+
+  /**
+   * Stands for messages that this subscriber does not get.
+   *
+   * @param count their number, at least 1
+   * @param detail the cause, in one line
+   */
+  record Missed<T>(long count, Cause cause, String detail) implements TopicEvent<T> {}
+
+  /** Why messages were missed. */
+  enum Cause {
+    /** The queue of this subscriber was full. */
+    SLOW,
+    /** They were dropped by the publisher's node, or lost on the way. */
+    LOST,
+    /** The value does not fit the type of this subscriber. */
+    UNREADABLE
+  }
+}
