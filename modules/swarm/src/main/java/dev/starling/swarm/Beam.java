@@ -109,27 +109,27 @@ public interface Beam {
    * @param timeout for the look-up of a name, and again for the answer
    */
   default CompletionStage<Value> call(BeamAddress server, Value request, Duration timeout) {
-    throw new UnsupportedOperationException("call");
+    throw new UnsupportedOperationException(getClass().getName() + " cannot call servers");
   }
 
   /** Same as {@link #send(BeamAddress, Value)}, like {@code GenServer.cast}. */
   default CompletionStage<Void> cast(BeamAddress server, Value request) {
-    throw new UnsupportedOperationException("cast");
+    throw new UnsupportedOperationException(getClass().getName() + " cannot cast to servers");
   }
 
   /** Sends a message to a pid or a name. Fails if a look-up finds nothing in five seconds. */
   default CompletionStage<Void> send(BeamAddress process, Value message) {
-    throw new UnsupportedOperationException("send");
+    throw new UnsupportedOperationException(getClass().getName() + " cannot send to processes");
   }
 
   /** Returns the pid that has a name, like {@code GenServer.whereis}. Waits up to five seconds. */
   default CompletionStage<Optional<BeamPid>> whereis(BeamAddress process) {
-    throw new UnsupportedOperationException("whereis");
+    throw new UnsupportedOperationException(getClass().getName() + " cannot look up processes");
   }
 
   /** Same as {@link #monitor(String, String, Consumer)}, for a pid. */
   default Subscription monitor(BeamPid process, Consumer<? super Value> ended) {
-    throw new UnsupportedOperationException("monitor");
+    throw new UnsupportedOperationException(getClass().getName() + " cannot monitor processes");
   }
 
   /**
@@ -139,7 +139,7 @@ public interface Beam {
    * @throws IllegalArgumentException if the name is taken
    */
   default BeamServer.Running serve(String name, BeamServer server) {
-    throw new UnsupportedOperationException("serve");
+    throw new UnsupportedOperationException(getClass().getName() + " cannot run servers");
   }
 
   /**
@@ -149,6 +149,6 @@ public interface Beam {
    * @param pubSub its option {@code pubsub_server}, such as {@code Shop.PubSub}
    */
   default Presence presence(String node, String module, String pubSub) {
-    throw new UnsupportedOperationException("presence");
+    throw new UnsupportedOperationException(getClass().getName() + " has no presence");
   }
 }
