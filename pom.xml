@@ -77,6 +77,8 @@
     <!-- Number of JVMs that run the tests of a module. Each loads and compiles the same classes, so more than one pay off
          only for tests that wait. -->
     <test.forks>2</test.forks>
+    <!-- Lowers the priority of these JVMs. -->
+    <test.niceness>0</test.niceness>
     <!-- A method that takes longer is interrupted and fails, so that it does not block the others. -->
     <test.timeout>10 m</test.timeout>
   </properties>
@@ -426,6 +428,7 @@
               <jvm>${maven.multiModuleProjectDirectory}/scripts/isolated/bin/java</jvm>
               <environmentVariables>
                 <TEST_JAVA>${java.home}/bin/java</TEST_JAVA>
+                <TEST_NICENESS>${test.niceness}</TEST_NICENESS>
               </environmentVariables>
             </configuration>
           </plugin>

@@ -16,6 +16,7 @@
   <properties>
     <!-- More than the cores: these tests mostly wait. -->
     <test.forks>6</test.forks>
+    <test.threads>3</test.threads>
   </properties>
 
   <dependencies>

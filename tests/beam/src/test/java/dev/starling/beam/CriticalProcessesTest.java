@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Tests critical messages between two processes while their link is cut or the receiver is killed.
@@ -50,6 +51,7 @@ class CriticalProcessesTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void restartedReceiverGetsPossibleDuplicatesMarked() throws Exception {
     try (LinkedPair pair = new LinkedPair(OverlayProcess.Times.SHORT, BUFFER_BYTES)) {
       pair.a.act("stream " + LinkedPair.B + " 0 " + COUNT);

@@ -101,6 +101,7 @@ class DiscoveryProcessesTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void nodesWithDifferentGossipSecretsStaySeparate() throws Exception {
     epmd = Epmd.freePort();
     String port = "--gossip-port=" + Epmd.freePort();

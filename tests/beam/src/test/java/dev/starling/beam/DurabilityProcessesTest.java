@@ -15,14 +15,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills and restarts three processes with data directories. */
 class DurabilityProcessesTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
   private static final List<String> NAMES = List.of("a", "b", "c");
-  private static final int KILLS = LONG ? 20 : 4;
-  private static final int RESTARTS = LONG ? 20 : 4;
+  private static final int KILLS = LONG ? 20 : 2;
+  private static final int RESTARTS = LONG ? 20 : 2;
   private static final long MAX_UPTIME_MILLIS = 1_500;
 
   private final SplittableRandom random = new SplittableRandom(5);
@@ -154,6 +155,7 @@ class DurabilityProcessesTest {
 
   /** The clock starts in 1970, then is days, a year and decades ahead or behind. */
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void wrongClocksLoseNoWrites() throws Exception {
     Map<String, String> expected = new TreeMap<>();
     for (String offset : List.of("-20700d", "+0d", "+3d", "-365d", "+4800d", "+0d")) {

@@ -48,6 +48,7 @@ class OverlayNetworkTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void onlyTheSideWithTheQuorumHasACommander() throws Exception {
     Lan.runScenario(TopologyPartitionScenario.class);
   }

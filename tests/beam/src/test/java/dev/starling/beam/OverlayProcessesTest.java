@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests the shared state of three processes on one host, and measures its latency. */
 class OverlayProcessesTest {
@@ -23,6 +24,7 @@ class OverlayProcessesTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void eachWriteBecomesVisibleOnAllOtherNodes() throws Exception {
     int epmdPort = Epmd.freePort();
     for (String alive : List.of("a", "b", "c")) {

@@ -19,8 +19,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that JVM nodes and nodes with a Raxol overlay end with the same shared data. */
+@Execution(ExecutionMode.CONCURRENT) // Each test mostly waits for the next search for overlays.
 class RaxolPeerBeamTest {
   private static final String COOKIE = "raxol-peer-test";
   private static final Duration SOON = Duration.ofSeconds(40);

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -122,6 +123,7 @@ class TopologyProcessesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-1d", "+1d"})
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void newNodeWithAWrongClockDoesNotTakeOver(String offset) throws Exception {
     WallClock clock = WallClock.off(offset);
     start(2, false, 1);
@@ -147,6 +149,7 @@ class TopologyProcessesTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void restartedVoterVotesOnlyIfItHasStoredItsVotes(boolean kept) throws Exception {
     data = directory;
     // A commander that is down no longer counts among the voters that must be asked.

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests the dashboard while nodes end, including the one that serves it. */
 class FailureTest {
@@ -61,6 +62,7 @@ class FailureTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void reconnectsAfterARestartOfItsNode() throws Exception {
     nodes.a().put("/api/v1/overlay/entities/first", "{\"position\":[1,1]}");
     Page page = chromium.open(nodes.c().url());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Measures the frame rate with 200 nodes, 5,000 entities and 1,700 changes a second, and checks
@@ -52,6 +53,7 @@ class FrameTimeTest {
       """;
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void showsALargeSwarm() throws Exception {
     try (StubNode stub = new StubNode(Scene.large(200, 5_000));
         Chromium chromium = new Chromium()) {

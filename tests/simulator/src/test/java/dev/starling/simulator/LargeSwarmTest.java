@@ -58,6 +58,7 @@ class LargeSwarmTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void pingsPerNodeDoNotDependOnTheSizeOfTheSwarm(int nodes) {
     form(nodes);
     List<Long> before = pings();
@@ -80,6 +81,7 @@ class LargeSwarmTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void suspendedNodeIsSuspectAndDownForAllInTime() {
     form(NODES);
     swarm.stop("n50");

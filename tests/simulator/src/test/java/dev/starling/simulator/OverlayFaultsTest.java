@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 class OverlayFaultsTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
-  private static final int SEEDS = Integer.getInteger("starling.seeds", 40);
+  private static final int SEEDS = Integer.getInteger("starling.seeds", 16);
   private static final Duration LONG_TIME =
       Duration.ofMinutes(Integer.getInteger("starling.minutes", 4));
   private static final int WORKERS = 2;

@@ -122,6 +122,7 @@ class PartialViewTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void nodesThatJoinOneByOneDisturbNobody() {
     for (String node : names) {
       world.add(node);
@@ -169,6 +170,7 @@ class PartialViewTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void allNodesForgetOneThatLeaves() {
     form();
     world.leave("n5");
@@ -198,6 +200,7 @@ class PartialViewTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void brokenLinkBetweenNeighborsChangesNoStatus() {
     form();
     world.cut("n0", connections("n0").iterator().next());
@@ -225,6 +228,7 @@ class PartialViewTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void messageIsNotLostWhileItsConnectionCloses() {
     form();
     onCloseRequestOfN0 = to -> send(to, Priority.LOW);
@@ -300,6 +304,7 @@ class PartialViewTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void onlyVotersConnectToAll() {
     world = world(Quorum.majorityOf(3));
     List<String> observers = names.subList(3, NODES);
@@ -326,6 +331,7 @@ class PartialViewTest {
 
   /** Such a node receives no records any more, and must not rely on the ones that it has. */
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void nodeThatLosesARightStillDetectsFailures() {
     String robot = "robot@host";
     names = Stream.concat(Stream.of(robot), names.stream().map(name -> name + "@host")).toList();

@@ -88,15 +88,20 @@ record Patch(String file, String snippet, String replacement) {
           (LongFunction<@Nullable String>)
               patched.loadClass(bug.getDeclaringClass().getName())
                   .getEnumConstants()[all.indexOf(bug)];
-      for (int seed = firstSeed; seed < MAX_SEEDS; seed++) {
-        String found = copy.apply(seed);
-        if (found != null) {
-          System.out.printf("planted bug %s: found by seed %d: %.160s%n", bug, seed, found);
-          return;
-        }
-      }
-      throw new AssertionError(bug + " was not found by " + MAX_SEEDS + " seeds");
+      assertFound(bug, firstSeed, copy);
     }
+  }
+
+  /** Runs seeds until one shows a violation, which {@code problem} returns. */
+  static void assertFound(Enum<?> bug, int firstSeed, LongFunction<@Nullable String> problem) {
+    for (int seed = firstSeed; seed < MAX_SEEDS; seed++) {
+      String found = problem.apply(seed);
+      if (found != null) {
+        System.out.printf("planted bug %s: found by seed %d: %.160s%n", bug, seed, found);
+        return;
+      }
+    }
+    throw new AssertionError(bug + " was not found by " + MAX_SEEDS + " seeds");
   }
 
   /** The classes of this test that know nothing of the core. Copies of them would start cold. */

@@ -1,6 +1,5 @@
 package dev.starling.simulator;
 
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,7 +8,6 @@ import dev.starling.testkit.world.ElectionBug;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
@@ -22,8 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulator's checks find bugs, with bugs planted on purpose. */
 class PlantedBugsTest {
-  private static final int MAX_SEEDS = 500;
-
   /** Seeds that found these bugs last time. The search begins there, which only saves time. */
   private static final Map<Enum<?>, Integer> FIRST_SEEDS =
       Map.of(
@@ -54,7 +50,7 @@ class PlantedBugsTest {
       Object copy = patched.loadClass(PlantedBug.class.getName()).getEnumConstants()[bug.ordinal()];
       @SuppressWarnings("unchecked")
       LongFunction<@Nullable String> problem = (LongFunction<@Nullable String>) copy;
-      assertFound(bug, problem);
+      Patch.assertFound(bug, FIRST_SEEDS.getOrDefault(bug, 0), problem);
     }
   }
 
@@ -62,27 +58,13 @@ class PlantedBugsTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void findsPlantedElectionBug(ElectionBug bug) {
-    assertFound(bug, seed -> problem(seed, bug));
+    Patch.assertFound(bug, 0, seed -> problem(seed, bug));
   }
 
   @Test
   void refusesPatchesThatDoNotApply() {
     Patch missing = new Patch("overlay/OverlayReplica", "no such code", "");
     assertThrows(AssertionError.class, () -> Patch.load(List.of(missing), directory));
-  }
-
-  private static void assertFound(Enum<?> bug, LongFunction<@Nullable String> problem) {
-    String found = null;
-    int seeds = FIRST_SEEDS.getOrDefault(bug, 0);
-    while (found == null && seeds < MAX_SEEDS) {
-      found = problem.apply(seeds++);
-    }
-    assertNotNull(found, () -> bug + " was not found by " + MAX_SEEDS + " seeds");
-    System.out.printf(
-        "planted bug %s: found by seed %d: %s%n",
-        bug.name().toLowerCase(Locale.ROOT),
-        seeds - 1,
-        found.substring(0, Math.min(160, found.length())));
   }
 
   private static @Nullable String problem(long seed, ElectionBug bug) {

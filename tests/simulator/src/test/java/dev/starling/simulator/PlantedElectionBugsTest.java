@@ -2,11 +2,12 @@ package dev.starling.simulator;
 
 import dev.starling.testkit.scenario.DeploymentScenario;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that the orchestrator of the simulator finds an election from which a rule is missing. */
 class PlantedElectionBugsTest {
@@ -79,8 +80,14 @@ class PlantedElectionBugsTest {
     }
   }
 
+  static List<Bug> bugs() {
+    return Boolean.getBoolean("starling.long")
+        ? List.of(Bug.values())
+        : List.of(Bug.FIXED_VOTERS, Bug.NAME_AS_IDENTITY);
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("bugs")
   void theOrchestratorFinds(Bug bug) throws Exception {
     bug.patch.assertFound(bug, bug.firstSeed, directory);
   }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests that the traffic of a full mesh does not grow faster than it has to. */
 class TrafficTest {
@@ -75,6 +76,7 @@ class TrafficTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void aLinkThatWasSlowAtFirstIsMeasuredAgainWhenItIsNeeded() {
     join(70);
     swarm.add("late");

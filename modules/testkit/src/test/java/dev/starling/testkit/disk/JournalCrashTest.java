@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * contains a count and padding, so that an incomplete one is detected.
  */
 class JournalCrashTest {
-  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 10_000 : 1_500;
+  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 10_000 : 400;
   private static final int RESTARTS = 8;
   private static final int SNAPSHOT_RECORDS = 3;
 

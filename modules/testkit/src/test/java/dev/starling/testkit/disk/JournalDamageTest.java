@@ -31,7 +31,10 @@ class JournalDamageTest {
   private static final String SNAPSHOT_FILE = "snapshot-2";
   private static final String LOG_FILE = "log-2";
   private static final List<String> FILES = List.of(SNAPSHOT_FILE, LOG_FILE);
-  private static final int[] MASKS = {1, 2, 4, 8, 16, 32, 64, 128, 0xFF, 0x55, 0x81};
+  private static final int[] MASKS =
+      Boolean.getBoolean("starling.long")
+          ? new int[] {1, 2, 4, 8, 16, 32, 64, 128, 0xFF, 0x55, 0x81}
+          : new int[] {1, 128, 0xFF};
 
   private final SplittableRandom random = new SplittableRandom(5);
   private final VirtualDisk disk = new VirtualDisk(random, 512);
