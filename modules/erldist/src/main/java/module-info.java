@@ -25,6 +25,10 @@ module dev.starling.erldist {
   exports dev.starling.erldist.codec;
   exports dev.starling.erldist.connection;
   exports dev.starling.erldist.epmd;
+  exports dev.starling.erldist.input to
+      dev.starling.discovery,
+      dev.starling.server,
+      dev.starling.swarm;
   exports dev.starling.erldist.internal to
       dev.starling.server,
       dev.starling.swarm;
