@@ -4,6 +4,7 @@ import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
+import dev.starling.core.api.ShardGroup;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
@@ -128,6 +129,27 @@ public interface Swarm extends AutoCloseable {
    */
   default CompletionStage<List<HeldLock>> locks() {
     throw new UnsupportedOperationException(getClass().getName() + " has no locks");
+  }
+
+  /**
+   * Returns a group of shards. This node takes part only once it calls {@link Shards#whileOwner}.
+   *
+   * @param name 1 to 128 bytes of UTF-8 without control characters. Groups and locks have names of
+   *     their own
+   * @param count 1 to 1,024, and the same on all nodes
+   * @throws IllegalArgumentException if {@code name} or {@code count} is not usable
+   */
+  default Shards shards(String name, int count) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no shards");
+  }
+
+  /**
+   * Asks the commander for all groups of shards in which a node takes part.
+   *
+   * @return sorted by name; fails as {@link #locks} does
+   */
+  default CompletionStage<List<ShardGroup>> shardGroups() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no shards");
   }
 
   /** Returns the message service, which sends and receives messages by priority. */
