@@ -11,7 +11,7 @@ COPY --from=build /opt/starling /opt/starling
 COPY --chmod=755 deploy/healthcheck.sh /usr/local/bin/starling-healthcheck
 # The class archive halves the start time. Nodes start without it, too.
 RUN ln -s /opt/starling/bin/starling /usr/local/bin/ && cd /opt/starling/app && \
-    { ./class-archive.sh /opt/starling/runtime/bin/java "$PWD/starling-app.jar" "$PWD/starling.jsa" || rm -f starling.jsa; }
+    { ./class-archive.sh /opt/starling/runtime/bin/java "$PWD/starling-app.jar" "$PWD/starling.jsa" || { rm -f starling.jsa; touch starling.jsa; }; }
 USER 10001
 WORKDIR /var/lib/starling
 HEALTHCHECK --start-period=30s --timeout=5s CMD ["starling-healthcheck"]

@@ -8,7 +8,7 @@ launch() {
   shift 3
   # The JVM uses the character set of the locale for its arguments and output. That is ASCII if no locale is set, or if it
   # is not installed, which happens after ssh and in services and containers.
-  [ "$(locale charmap 2>/dev/null || true)" = UTF-8 ] || export LC_ALL=C.UTF-8
+  [ "$(locale charmap 2>/dev/null || true)" = UTF-8 ] || { export LC_ALL=C.UTF-8; } 2>/dev/null
 
   # A JVM does not start in a folder that was deleted.
   [ . -ef "$PWD" ] || cd "$PWD" 2>/dev/null || cd /

@@ -1,8 +1,31 @@
-#!/bin/bash
+#!/usr/bin/env bash
 # Starts the command line of an installed Starling with the Java runtime beside it.
-home=$(dirname "$(dirname "$(readlink -f "$0")")")
+script=${BASH_SOURCE[0]}
+[[ $script == /* ]] || script=$PWD/$script
+while [ -L "$script" ]; do
+  link=$(readlink "$script")
+  [[ $link == /* ]] && script=$link || script=${script%/*}/$link
+done
+home=$(cd -P "${script%/*}/.." && pwd)
+java=$home/runtime/bin/java
+jar=$home/app/starling-app.jar
 # shellcheck source=deploy/launch.sh
 . "$home/app/launch.sh"
+# shellcheck source=deploy/prepare.sh
+. "$home/app/prepare.sh"
+
+# The Debian package and the image write this class archive when they are installed; an empty file turns it off.
+archive=$home/app/starling.jsa
+if [ ! -e "$archive" ]; then
+  name=$(archive_name "$jar" "$jar")
+  archive=$home/app/$name
+  [ -w "$home/app" ] || is_warm "$jar" "$archive" || archive=${XDG_CACHE_HOME:-${HOME:-$home}/.cache}/starling/$name
+  folder=${archive%/*}
+  if ! is_warm "$jar" "$archive" && mkdir -p "$folder" 2>/dev/null && [ -w "$folder" ] && lock "$folder"; then
+    warm_up "$home/app/class-archive.sh" "$java" "$jar" "$archive"
+    unlock
+  fi
+fi
 
 # In a container, 55 % of its memory is for the heap and one eighth for sockets. The JVM needs about 100 MB more.
 limit=$(cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null)
@@ -15,4 +38,4 @@ esac
 [ -z "${STARLING_HTTP_TOKEN:-}" ] || export STARLING_TOKEN=${STARLING_TOKEN:-$STARLING_HTTP_TOKEN}
 [ -z "${STARLING_HTTP_TOKEN_FILE:-}" ] || export STARLING_TOKEN_FILE=${STARLING_TOKEN_FILE:-$STARLING_HTTP_TOKEN_FILE}
 
-launch "$home/runtime/bin/java" "$home/app/starling-app.jar" "$home/app/starling.jsa" "$@"
+launch "$java" "$jar" "$archive" "$@"

@@ -6,12 +6,13 @@ set -euo pipefail
 
 java=$1 jar=$2 archive=$3
 quiet=(-Xlog:disable -Xlog:all=error:stderr -XX:ErrorFile=/dev/null -XX:+UseSerialGC)
-home=$(mktemp -d)
+home=$archive.home
+mkdir -p "$home"
 trap 'rm -rf "$archive.classes" "$home"' EXIT
 
-# Neither the EPMD nor the cookie of this machine.
+# Neither the EPMD nor the cookie of this machine, nor the settings and the service manager of the user's node.
 export ERL_EPMD_PORT=$((20000 + RANDOM % 10000)) HOME=$home
-unset XDG_CONFIG_HOME
+unset XDG_CONFIG_HOME NOTIFY_SOCKET ${!STARLING_*}
 
 if "$java" -XX:AOTMode=off -version >/dev/null 2>&1; then
   # From JDK 24 on, the archive is an ahead-of-time cache, whose classes are already linked (JEP 483). The JVM accepts it

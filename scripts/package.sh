@@ -41,13 +41,14 @@ write_tree() {
   available=$("$java" --list-modules | cut -d @ -f 1 | grep -xE "$modules" | paste -sd ,)
   mkdir -p "$tree"/{app,bin,share/man/man1,share/bash-completion/completions}
   "${java%java}jlink" --add-modules "$available" --no-header-files --no-man-pages --output "$tree/runtime"
-  cp -r "$root"/app/target/{starling-app.jar,lib} "$root"/deploy/{launch.sh,node.jvmopts} \
+  cp -r "$root"/app/target/{starling-app.jar,lib} "$root"/deploy/{launch.sh,prepare.sh,node.jvmopts} \
     "$root/scripts/class-archive.sh" "$tree/app/"
   install -m 755 "$root/deploy/starling.sh" "$tree/bin/starling"
   cp "$root"/{LICENSE,CHANGELOG.md} "$tree/"
   "$tree/runtime/bin/java" -cp "$tree/app/starling-app.jar" dev.starling.app.ManPages "$tree/share/man/man1"
   # Without the first line, because shells read this file and do not run it.
-  "$tree/bin/starling" generate-completion | sed 1d >"$tree/share/bash-completion/completions/starling"
+  "$tree/runtime/bin/java" -jar "$tree/app/starling-app.jar" generate-completion |
+    sed 1d >"$tree/share/bash-completion/completions/starling"
   chmod -R u+rwX,go+rX,go-w "$tree"
 }
 

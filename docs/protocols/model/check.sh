@@ -2,7 +2,7 @@
 # Checks voters.pml with Spin: it must hold with all rules, and fail without any one of them.
 set -euo pipefail
 
-here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
+here=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=scripts/toolchain.sh
 . "$here/../../../scripts/toolchain.sh"
 
@@ -16,12 +16,11 @@ founding="3 0 2 2"
 bounds=("$three" "$founding" "4 3 2 1")
 long_bounds=("3 3 4 4" "3 0 3 3" "4 3 2 3" "4 3 3 2" "4 4 3 1" "4 0 2 2" "5 5 2 1")
 
-declare -A number
+numbered_rules() { awk '/^#define RULE\(/ { exit } /^#define/ { print $2, $3 }' "$here/voters.pml"; }
+number() { numbered_rules | awk -v rule="$1" '$1 == rule { print $2 }'; }
+
 rules=()
-while read -r rule value; do
-  rules+=("$rule")
-  number[$rule]=$value
-done < <(awk '/^#define RULE\(/ { exit } /^#define/ { print $2, $3 }' "$here/voters.pml")
+while read -r rule _; do rules+=("$rule"); done < <(numbered_rules)
 
 traced=
 flags=(-O1)
@@ -32,7 +31,7 @@ case "$#:${1:-}" in
   2:--without)
     traced=$2
     flags+=(-DREACH)
-    [ -n "${number[${traced:-none}]:-}" ] || { say "there is no rule '$traced'; accepted: ${rules[*]}"; exit 2; }
+    [ -n "$(number "$traced")" ] || { say "there is no rule '$traced'; accepted: ${rules[*]}"; exit 2; }
     ;;
   1:--help) printf '%s\n' "$usage"; exit 0 ;;
   *) say "$usage"; exit 2 ;;
@@ -43,7 +42,8 @@ command -v spin >/dev/null || missing+=(spin)
 command -v gcc >/dev/null || missing+=(gcc libc6-dev)
 [ ${#missing[@]} -eq 0 ] || install_packages "${missing[@]}" || exit 77
 
-work=$(mktemp -d)
+work=$here/../../../target/model-$$
+mkdir -p "$work"
 trap 'rm -rf "$work"' EXIT
 cd "$work"
 cp "$here/voters.pml" .
@@ -72,9 +72,9 @@ violation() {
 
 if [ -n "$traced" ]; then
   export TRACES=1
-  search "${number[$traced]}" "$(bounds_without "$traced")" -i -m80
+  search "$(number "$traced")" "$(bounds_without "$traced")" -i -m80
   found=$(violation) || { cat report; exit 1; }
-  search "${number[$traced]}" "$(bounds_without "$traced")" -S
+  search "$(number "$traced")" "$(bounds_without "$traced")" -S
   grep -E '^ *[0-9] [a-z]' report
   violation || echo "$found"
   exit 0
@@ -96,7 +96,7 @@ for bound in "${bounds[@]}"; do
 done
 hash_bits=18
 for rule in "${rules[@]}"; do
-  search "${number[$rule]}" "$(bounds_without "$rule")"
+  search "$(number "$rule")" "$(bounds_without "$rule")"
   if found=$(violation); then
     echo "without $rule: $found"
   else

@@ -1,0 +1,232 @@
+package dev.starling.beam;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The launchers and {@code ./test} on a system with only the tools of POSIX, which BusyBox
+ * provides. Scripts stand in for Java and Maven. {@code -Dstarling.bash=PATH} selects the bash.
+ */
+class PortableScriptsTest {
+  private static final Path SOURCES = Path.of("../..");
+  private static final List<String> SCRIPTS =
+      List.of(
+          "starling",
+          "test",
+          "deploy/launch.sh",
+          "deploy/prepare.sh",
+          "deploy/starling.sh",
+          "docs/protocols/model/check.sh",
+          "lint/run",
+          "scripts/class-archive.sh",
+          "scripts/toolchain.sh");
+  private static final String TOOLS =
+      "awk cat date dirname find grep id mkdir mv readlink rm sed sleep sort touch";
+
+  /** What BusyBox or a new bash accepts, but POSIX or bash 3.2 does not. */
+  private static final Pattern NOT_PORTABLE =
+      Pattern.compile(
+          "readlink -|sed -i|grep -\\w*[aoPr]| -(quit|delete|mmin|maxdepth|printf)\\b|sleep 0\\."
+              + "|mapfile|readarray|(declare|local) -[Agn]|wait -n|&>>|\\|&|;;&|\\$\\{\\w+(,|\\^|@[A-Z])"
+              + "|\\[-1]|BASHPID|EPOCHSECONDS");
+
+  private static final String JAVA =
+      """
+      case $* in
+        -version) echo 'openjdk version "17.0.1"' >&2 ;;
+        -XX:AOTMode=off*) exit 1 ;;
+        *WarmUp) echo "warm-up${STARLING_DATA_DIR:-}" >>"$LOG"; [ -z "${BROKEN:-}" ] ;;
+        *-Xshare:dump*) for each; do case $each in *SharedArchiveFile=*) echo x >"${each#*=}" ;; esac; done ;;
+        *) printf '[%s]' "$@"; echo ;;
+      esac
+      """;
+
+  /** With RIVAL set, the build lasts until another process waits for it. */
+  private static final String MAVEN =
+      """
+      echo build >>"$LOG"
+      until [ -z "${RIVAL:-}" ] || grep -q waiting "$RIVAL"; do sleep 1; done
+      mkdir -p "$CLONE/app/target/lib" "$CLONE/app/target/surefire-reports"
+      echo jar >"$CLONE/app/target/starling-app.jar"
+      echo '<testcase name="a"/>' >"$CLONE/app/target/surefire-reports/TEST-a.xml"
+      echo '[INFO] Building Starling app 1.0 [1/1]'
+      """;
+
+  private Path folder;
+  private Path clone;
+
+  @BeforeEach
+  void createSystem(@TempDir Path temporary) throws IOException {
+    Optional<Path> busybox = installed("busybox");
+    assumeTrue(busybox.isPresent(), "this package is missing: busybox");
+    folder = Files.createDirectory(temporary.toRealPath().resolve("my files"));
+    clone = folder.resolve("a clone");
+    Path bin = Files.createDirectory(folder.resolve("bin"));
+    for (String tool : TOOLS.split(" ", -1)) {
+      program(bin.resolve(tool), "exec " + busybox.orElseThrow() + " " + tool + " \"$@\"");
+    }
+    // The BusyBox of Debian lacks it.
+    program(bin.resolve("cksum"), "exec " + installed("cksum").orElseThrow());
+    String bash = System.getProperty("starling.bash", installed("bash").orElseThrow().toString());
+    program(bin.resolve("bash"), "exec " + bash + " \"$@\"");
+    program(bin.resolve("java"), JAVA);
+    program(bin.resolve("javac"), "");
+    program(bin.resolve("mvn"), MAVEN);
+    for (String script : SCRIPTS) {
+      copy(script, clone.resolve(script));
+    }
+    copy("scripts/skipped-tests.awk", clone.resolve("scripts/skipped-tests.awk"));
+    copy("docs/protocols/model/voters.pml", clone.resolve("docs/protocols/model/voters.pml"));
+    for (String module :
+        "crdt journal erldist core discovery swarm testkit server".split(" ", -1)) {
+      module(clone.resolve("modules").resolve(module));
+    }
+    module(clone.resolve("modules/bom"));
+    module(clone.resolve("app"));
+    module(clone);
+  }
+
+  @Test
+  void buildsOnceForTwoStartsThroughLinks() throws IOException {
+    Files.createSymbolicLink(folder.resolve("bin/first"), Path.of("../a clone/starling"));
+    Files.createSymbolicLink(folder.resolve("second"), folder.resolve("bin/first"));
+    // The lock of a process that was killed.
+    Files.createFile(Files.createDirectory(clone.resolve("app/target")).resolve(".lock-99999999"));
+
+    String output =
+        run(
+            "export RIVAL=$PWD/out STARLING_DATA_DIR=/data; : >out;"
+                + " first node 'a b' >>out 2>&1 & ./second >>out 2>&1 && wait $! && cat out");
+
+    assertEquals(List.of("build", "warm-up"), log(), output);
+    assertTrue(output.contains("[@" + clone + "/deploy/node.jvmopts]"), output);
+    assertTrue(output.contains("[" + clone + "/app/target/starling-app.jar][node][a b]\n"), output);
+    assertTrue(output.contains("[" + clone + "/app/target/starling-app.jar]\n"), output);
+    String again = run("cd 'a clone' && bash starling nodes");
+    assertTrue(again.startsWith("[") && again.contains("SharedArchiveFile=" + clone), again);
+    assertEquals(List.of("build", "warm-up"), log());
+
+    Instant later = Instant.now().plus(Duration.ofDays(1));
+    Files.setLastModifiedTime(clone.resolve("app/pom.xml"), FileTime.from(later));
+    run("./second");
+    assertEquals(2, log().stream().filter("build"::equals).count());
+  }
+
+  @Test
+  void anUnpackedArchiveWritesItsClassArchiveOnceInEachPlace() throws IOException {
+    Path home = unpack();
+    Files.createSymbolicLink(folder.resolve("bin/starling"), home.resolve("bin/starling"));
+
+    String output = run("starling node & starling nodes && wait $! && starling");
+
+    assertEquals(List.of("warm-up"), log(), output);
+    String option = "[-XX:SharedArchiveFile=" + home + "/app/starling-";
+    assertEquals(3, output.lines().filter(line -> line.contains(option)).count(), output);
+    run("mv 'an archive' moved && moved/bin/starling");
+    assertEquals(List.of("warm-up", "warm-up"), log());
+  }
+
+  @Test
+  void startsWithoutAClassArchiveThatFailsOrIsTurnedOff() throws IOException {
+    Path home = unpack();
+    program(folder.resolve("bin/date"), "echo $HOUR");
+
+    String output =
+        run("for hour in 1 1 2; do HOUR=$hour BROKEN=1 'an archive/bin/starling'; done");
+    Files.createFile(home.resolve("app/starling.jsa"));
+    output += run("'an archive/bin/starling'");
+
+    assertEquals(6, log().size(), output);
+    assertEquals(4, output.lines().filter(line -> line.endsWith("app.jar]")).count(), output);
+    assertFalse(output.contains("SharedArchiveFile"), output);
+  }
+
+  @Test
+  void runsTheTestsAndCountsThem() throws IOException {
+    program(clone.resolve("lint/run"), "");
+    Files.createSymbolicLink(folder.resolve("link"), Path.of("a clone/test"));
+
+    String output = run("./link");
+
+    assertTrue(output.contains("[INFO] Building Starling app"), output);
+    assertTrue(output.contains("skipped: the model of the election"), output);
+    assertTrue(output.endsWith("1 passed, 0 failed\n"), output);
+  }
+
+  @Test
+  void usesNothingThatBash32OrPosixLacks() throws IOException {
+    for (String script : SCRIPTS) {
+      List<String> lines = Files.readAllLines(SOURCES.resolve(script));
+      assertEquals(List.of(), lines.stream().filter(NOT_PORTABLE.asPredicate()).toList(), script);
+    }
+  }
+
+  /** Creates the files of the archive that {@code scripts/package.sh} builds. */
+  private Path unpack() throws IOException {
+    Path home = folder.resolve("an archive");
+    copy("deploy/starling.sh", home.resolve("bin/starling"));
+    copy("deploy/launch.sh", home.resolve("app/launch.sh"));
+    copy("deploy/prepare.sh", home.resolve("app/prepare.sh"));
+    copy("scripts/class-archive.sh", home.resolve("app/class-archive.sh"));
+    Files.writeString(home.resolve("app/starling-app.jar"), "jar");
+    program(home.resolve("runtime/bin/java"), JAVA);
+    return home;
+  }
+
+  private String run(String commands) {
+    ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", commands).directory(folder.toFile());
+    shell.environment().clear();
+    shell.environment().put("PATH", folder.resolve("bin").toString());
+    shell.environment().put("LOG", folder.resolve("log").toString());
+    shell.environment().put("CLONE", clone.toString());
+    String output = Command.run(shell, Duration.ofMinutes(2));
+    assertFalse(output.contains("not found") || output.contains("BusyBox"), output);
+    return output;
+  }
+
+  private List<String> log() throws IOException {
+    return Files.readAllLines(folder.resolve("log"));
+  }
+
+  private static Optional<Path> installed(String name) {
+    return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+        .map(each -> Path.of(each, name).toAbsolutePath())
+        .filter(Files::isExecutable)
+        .findFirst();
+  }
+
+  private static void module(Path module) throws IOException {
+    Files.createDirectories(module.resolve("src/main"));
+    Files.createFile(module.resolve("pom.xml"));
+  }
+
+  private static void copy(String source, Path file) throws IOException {
+    executable(file, Files.readString(SOURCES.resolve(source)));
+  }
+
+  private static void program(Path file, String commands) throws IOException {
+    executable(file, "#!/bin/sh\n" + commands);
+  }
+
+  private static void executable(Path file, String text) throws IOException {
+    Files.createDirectories(file.getParent());
+    assertTrue(Files.writeString(file, text).toFile().setExecutable(true));
+  }
+}
