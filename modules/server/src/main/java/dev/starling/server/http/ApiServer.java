@@ -1,5 +1,7 @@
 package dev.starling.server.http;
 
+import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.internal.LogLimiter;
 import dev.starling.server.http.endpoint.Endpoints;
 import dev.starling.server.http.endpoint.EventsEndpoint;
 import dev.starling.server.http.endpoint.NodeHandle;
@@ -14,6 +16,7 @@ import dev.starling.server.http.transport.HttpsFiles;
 import dev.starling.server.http.transport.LimitCounters;
 import dev.starling.server.http.transport.MediaTypes;
 import dev.starling.server.http.transport.RequestWorkers;
+import dev.starling.server.http.transport.Target;
 import dev.starling.server.http.transport.Tokens;
 import io.netty.channel.ChannelFuture;
 import java.io.IOException;
@@ -66,12 +69,14 @@ public final class ApiServer implements AutoCloseable {
   private final String url;
   private final int port;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private final LogLimiter warnings =
+      new LogLimiter(BackgroundLogger.of(LOG.getName()), System::nanoTime);
 
   private ApiServer(HttpSocket socket, Settings settings, NodeHandle node) {
     LimitCounters limits = new LimitCounters();
     this.events = new EventsEndpoint(node, settings.idleTimeout().dividedBy(2), limits);
     this.endpoints = new Endpoints(node, events, limits);
-    this.access = new Access(settings.tokens(), settings.readTokens());
+    this.access = new Access(settings.tokens(), settings.readTokens(), socket.port());
     this.onlyTls = settings.tls() != null;
     this.url = (onlyTls ? "https://" : "http://") + socket.authority();
     this.port = socket.port();
@@ -125,17 +130,19 @@ public final class ApiServer implements AutoCloseable {
     if (onlyTls && !exchange.isSecure()) {
       throw new ApiError(HttpStatus.BAD_REQUEST, "This port serves HTTPS; use https://….");
     }
-    List<Endpoint> there = endpoints.at(exchange.path());
+    List<Endpoint> there = endpoints.at(exchange.target());
     access.check(exchange, there.stream().anyMatch(Endpoint::open));
     if (there.isEmpty()) {
-      throw endpoints.unknownPath();
+      throw endpoints.unknownPath(exchange.target());
     }
     // Responses to HEAD are sent without their content.
     String method = exchange.method().equals("HEAD") ? "GET" : exchange.method();
     for (Endpoint endpoint : there) {
       if (endpoint.method().name().equals(method)) {
         requireAcceptable(exchange, endpoint);
-        endpoint.handle(exchange);
+        checkTrailingSlash(exchange, endpoint);
+        exchange.passTo(endpoint);
+        logWarnings(exchange, endpoint);
         return;
       }
     }
@@ -147,6 +154,35 @@ public final class ApiServer implements AutoCloseable {
           "%s takes %s only.".formatted(exchange.path(), String.join(" or ", methods)));
     }
     exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  /** A proxy that decodes paths turns the key "dir/" into the key "dir" and a trailing slash. */
+  private static void checkTrailingSlash(Exchange exchange, Endpoint endpoint) {
+    Target target = exchange.target();
+    if (!target.hasTrailingSlash()
+        || !target.addedSegments().isEmpty()
+        || !endpoint.path().endsWith("}")) {
+      return;
+    }
+    String advice = " Remove it, or pass a name or key that ends with a slash as ?segment=.";
+    if (!endpoint.ignoresTrailingSlash() || (exchange.looksForwarded() && !exchange.onlyReads())) {
+      throw new ApiError(
+          HttpStatus.UNPROCESSABLE_CONTENT,
+          "The path ends with a slash, which may be a %2F that a proxy has decoded." + advice);
+    }
+    exchange.warn("The slash at the end of the path is ignored." + advice);
+  }
+
+  /** Few clients show headers, so the log also names a change that did less than it was asked. */
+  private void logWarnings(Exchange exchange, Endpoint endpoint) {
+    if (!exchange.onlyReads() && !exchange.warnings().isEmpty()) {
+      synchronized (warnings) {
+        warnings.log(
+            endpoint.method(),
+            System.Logger.Level.WARNING,
+            endpoint.method() + " " + endpoint.path() + ": " + exchange.warnings());
+      }
+    }
   }
 
   private static void requireAcceptable(Exchange exchange, Endpoint endpoint) {

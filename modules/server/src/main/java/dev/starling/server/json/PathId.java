@@ -41,7 +41,9 @@ public final class PathId {
         bytes.write(octet(segment, i + 1));
         i += 2;
       } else {
-        bytes.writeBytes(segment.substring(i, i + 1).getBytes(StandardCharsets.UTF_8));
+        String character = Character.toString(segment.codePointAt(i));
+        bytes.writeBytes(character.getBytes(StandardCharsets.UTF_8));
+        i += character.length() - 1;
       }
     }
     try {

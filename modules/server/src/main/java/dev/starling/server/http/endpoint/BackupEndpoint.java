@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -39,6 +40,11 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
   @Override
   public String produces() {
     return MEDIA_TYPE;
+  }
+
+  @Override
+  public List<String> parameters() {
+    return List.of("format");
   }
 
   @Override

@@ -22,7 +22,7 @@ record ConnectEndpoint(String path, NodeHandle node) implements Endpoint {
 
   @Override
   public void handle(Exchange exchange) throws InterruptedException, ExecutionException {
-    String name = WriteRequests.text(WriteRequests.body(exchange), "node");
+    String name = WriteRequests.text(WriteRequests.fields(exchange, "node"), "node");
     CompletionStage<Void> connecting;
     try {
       connecting = node.swarm().connect(name);

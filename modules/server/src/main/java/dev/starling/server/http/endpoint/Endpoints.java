@@ -4,6 +4,7 @@ import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.LimitCounters;
+import dev.starling.server.http.transport.Target;
 import dev.starling.server.http.view.LinkView;
 import dev.starling.server.http.view.NodeView;
 import dev.starling.server.http.view.PeerView;
@@ -15,9 +16,8 @@ import java.util.stream.Collectors;
 /** All endpoints of the HTTP interface. */
 public final class Endpoints {
   private static final String PREFIX = "/api/v1";
-  private static final String PARAMETER = "{";
 
-  private final List<Route> routes;
+  private final List<Endpoint> endpoints;
 
   public Endpoints(NodeHandle node, EventsEndpoint events, LimitCounters limits) {
     List<Endpoint> endpoints = new ArrayList<>();
@@ -49,46 +49,35 @@ public final class Endpoints {
     endpoints.add(HealthEndpoint.live(node));
     endpoints.add(HealthEndpoint.ready(node));
     endpoints.addAll(PageEndpoint.all());
-    this.routes = endpoints.stream().map(each -> new Route(each, segments(each.path()))).toList();
+    this.endpoints = List.copyOf(endpoints);
   }
 
   public List<Endpoint> all() {
-    return routes.stream().map(Route::endpoint).toList();
+    return endpoints;
   }
 
-  /**
-   * Returns the endpoints for a path, one for each method; none if there is no such path. Ignores a
-   * trailing slash.
-   */
-  public List<Endpoint> at(String path) {
-    boolean trailingSlash = path.length() > 1 && path.endsWith("/");
-    List<String> segments = segments(trailingSlash ? path.substring(0, path.length() - 1) : path);
-    return routes.stream().filter(route -> route.matches(segments)).map(Route::endpoint).toList();
+  /** Returns the endpoints for a target, one for each method; none if there is no such path. */
+  public List<Endpoint> at(Target target) {
+    return endpoints.stream().filter(endpoint -> target.matches(endpoint.path())).toList();
   }
 
   /** Creates the error for a path without endpoints. */
-  public ApiError unknownPath() {
+  public ApiError unknownPath(Target target) {
+    int start = target.sentPath().indexOf(PREFIX + "/");
+    if (start > 0) {
+      // Not 404, by which clients recognize a call that this release lacks.
+      return new ApiError(
+          HttpStatus.BAD_REQUEST,
+          "The path has the prefix %s; a proxy must remove it, as nginx does if proxy_pass ends with a slash."
+              .formatted(target.sentPath().substring(0, start)));
+    }
     String paths =
         all().stream()
             .map(endpoint -> endpoint.method() + " " + endpoint.path())
             .collect(Collectors.joining(", "));
-    return new ApiError(HttpStatus.NOT_FOUND, "There is no such path; available: " + paths);
-  }
-
-  private static List<String> segments(String path) {
-    return List.of(path.split("/", -1));
-  }
-
-  /** An endpoint and the segments of its path, which may be parameters such as {@code {id}}. */
-  private record Route(Endpoint endpoint, List<String> template) {
-    boolean matches(List<String> segments) {
-      boolean matches = segments.size() == template.size();
-      for (int i = 0; matches && i < template.size(); i++) {
-        String wanted = template.get(i);
-        String given = segments.get(i);
-        matches = wanted.startsWith(PARAMETER) ? !given.isEmpty() : wanted.equals(given);
-      }
-      return matches;
-    }
+    return new ApiError(
+        HttpStatus.NOT_FOUND,
+        "There is no such path. If a name or key contains a slash, pass it as ?segment=…. Available: "
+            + paths);
   }
 }

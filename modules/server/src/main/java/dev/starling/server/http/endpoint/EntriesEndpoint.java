@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Returns one page of all shared data, or of one kind. */
@@ -19,6 +20,11 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
   @Override
   public String path() {
     return "/api/v1/entries";
+  }
+
+  @Override
+  public List<String> parameters() {
+    return Stream.concat(Stream.of("kind"), Paging.PARAMETERS.stream()).toList();
   }
 
   @Override
@@ -31,7 +37,7 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
             swarm, paging, kind == null ? EnumSet.allOf(Listing.Kind.class) : EnumSet.of(kind));
     Listing.Position position = page.next();
     String next = position == null ? null : position.text();
-    paging.link(exchange, next);
+    paging.link(exchange, next, "kind");
     Overlay overlay = swarm.overlay();
     exchange.json(
         new Entries(

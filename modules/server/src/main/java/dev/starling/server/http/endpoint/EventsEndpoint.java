@@ -87,11 +87,7 @@ public final class EventsEndpoint implements Endpoint {
 
   private void stream(EventLog log, Start start, Exchange exchange)
       throws IOException, InterruptedException {
-    exchange
-        .contentType(produces())
-        .header("Cache-Control", "no-store")
-        // Disables buffering in nginx, which would delay events.
-        .header("X-Accel-Buffering", "no");
+    exchange.contentType(produces()).header("Cache-Control", "no-store");
     OutputStream out = exchange.output();
     long position = start.position();
     write(out, start.reset() ? reset(log, position) : beginning(log, position));

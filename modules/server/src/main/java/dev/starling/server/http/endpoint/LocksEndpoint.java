@@ -55,6 +55,13 @@ final class LocksEndpoint {
 
   private record Call(HttpMethod method, String path, Handler handler) implements Endpoint {
     @Override
+    public List<String> parameters() {
+      return method == HttpMethod.POST
+          ? List.of("waitMs", "ttlMs", "atLeastMs", "owner")
+          : List.of();
+    }
+
+    @Override
     public void handle(Exchange exchange) throws IOException, InterruptedException {
       if (exchange.body().read() >= 0) {
         throw new ApiError(

@@ -7,6 +7,7 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.json.JsonValueWriter;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
@@ -21,6 +22,11 @@ record OverlayEndpoint(NodeHandle node) implements Endpoint {
   @Override
   public String path() {
     return PATH;
+  }
+
+  @Override
+  public List<String> parameters() {
+    return Paging.PARAMETERS;
   }
 
   @Override

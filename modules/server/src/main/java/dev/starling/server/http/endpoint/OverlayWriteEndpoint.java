@@ -54,6 +54,11 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
   }
 
   @Override
+  public List<String> parameters() {
+    return WriteAck.PARAMETERS;
+  }
+
+  @Override
   public void handle(Exchange exchange) {
     action.run(exchange, node.swarm().overlay());
   }

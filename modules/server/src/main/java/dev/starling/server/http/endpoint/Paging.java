@@ -2,6 +2,7 @@ package dev.starling.server.http.endpoint;
 
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.Query;
+import dev.starling.server.http.transport.Target;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.PageQuery;
 import java.util.List;
@@ -17,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param search text that the key or the value contains, in any case
  */
 record Paging(int limit, @Nullable String after, String prefix, String search) {
+  static final List<String> PARAMETERS = List.of("limit", "after", "prefix", "search");
+
   private static final int DEFAULT_LIMIT = 1_000;
 
   /** Returns whether a request asks for a page instead of the whole list. */
   static boolean isWanted(Exchange exchange) {
-    return Stream.of("limit", "after", "prefix", "search")
-        .anyMatch(name -> exchange.queryParam(name) != null);
+    return PARAMETERS.stream().anyMatch(name -> exchange.queryParam(name) != null);
   }
 
   static Paging of(Exchange exchange) {
@@ -48,10 +50,18 @@ record Paging(int limit, @Nullable String after, String prefix, String search) {
    * path.
    *
    * @param next the value of {@code after} for the next page; null on the last one
+   * @param more the parameters of the endpoint that select entries, besides those of all lists
    */
-  void link(Exchange exchange, @Nullable String next) {
+  void link(Exchange exchange, @Nullable String next, String... more) {
     StringBuilder first = new StringBuilder("?limit=").append(limit);
-    for (String name : List.of("kind", "prefix", "search")) {
+    for (String segment : exchange.target().addedSegments()) {
+      first
+          .append('&')
+          .append(Target.SEGMENT)
+          .append('=')
+          .append(PathId.encode(PathId.decode(segment)));
+    }
+    for (String name : Stream.concat(Stream.of(more), Stream.of("prefix", "search")).toList()) {
       String value = exchange.queryParam(name);
       if (value != null) {
         first.append('&').append(name).append('=').append(PathId.encode(value));

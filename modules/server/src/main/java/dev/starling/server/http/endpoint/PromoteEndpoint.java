@@ -18,7 +18,7 @@ record PromoteEndpoint(String path, NodeHandle node) implements Endpoint {
 
   @Override
   public void handle(Exchange exchange) {
-    Value.Dictionary body = WriteRequests.body(exchange);
+    Value.Dictionary body = WriteRequests.fields(exchange, "node", "role");
     String name = WriteRequests.text(body, "node");
     Role role;
     try {

@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 
@@ -51,6 +52,11 @@ final class RestoreEndpoint implements Endpoint {
   @Override
   public String produces() {
     return BackupEndpoint.MEDIA_TYPE;
+  }
+
+  @Override
+  public List<String> parameters() {
+    return List.of("mode");
   }
 
   @Override

@@ -31,7 +31,8 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public void handle(Exchange exchange) {
-    Map<Value, Value> body = WriteRequests.body(exchange, READER).entries();
+    Map<Value, Value> body =
+        WriteRequests.fields(exchange, READER, "to", "priority", "body").entries();
     String to = text(body, "to");
     Priority priority = priority(text(body, "priority"));
     Value content = body.get(Value.of("body"));

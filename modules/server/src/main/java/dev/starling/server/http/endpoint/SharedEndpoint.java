@@ -16,6 +16,7 @@ import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes named maps, sets and counters. */
@@ -65,6 +66,22 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
         new SharedEndpoint(HttpMethod.POST, COUNTERS + NAME, node, SharedEndpoint::count),
         new SharedEndpoint(
             HttpMethod.DELETE, COUNTERS + NAME, node, SharedEndpoint::removeCounter));
+  }
+
+  @Override
+  public List<String> parameters() {
+    return switch (method) {
+      case GET ->
+          path.endsWith(ENTRY) || path.equals(COUNTERS + NAME) ? List.of() : Paging.PARAMETERS;
+      case PUT -> Stream.concat(Stream.of(TTL), WriteAck.PARAMETERS.stream()).toList();
+      case POST, DELETE -> WriteAck.PARAMETERS;
+    };
+  }
+
+  /** Programs may rely on this, since the first release has done it. */
+  @Override
+  public boolean ignoresTrailingSlash() {
+    return true;
   }
 
   @Override
@@ -162,7 +179,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
 
   private static void count(Exchange exchange, Swarm swarm) {
     SharedCounter counter = counter(exchange, swarm);
-    if (!(WriteRequests.body(exchange).entries().get(ADD) instanceof Value.Int amount)
+    if (!(WriteRequests.fields(exchange, "add").entries().get(ADD) instanceof Value.Int amount)
         || amount.value().bitLength() >= Long.SIZE) {
       throw new ApiError(
           HttpStatus.UNPROCESSABLE_CONTENT,

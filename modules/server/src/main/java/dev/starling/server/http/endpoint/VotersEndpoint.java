@@ -67,7 +67,7 @@ record VotersEndpoint(
   }
 
   private static void resize(Exchange exchange, Topology topology) {
-    Value given = WriteRequests.body(exchange).entries().get(Value.of("voters"));
+    Value given = WriteRequests.fields(exchange, "voters").entries().get(Value.of("voters"));
     if (!(given instanceof Value.Int number)
         || number.value().signum() < 1
         || number.value().compareTo(BigInteger.valueOf(Quorum.MAX_SEATS)) > 0) {

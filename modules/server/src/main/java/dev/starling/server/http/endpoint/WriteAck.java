@@ -8,6 +8,7 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.json.JsonNames;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,8 @@ record WriteAck(Exchange exchange, Ack ack, Duration timeout) {
   private static final String HEADER = "Starling-Ack";
 
   private static final String TIMEOUT = "ackTimeoutMs";
+  static final List<String> PARAMETERS = List.of("ack", TIMEOUT);
+
   private static final int DEFAULT_MILLIS = 10_000;
 
   /** Shorter than the time that commands wait for an answer. */

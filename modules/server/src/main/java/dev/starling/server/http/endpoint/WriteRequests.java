@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -42,21 +43,34 @@ final class WriteRequests {
   private WriteRequests() {}
 
   /**
-   * Reads the body as an object.
+   * Reads the body as an object with any fields.
    *
    * @throws ApiError if the body is not a valid object
    */
   static Value.Dictionary body(Exchange exchange) {
-    return body(exchange, READER);
+    return read(exchange, READER, READER::readMap);
   }
 
   /**
-   * Reads the body as an object with the limits of {@code reader}.
+   * Reads the body as an object with these fields, and tells the client about others.
    *
    * @throws ApiError if the body is not a valid object
    */
-  static Value.Dictionary body(Exchange exchange, JsonValueReader reader) {
-    return read(exchange, reader, reader::readMap);
+  static Value.Dictionary fields(Exchange exchange, String... names) {
+    return fields(exchange, READER, names);
+  }
+
+  /** Same as {@link #fields(Exchange, String...)}, with the limits of {@code reader}. */
+  static Value.Dictionary fields(Exchange exchange, JsonValueReader reader, String... names) {
+    Value.Dictionary body = read(exchange, reader, reader::readMap);
+    List<String> accepted = List.of(names);
+    for (Value key : body.entries().keySet()) {
+      String name = key instanceof Value.Text text ? text.value() : key.toString();
+      if (!accepted.contains(name)) {
+        exchange.ignore("field", name, accepted);
+      }
+    }
+    return body;
   }
 
   /**

@@ -1,7 +1,8 @@
 package dev.starling.server.http.transport;
 
+import dev.starling.erldist.callback.BackgroundLogger;
 import java.util.Locale;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -16,18 +17,26 @@ public final class Access {
   private static final Pattern LOOPBACK_HOST =
       Pattern.compile("(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
 
-  private static final Set<String> READING = Set.of("GET", "HEAD");
+  /** Origins whose host no foreign name server can point to this node. */
+  private static final Pattern FIXED_ORIGIN =
+      Pattern.compile("https?://(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d{1,5})?");
+
+  private static final System.Logger LOG = BackgroundLogger.of(Access.class.getName());
 
   private final @Nullable Tokens forAll;
   private final @Nullable Tokens forReading;
+  private final int port;
+  private final AtomicBoolean warnedOfProxy = new AtomicBoolean();
 
   /**
    * @param tokens allow all requests
    * @param readTokens allow only GET and HEAD requests
+   * @param port the port at which the node listens
    */
-  public Access(@Nullable Tokens tokens, @Nullable Tokens readTokens) {
+  public Access(@Nullable Tokens tokens, @Nullable Tokens readTokens, int port) {
     this.forAll = tokens;
     this.forReading = readTokens;
+    this.port = port;
   }
 
   /**
@@ -38,27 +47,67 @@ public final class Access {
    */
   public void check(Exchange exchange, boolean open) {
     String host = String.valueOf(exchange.host()).toLowerCase(Locale.ROOT);
-    checkOrigin(exchange.header("Origin"), host);
-    if (forAll == null && forReading == null) {
+    // The files of the dashboard are no secret, and browsers load them without its header.
+    if (!open || exchange.isHealthCheck()) {
+      checkOrigin(exchange, host);
+    }
+    if (!needsToken()) {
       // Load balancers send health checks with any Host header, or without one.
       if (!exchange.isHealthCheck()) {
         checkLoopback(host);
+        noticeProxy(exchange, host);
       }
     } else if (!open) {
       checkToken(exchange);
     }
   }
 
-  private static void checkOrigin(@Nullable String origin, String host) {
-    if (origin == null) {
+  private boolean needsToken() {
+    return forAll != null || forReading != null;
+  }
+
+  /**
+   * A proxy may replace {@code Host}. Then the browser vouches for a page: it sets {@code
+   * Sec-Fetch-Site} itself, and lets only pages of the same origin add a header, because this node
+   * approves no preflight. After DNS rebinding, a foreign page has the same origin. But it has a
+   * domain name, no token, and no HTTPS, without which there is no {@code Sec-Fetch-Site}.
+   */
+  private void checkOrigin(Exchange exchange, String host) {
+    String sent = exchange.header("Origin");
+    if (sent == null || "same-origin".equals(exchange.header("Sec-Fetch-Site"))) {
       return;
     }
-    String lower = origin.toLowerCase(Locale.ROOT);
-    if (!lower.equals("http://" + host) && !lower.equals("https://" + host)) {
+    String origin = sent.toLowerCase(Locale.ROOT);
+    if (isOriginOf(host, origin)) {
+      return;
+    }
+    String forwardedHost = exchange.header("X-Forwarded-Host");
+    if (exchange.header("Starling-Page") == null
+        && (forwardedHost == null || !isOriginOf(forwardedHost, origin))) {
       throw new ApiError(
           HttpStatus.FORBIDDEN,
-          "A page of another origin (%s) may not ask this node; open the page from this node."
-              .formatted(origin));
+          "A page of another origin (%s) may not ask this node; open the page from this node, or let the proxy forward the Host header."
+              .formatted(sent));
+    }
+    if (!needsToken() && !FIXED_ORIGIN.matcher(origin).matches()) {
+      throw new ApiError(
+          HttpStatus.FORBIDDEN,
+          "A page at %s needs HTTPS or a token; start the node with --http-token.".formatted(sent));
+    }
+  }
+
+  private static boolean isOriginOf(String host, String origin) {
+    return origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host);
+  }
+
+  /** Only warns, because the proxy may authenticate its clients itself. */
+  private void noticeProxy(Exchange exchange, String host) {
+    boolean isOwnPort = host.endsWith(":" + port) || (port == 80 && !host.matches(".*:\\d+"));
+    if ((exchange.looksForwarded() || !isOwnPort) && !warnedOfProxy.getAndSet(true)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "an HTTP request seems to come through a proxy or tunnel, and this node has no token:"
+              + " everybody who can use the proxy can read and change all data; set --http-token");
     }
   }
 
@@ -84,7 +133,7 @@ public final class Access {
           HttpStatus.UNAUTHORIZED,
           "Send the header \"Authorization: Bearer TOKEN\" with the token of --http-token.");
     }
-    if (!READING.contains(exchange.method())) {
+    if (!exchange.onlyReads()) {
       throw new ApiError(
           HttpStatus.FORBIDDEN, "This token only allows reading; use that of --http-token.");
     }

@@ -1,6 +1,7 @@
 package dev.starling.server.http.transport;
 
 import dev.starling.server.http.endpoint.Endpoints;
+import java.util.List;
 
 /**
  * Handles one HTTP method on one path. By default GET, with a JSON response, and protected by the
@@ -14,6 +15,19 @@ public interface Endpoint {
   }
 
   String path();
+
+  /**
+   * Returns the names of the query parameters, in which that of a duration ends with "Ms". The
+   * client is told about all others.
+   */
+  default List<String> parameters() {
+    return List.of();
+  }
+
+  /** Returns whether a slash after the name or key at the end of the path is ignored. */
+  default boolean ignoresTrailingSlash() {
+    return method() == HttpMethod.GET;
+  }
 
   /** Returns the media type of the response. */
   default String produces() {

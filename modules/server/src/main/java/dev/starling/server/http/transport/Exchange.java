@@ -9,16 +9,18 @@ import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +29,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Exchange {
   private static final int PIECE_BYTES = 1 << 15;
+  private static final int MAX_WARNINGS = 3;
+  private static final int MAX_NAME_CHARS = 40;
+
+  /** Names of input that asks for a guarantee. A change that ignored it would break a promise. */
+  private static final Pattern GUARANTEE =
+      Pattern.compile("(?i)(ttl|expir).*|(ack|ack.?timeout|wait|at.?least)(.?ms)?");
+
+  private static final List<String> PROXY_HEADERS =
+      List.of(
+          "Forwarded",
+          "Via",
+          "X-Forwarded-For",
+          "X-Forwarded-Host",
+          "X-Forwarded-Proto",
+          "X-Real-IP");
 
   private final HttpConnection connection;
   private final HttpRequest request;
   private final InputStream body;
+  private final Target target;
 
-  /** Host and port, if the request names them before the path, as to a proxy; otherwise null. */
-  private final @Nullable String authority;
-
-  /** Path and query. */
-  private final String target;
-
+  private final List<String> warnings = new ArrayList<>();
+  private Parameters parameters = Parameters.NONE;
+  private boolean ignoresBody;
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private HttpStatus status = HttpStatus.OK;
   private byte[] content = new byte[0];
@@ -47,17 +62,7 @@ public final class Exchange {
     this.connection = connection;
     this.request = request;
     this.body = body;
-    String uri = request.uri();
-    int scheme = uri.startsWith("/") ? -1 : uri.indexOf("://");
-    if (scheme < 0) {
-      this.authority = null;
-      this.target = uri;
-    } else {
-      int host = scheme + "://".length();
-      int path = uri.indexOf('/', host);
-      this.authority = uri.substring(host, path < 0 ? uri.length() : path);
-      this.target = path < 0 ? "/" : uri.substring(path);
-    }
+    this.target = Target.parse(request.uri());
   }
 
   /** Returns the name of the method, such as {@code GET}. */
@@ -65,10 +70,24 @@ public final class Exchange {
     return request.method().name();
   }
 
-  /** Returns the path as it was sent, percent-encoded and without the query. */
+  /** Returns whether the method is one that changes nothing. */
+  public boolean onlyReads() {
+    return method().equals("GET") || method().equals("HEAD");
+  }
+
+  public Target target() {
+    return target;
+  }
+
+  /** Returns the percent-encoded path, with the segments that the query adds. */
   public String path() {
-    int query = target.indexOf('?');
-    return query < 0 ? target : target.substring(0, query);
+    return target.path();
+  }
+
+  /** Returns whether the request shows signs of a proxy. The only one of nginx is HTTP/1.0. */
+  public boolean looksForwarded() {
+    return request.protocolVersion().equals(HttpVersion.HTTP_1_0)
+        || PROXY_HEADERS.stream().anyMatch(request.headers()::contains);
   }
 
   /** Returns whether this is a health check, which is always served. */
@@ -88,17 +107,62 @@ public final class Exchange {
   }
 
   /**
-   * Returns the first value of a parameter in the query; null if it is absent.
+   * Lets an endpoint handle this request, and tells the client about input without effect.
    *
-   * @throws ApiError if the query is not percent-encoded
+   * @throws ApiError if the request is refused
+   */
+  public void passTo(Endpoint endpoint) throws Exception {
+    parameters = Parameters.of(this, endpoint.parameters());
+    ignoresBody =
+        HttpUtil.getContentLength(request, 0L) > 0 || HttpUtil.isTransferEncodingChunked(request);
+    endpoint.handle(this);
+    if (ignoresBody && output == null) {
+      warn("The body is ignored, because this call takes none.");
+    }
+  }
+
+  /**
+   * Returns the value of one of the {@link Endpoint#parameters}; null if it is absent.
+   *
+   * @throws ApiError if the value is not percent-encoded
    */
   public @Nullable String queryParam(String name) {
-    try {
-      List<String> values = new QueryStringDecoder(target).parameters().get(name);
-      return values == null ? null : values.get(0);
-    } catch (IllegalArgumentException e) {
-      throw new ApiError(HttpStatus.BAD_REQUEST, "The query is not percent-encoded (RFC 3986).");
+    return parameters.get(name);
+  }
+
+  /**
+   * Tells the client that a part of its request has no effect. Most are only warned about, because
+   * clients add parameters of their own, for example to avoid caches.
+   *
+   * @param kind what the part is, such as "parameter"
+   * @param accepted the names that the call takes
+   * @throws ApiError if the request is a change, and the part asks for a guarantee
+   */
+  public void ignore(String kind, String name, List<String> accepted) {
+    String shown = name.substring(0, Math.min(name.length(), MAX_NAME_CHARS));
+    String text =
+        "This call has no %s \"%s\"; it takes %s."
+            .formatted(
+                kind,
+                shown.replaceAll("[^ -~]", "?"),
+                accepted.isEmpty() ? "none" : String.join(", ", accepted));
+    if (!onlyReads() && GUARANTEE.matcher(name).matches()) {
+      throw new ApiError(HttpStatus.UNPROCESSABLE_CONTENT, text + " Nothing was changed.");
     }
+    warn(text);
+  }
+
+  /** Adds a sentence in ASCII to the header {@code Starling-Warning}, unless it has three. */
+  public void warn(String sentence) {
+    if (warnings.size() < MAX_WARNINGS) {
+      warnings.add(sentence);
+      header("Starling-Warning", warnings());
+    }
+  }
+
+  /** Returns the warnings for the client; empty if there are none. */
+  public String warnings() {
+    return String.join(" ", warnings);
   }
 
   /** Returns the first value of a header; null if it is absent. */
@@ -108,7 +172,7 @@ public final class Exchange {
 
   /** Returns the host and port that the client has requested; null if it named none. */
   @Nullable String host() {
-    return authority == null ? header("Host") : authority;
+    return target.authority() == null ? header("Host") : target.authority();
   }
 
   public boolean isSecure() {
@@ -117,6 +181,7 @@ public final class Exchange {
 
   /** Returns the body. Reading blocks until the client has sent it. */
   public InputStream body() {
+    ignoresBody = false;
     return body;
   }
 
@@ -155,6 +220,8 @@ public final class Exchange {
   public OutputStream output() {
     OutputStream current = output;
     if (current == null) {
+      // nginx would hold back events and progress until its buffer is full.
+      header("X-Accel-Buffering", "no");
       connection.begin(
           new DefaultHttpResponse(HttpVersion.HTTP_1_1, status.line(), headers), request);
       current = new BufferedOutputStream(new Pieces(), PIECE_BYTES);

@@ -205,6 +205,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private HttpResponse withCommonHeaders(HttpResponse head) {
     head.headers().set("Date", DateFormatter.format(Date.from(Instant.now())));
+    // Tells clients that the response is not that of a proxy or of another server.
+    head.headers().set("Starling-Api", "1");
     if (!keepAlive) {
       head.headers().set("Connection", "close");
     }

@@ -1,0 +1,82 @@
+package dev.starling.server.http.transport;
+
+import dev.starling.server.json.PathId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The query parameters that an endpoint takes. In a name, case, "-" and "_" do not matter. A
+ * duration can lack the "Ms" of its name if its value has a unit.
+ */
+final class Parameters {
+  static final Parameters NONE = new Parameters(List.of(), Map.of());
+
+  private static final String MILLIS = "Ms";
+
+  /** The first release has used the first of several values of this parameter. */
+  private static final String RELEASED = "ttlMs";
+
+  private final List<String> names;
+  private final Map<String, Target.Parameter> given;
+
+  private Parameters(List<String> names, Map<String, Target.Parameter> given) {
+    this.names = names;
+    this.given = given;
+  }
+
+  /**
+   * Assigns the parameters of a request to these names, and reports the others.
+   *
+   * @throws ApiError if a parameter has several values, or must not be ignored
+   */
+  static Parameters of(Exchange exchange, List<String> names) {
+    Map<String, Target.Parameter> given = new HashMap<>();
+    for (Target.Parameter parameter : exchange.target().parameters()) {
+      String name =
+          names.stream().filter(each -> means(parameter.name(), each)).findAny().orElse(null);
+      if (name == null) {
+        exchange.ignore("parameter", parameter.name(), names);
+        continue;
+      }
+      if (!plain(name).equals(plain(parameter.name())) && parameter.value().matches("[\\d.]+")) {
+        throw Query.unusable(parameter.name(), "a duration with a unit, such as 5s or 250ms");
+      }
+      Target.Parameter first = given.putIfAbsent(name, parameter);
+      if (first == null || first.value().equals(parameter.value())) {
+        continue;
+      }
+      if (!first.name().equals(RELEASED) || !parameter.name().equals(RELEASED)) {
+        throw Query.unusable(name, "given twice, with different values");
+      }
+      exchange.warn("The parameter " + name + " is given twice; the first value counts.");
+    }
+    return new Parameters(names, given);
+  }
+
+  private static boolean means(String sent, String name) {
+    return plain(sent).equals(plain(name))
+        || (name.endsWith(MILLIS) && plain(sent + MILLIS).equals(plain(name)));
+  }
+
+  private static String plain(String name) {
+    return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
+  }
+
+  /** Returns the decoded value of a parameter; null if it is absent. */
+  @Nullable String get(String name) {
+    if (!names.contains(name)) {
+      throw new IllegalStateException(name + " is missing in Endpoint.parameters()");
+    }
+    Target.Parameter parameter = given.get(name);
+    try {
+      return parameter == null ? null : PathId.decode(parameter.value());
+    } catch (IllegalArgumentException e) {
+      throw new ApiError(
+          HttpStatus.BAD_REQUEST,
+          "The parameter %s is not percent-encoded UTF-8 (RFC 3986).".formatted(name));
+    }
+  }
+}
