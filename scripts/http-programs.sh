@@ -10,11 +10,11 @@ if [ ! -d "$home/bin" ]; then
   trap 'rm -rf "$work"' EXIT
   mkdir "$work/bin" "$work/root"
   cd "$work"
-  # Of the dependencies, the commands need only the libraries that this machine lacks.
-  libraries=$(LC_ALL=C apt-get install --simulate --no-install-recommends nginx-light haproxy |
-    awk '$1 == "Inst" && $2 ~ /^lib/ { print $2 }')
+  # The libraries that this machine lacks, and promtool, which is a package of its own since Debian 13.
+  more=$(LC_ALL=C apt-get install --simulate --no-install-recommends nginx-light haproxy prometheus |
+    awk '$1 == "Inst" && $2 ~ /^(lib|promtool)/ && $2 !~ /^libjs/ { print $2 }')
   # shellcheck disable=SC2086 # One package in each word.
-  apt-get download -qq nginx haproxy prometheus promtool $libraries >&2
+  apt-get download -qq nginx haproxy prometheus $more >&2
   for package in ./*.deb; do
     dpkg-deb --extract "$package" root
   done

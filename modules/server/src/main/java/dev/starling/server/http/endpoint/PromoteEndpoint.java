@@ -2,6 +2,7 @@ package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
@@ -22,7 +23,8 @@ record PromoteEndpoint(String path, NodeHandle node) implements Endpoint {
     String name = WriteRequests.text(body, "node");
     Role role;
     try {
-      role = Role.of(WriteRequests.text(body, "role"));
+      String text = WriteRequests.text(body, "role");
+      role = TypedValues.constant(Role.class, text).orElseGet(() -> Role.of(text));
     } catch (IllegalArgumentException e) {
       throw new ApiError(HttpStatus.UNPROCESSABLE_CONTENT, e.getMessage() + ".");
     }

@@ -3,6 +3,7 @@ package dev.starling.server.http.endpoint;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
@@ -87,9 +88,7 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
   }
 
   private static Priority priority(String word) {
-    return Arrays.stream(Priority.values())
-        .filter(priority -> JsonNames.of(priority).equals(word))
-        .findFirst()
+    return TypedValues.constant(Priority.class, word)
         .orElseThrow(
             () ->
                 new ApiError(

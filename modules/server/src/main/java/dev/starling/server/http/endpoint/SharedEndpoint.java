@@ -7,6 +7,7 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.http.transport.Query;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.SharedCounter;
@@ -201,15 +202,8 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   }
 
   private static @Nullable Duration ttl(Exchange exchange) {
-    String millis = exchange.queryParam(TTL);
-    if (millis == null) {
-      return null;
-    }
-    try {
-      return Duration.ofMillis(Long.parseLong(millis));
-    } catch (NumberFormatException e) {
-      throw new ApiError(
-          HttpStatus.UNPROCESSABLE_CONTENT, "%s is a number of milliseconds.".formatted(TTL));
-    }
+    // The map or set checks the range.
+    Long millis = new Query(exchange).whole(TTL, Long.MIN_VALUE, Long.MAX_VALUE);
+    return millis == null ? null : Duration.ofMillis(millis);
   }
 }

@@ -48,7 +48,7 @@ public final class Access {
   public void check(Exchange exchange, boolean open) {
     String host = String.valueOf(exchange.host()).toLowerCase(Locale.ROOT);
     // The files of the dashboard are no secret, and browsers load them without its header.
-    if (!open || exchange.isHealthCheck()) {
+    if (!exchange.path().startsWith("/ui/")) {
       checkOrigin(exchange, host);
     }
     if (!needsToken()) {

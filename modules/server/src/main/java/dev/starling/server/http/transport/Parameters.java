@@ -1,5 +1,6 @@
 package dev.starling.server.http.transport;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.server.json.PathId;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Parameters {
   static final Parameters NONE = new Parameters(List.of(), Map.of());
 
-  private static final String MILLIS = "Ms";
+  static final String MILLIS = "Ms";
 
   /** The first release has used the first of several values of this parameter. */
   private static final String RELEASED = "ttlMs";
@@ -40,9 +41,6 @@ final class Parameters {
       if (name == null) {
         exchange.ignore("parameter", parameter.name(), names);
         continue;
-      }
-      if (!plain(name).equals(plain(parameter.name())) && parameter.value().matches("[\\d.]+")) {
-        throw Query.unusable(parameter.name(), "a duration with a unit, such as 5s or 250ms");
       }
       Target.Parameter first = given.putIfAbsent(name, parameter);
       if (first == null || first.value().equals(parameter.value())) {
@@ -71,12 +69,23 @@ final class Parameters {
       throw new IllegalStateException(name + " is missing in Endpoint.parameters()");
     }
     Target.Parameter parameter = given.get(name);
+    if (parameter == null) {
+      return null;
+    }
+    String value = decode(parameter);
+    if (!plain(name).equals(plain(parameter.name())) && TypedValues.duration(value).isEmpty()) {
+      throw Query.unusable(parameter.name(), TypedValues.DURATIONS);
+    }
+    return value;
+  }
+
+  private static String decode(Target.Parameter parameter) {
     try {
-      return parameter == null ? null : PathId.decode(parameter.value());
+      return PathId.decode(parameter.value());
     } catch (IllegalArgumentException e) {
       throw new ApiError(
           HttpStatus.BAD_REQUEST,
-          "The parameter %s is not percent-encoded UTF-8 (RFC 3986).".formatted(name));
+          "The parameter %s is not percent-encoded UTF-8 (RFC 3986).".formatted(parameter.name()));
     }
   }
 }

@@ -1,33 +1,35 @@
 package dev.starling.server.http.transport;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.server.json.JsonNames;
-import java.util.List;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the parameters of a query. All methods throw {@link ApiError} for an unusable value. */
 public record Query(Exchange exchange) {
 
-  /** Returns the constant with this name in lower case; {@code absent} without the parameter. */
+  /** Returns the constant with this name, in any case; {@code absent} without the parameter. */
   public <E extends Enum<E>> E choice(String name, E absent) {
     return Objects.requireNonNullElse(choice(name, absent.getDeclaringClass()), absent);
   }
 
-  /** Returns the constant with this name in lower case; null without the parameter. */
+  /** Returns the constant with this name, in any case; null without the parameter. */
   public <E extends Enum<E>> @Nullable E choice(String name, Class<E> type) {
     String text = exchange.queryParam(name);
     if (text == null) {
       return null;
     }
-    List<E> constants = List.of(type.getEnumConstants());
-    for (E constant : constants) {
-      if (constant.name().equalsIgnoreCase(text)) {
-        return constant;
-      }
-    }
-    throw unusable(
-        name, "one of " + constants.stream().map(JsonNames::of).collect(Collectors.joining(", ")));
+    return TypedValues.constant(type, text)
+        .orElseThrow(
+            () ->
+                unusable(
+                    name,
+                    Stream.of(type.getEnumConstants())
+                        .map(JsonNames::of)
+                        .collect(Collectors.joining(", ", "one of ", ""))));
   }
 
   /** Returns an integer from 1 to {@code max}; {@code absent} without the parameter. */
@@ -37,15 +39,29 @@ public record Query(Exchange exchange) {
 
   /** Same as {@link #number(String, int, int)}, from {@code min}, which is not negative. */
   public int number(String name, int min, int max, int absent) {
+    Long number = whole(name, min, max);
+    return number == null ? absent : number.intValue();
+  }
+
+  /**
+   * Returns an integer; null without the parameter. If the name ends with "Ms", the value can also
+   * be a duration with a unit.
+   */
+  public @Nullable Long whole(String name, long min, long max) {
     String text = exchange.queryParam(name);
     if (text == null) {
-      return absent;
+      return null;
     }
-    int number = text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
-    if (number < min || number > max) {
-      throw unusable(name, "an integer from " + min + " to " + max);
-    }
-    return number;
+    boolean isDuration = name.endsWith(Parameters.MILLIS);
+    String range = max == Long.MAX_VALUE ? "" : " from " + min + " to " + max;
+    String accepted =
+        isDuration
+            ? "a number of milliseconds" + range + ", or a duration such as 5s"
+            : "an integer" + range;
+    return TypedValues.whole(text)
+        .or(() -> TypedValues.duration(text).filter(any -> isDuration).map(Duration::toMillis))
+        .filter(number -> number >= min && number <= max)
+        .orElseThrow(() -> unusable(name, accepted));
   }
 
   /** Returns a text; an empty one without the parameter. */
