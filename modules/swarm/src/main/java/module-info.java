@@ -17,6 +17,8 @@ module dev.starling.swarm {
       dev.starling.testkit;
   exports dev.starling.swarm.internal.events to
       dev.starling.testkit;
+  exports dev.starling.swarm.internal.label to
+      dev.starling.testkit;
   exports dev.starling.swarm.internal.leader to
       dev.starling.testkit;
   exports dev.starling.swarm.internal.lock to

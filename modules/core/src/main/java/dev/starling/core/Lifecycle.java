@@ -4,6 +4,7 @@ import dev.starling.core.Sessions.Session;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Right;
+import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.monitor.Connector;
@@ -43,6 +44,7 @@ public final class Lifecycle {
   private final TacticalOverlay overlay;
   private final TopologyManager topology;
   private final LockManager locks;
+  private final LabelExchange labels;
   private final Problems problems;
   private final ElectionOptions options;
   private final boolean durable;
@@ -55,6 +57,9 @@ public final class Lifecycle {
 
   /** Whether nothing about the data can make this node unready any more. */
   private boolean joined;
+
+  /** Whether it still lacks labels that were missing when it got the data. */
+  private boolean awaitsLabels;
 
   /** This node's part in the elections once it leaves; null before. */
   private @Nullable Participation leaving;
@@ -77,6 +82,7 @@ public final class Lifecycle {
     this.overlay = protocols.overlay();
     this.topology = protocols.topology();
     this.locks = protocols.locks();
+    this.labels = protocols.labels();
     this.problems = problems;
     this.options = options;
     this.durable = durable;
@@ -84,6 +90,7 @@ public final class Lifecycle {
 
   /** Called after each input. */
   void update(Now now) {
+    awaitsLabels = (awaitsLabels || lacksData()) && labels.isIncomplete(now);
     int peers = sessions.all().size();
     if (!joined
         && (peers < MANY_PEERS
@@ -141,6 +148,10 @@ public final class Lifecycle {
     joined |= hasData && anyMember && hasAll;
   }
 
+  private boolean lacksData() {
+    return !joined && (!hasData || awaitsElder);
+  }
+
   private static boolean passesDataOn(Session session) {
     return session.sharesOverlay && session.rights.contains(Right.WRITE);
   }
@@ -154,19 +165,20 @@ public final class Lifecycle {
       return new Readiness(List.of(manager.twins().refusal()));
     }
     String vote = topology.participation(now).unready();
-    boolean lacksData = !joined && (!hasData || awaitsElder);
-    if (vote == null && !lacksData) {
+    if (vote == null && !lacksData() && !awaitsLabels) {
       return Readiness.READY;
     }
     List<String> waitingFor = new ArrayList<>();
     if (vote != null) {
       waitingFor.add(vote);
     }
-    if (lacksData) {
+    if (lacksData()) {
       waitingFor.add(
           overlay.hasMembers()
               ? "this node does not have the shared data of the other nodes yet"
               : "this node is still looking for other nodes, which may have shared data");
+    } else if (awaitsLabels) {
+      waitingFor.add("this node does not know the tags, topics and shards of all members yet");
     }
     return new Readiness(waitingFor);
   }

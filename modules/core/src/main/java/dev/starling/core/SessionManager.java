@@ -7,9 +7,11 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
@@ -55,6 +57,7 @@ public final class SessionManager implements Timed {
   private final CommsManager comms;
   private final TopologyManager topology;
   private final LockManager locks;
+  private final LabelExchange labels;
   private final PartialView view;
   private final long intervalNanos;
   private final String self;
@@ -88,6 +91,7 @@ public final class SessionManager implements Timed {
     this.twins = new Twins(self, monitor.members(), sessions, transport, problems);
     this.topology = protocols.topology();
     this.locks = protocols.locks();
+    this.labels = protocols.labels();
     this.intervalNanos = config.health().pingInterval().toNanos();
   }
 
@@ -270,6 +274,11 @@ public final class SessionManager implements Timed {
     }
 
     @Override
+    public void handle(LabelMessage message) {
+      labels.handleMessage(now, session.node(), message);
+    }
+
+    @Override
     public void handle(LockMessage message) {
       locks.handleMessage(now, session.node(), message);
     }
@@ -365,6 +374,9 @@ public final class SessionManager implements Timed {
       twins.handleIncarnation(session, hello.incarnation());
     }
     incarnation.sendStart(session);
+    if (session.member && session.supports(Feature.LABELS)) {
+      labels.handleConnected(now, node, session.rights.contains(Right.SEND));
+    }
     if (!session.sharesOverlay && session.supports(Feature.OVERLAY)) {
       session.sharesOverlay = true;
       overlay.handleConnected(now, node);
@@ -460,6 +472,7 @@ public final class SessionManager implements Timed {
     comms.handleDisconnected(now, node);
     topology.handleDisconnected(now, node);
     locks.handleDisconnected(now, node);
+    labels.handleDisconnected(node);
     view.handleDisconnected(node);
   }
 

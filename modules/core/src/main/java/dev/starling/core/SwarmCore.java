@@ -9,6 +9,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Route;
+import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
@@ -73,6 +74,7 @@ public final class SwarmCore implements Timed {
   private final CommsManager comms;
   private final TopologyManager topology;
   private final LockManager locks;
+  private final LabelExchange labels;
   private final PartialView view;
   private final LinkSampler links;
   private final Sessions peers = new Sessions();
@@ -83,7 +85,7 @@ public final class SwarmCore implements Timed {
   private final WriteMajority majority;
 
   /**
-   * Everything with timers, in the order in which it advances. Only the topology and the locks are
+   * Everything with timers, in the order in which it advances. Only the topology, the locks and the labels are
    * missing, which {@link #handle} advances after each input.
    */
   private final List<Timed> timed;
@@ -162,9 +164,10 @@ public final class SwarmCore implements Timed {
         new LockManager(
             self, kept.locks(), durability, topology::mandate, random::nextLong, new LockEffects());
     topology.keep(locks);
+    this.labels = new LabelExchange(self, config.creation(), config.health(), monitor.members(), new Effects());
 
     this.links = new LinkSampler(monitor.members(), comms);
-    Protocols protocols = new Protocols(connector, monitor, overlay, comms, topology, locks);
+    Protocols protocols = new Protocols(connector, monitor, overlay, comms, topology, locks, labels);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
     this.incarnation =
         new OwnIncarnation(
@@ -216,6 +219,7 @@ public final class SwarmCore implements Timed {
     }
     for (SwarmEvent event = monitorEvents.poll(); event != null; event = monitorEvents.poll()) {
       topology.handleEvent(now, event);
+      labels.handleEvent(event);
       majority.handleEvent(now, event, sessions.rights());
       if (event instanceof SwarmEvent.StatusChange change) {
         comms.handleReachabilityChanged(now, change.node());
@@ -226,6 +230,7 @@ public final class SwarmCore implements Timed {
     topology.participation(now).setRefused(now, sessions.isRefusedTwin());
     topology.advance(now);
     locks.update(now);
+    labels.update(now);
     lifecycle.update(now);
     overlay.settle(now);
     StoreMemory memory = overlay.memory();
@@ -251,6 +256,7 @@ public final class SwarmCore implements Timed {
       return Long.MAX_VALUE;
     }
     long until = Math.min(topology.untilNextNanos(now), locks.untilNextNanos(now));
+    until = Math.min(until, labels.untilNextNanos(now));
     for (Timed each : timed) {
       until = Math.min(until, each.untilNextNanos(now));
     }
@@ -305,6 +311,11 @@ public final class SwarmCore implements Timed {
   /** Returns the named locks. */
   public LockManager locks() {
     return locks;
+  }
+
+  /** Returns the labels of this process and of the members. */
+  public LabelExchange labels() {
+    return labels;
   }
 
   /** Returns the component that decides when this node is ready, and when it may end. */

@@ -3,6 +3,7 @@ package dev.starling.testkit;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.label.Labels;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.PendingCalls;
@@ -43,6 +44,7 @@ final class EventHubs {
     final CommanderTasks tasks;
     private final Set<TaskThread> taskThreads = new LinkedHashSet<>();
     final Locks locks;
+    final Labels labels;
     private final SimulatedProcess process;
     private final Runnable forget;
 
@@ -64,6 +66,7 @@ final class EventHubs {
               Runnable::run,
               this::updateTasks);
       this.forget = forget;
+      this.labels = new Labels(new ProcessAccess(process, hubs), process.core().labels());
       this.locks =
           new Locks(new ProcessAccess(process, hubs), process::now, writes, this::advanceUntilDone);
     }
@@ -157,6 +160,10 @@ final class EventHubs {
 
   CommanderTasks tasksOf(SimulatedProcess process) {
     return listeners(process).tasks;
+  }
+
+  Labels labelsOf(SimulatedProcess process) {
+    return listeners(process).labels;
   }
 
   Locks locksOf(SimulatedProcess process) {

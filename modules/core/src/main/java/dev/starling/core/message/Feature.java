@@ -37,7 +37,9 @@ public enum Feature {
   /** Replicates the records of members, and connects to only a few nodes of a large swarm. */
   VIEWS,
   /** Grants, stores and takes named locks. */
-  LOCKS;
+  LOCKS,
+  /** Announces and forwards the labels of processes. */
+  LABELS;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 

@@ -16,6 +16,7 @@ public sealed interface Message
         CommsMessage,
         TopologyMessage,
         ViewMessage,
+        LabelMessage,
         LockMessage {
   /**
    * Returns the feature without which a node does not understand this message; null if all Starling
@@ -46,6 +47,8 @@ public sealed interface Message
     void handle(TopologyMessage message);
 
     void handle(ViewMessage message);
+
+    void handle(LabelMessage message);
 
     void handle(LockMessage message);
   }

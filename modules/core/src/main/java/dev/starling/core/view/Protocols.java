@@ -1,6 +1,7 @@
 package dev.starling.core.view;
 
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
@@ -14,4 +15,5 @@ public record Protocols(
     TacticalOverlay overlay,
     CommsManager comms,
     TopologyManager topology,
-    LockManager locks) {}
+    LockManager locks,
+    LabelExchange labels) {}

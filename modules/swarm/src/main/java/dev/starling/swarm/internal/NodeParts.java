@@ -26,6 +26,7 @@ import dev.starling.swarm.internal.disk.DiskJournal;
 import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.events.ListenerExecutor;
+import dev.starling.swarm.internal.label.Labels;
 import dev.starling.swarm.internal.leader.CommanderWatch;
 import dev.starling.swarm.internal.leader.LeaseCalls;
 import dev.starling.swarm.internal.loop.CoreLoop;
@@ -55,6 +56,7 @@ final class NodeParts {
   final ErlNode node;
   final ListenerExecutor executor;
   final CoreLoop loop;
+  final Labels labels;
   final DiscoveryReports reports;
   final MessageInbox inbox;
   final CommanderWatch commanderWatch;
@@ -104,6 +106,7 @@ final class NodeParts {
     this.leases = leaseCalls();
     this.loop =
         new CoreLoop(node.eventLoop(), sink -> core(incarnation, transport, sink), this::emit);
+    this.labels = new Labels(loop, loop.labels());
     this.reports = new DiscoveryReports(node, loop);
     this.inbox =
         new MessageInbox(
@@ -178,6 +181,7 @@ final class NodeParts {
         loop,
         commanderWatch.tasks(),
         inbox,
+        labels,
         new EventHub(listeners, memory.share()),
         new PendingCalls(() -> new SwarmException(node.name() + " is closed"), callbacks));
   }

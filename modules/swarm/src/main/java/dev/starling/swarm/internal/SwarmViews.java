@@ -7,6 +7,7 @@ import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.events.HealthView;
+import dev.starling.swarm.internal.label.Labels;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.leader.TopologyView;
 import dev.starling.swarm.internal.lock.Locks;
@@ -32,16 +33,19 @@ final class SwarmViews {
   final SharedData shared;
   final Comms comms;
   final Locks locks;
+  final Labels labels;
 
   SwarmViews(
       String self,
       CoreLoop loop,
       CommanderTasks tasks,
       MessageInbox inbox,
+      Labels labels,
       EventHub events,
       PendingCalls calls) {
     this.events = events;
     this.calls = calls;
+    this.labels = labels;
     this.monitor = new HealthView(loop::nodes, events);
     this.topology = new TopologyView(self, loop, System::nanoTime, events, calls, tasks);
     this.overlay = new OverlayView(loop, events, calls);

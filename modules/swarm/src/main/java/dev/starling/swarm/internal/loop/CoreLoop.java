@@ -12,6 +12,7 @@ import dev.starling.core.api.Readiness;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.label.LabelExchange;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.HybridClock;
@@ -88,6 +89,11 @@ public final class CoreLoop implements CoreAccess {
     this.core = core.apply(this::handleEvent);
     shared.load(this.core.overlay());
     this.snapshots = new CoreSnapshots(this.core, now());
+  }
+
+  /** Returns the labels in the core, to attach an adapter before the first input. */
+  public LabelExchange labels() {
+    return core.labels();
   }
 
   /** Returns the other nodes from the latest snapshot. */

@@ -19,6 +19,7 @@ public final class MessageTypes {
                   CommsCodec.TYPES,
                   TopologyCodec.TYPES,
                   ViewCodec.TYPES,
+                  LabelCodec.TYPES,
                   LockCodec.TYPES)
               .flatMap(List::stream)
               .toList());

@@ -124,7 +124,7 @@ final class ViewCodec {
         FieldReader.integer("term", tuple.get(2)));
   }
 
-  private static Term pack(LongList numbers) {
+  static Term pack(LongList numbers) {
     ByteBuffer bytes = ByteBuffer.allocate(numbers.size() * Long.BYTES);
     for (int i = 0; i < numbers.size(); i++) {
       bytes.putLong(numbers.get(i));
@@ -132,7 +132,7 @@ final class ViewCodec {
     return BinaryTerm.wrap(bytes.array());
   }
 
-  private static LongList unpack(String key, @Nullable Term term) throws FieldException {
+  static LongList unpack(String key, @Nullable Term term) throws FieldException {
     if (!(term instanceof BinaryTerm binary && binary.length() % Long.BYTES == 0)) {
       throw new FieldException(key + " is no binary of 64-bit integers");
     }

@@ -1,0 +1,311 @@
+package dev.starling.core.label;
+
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.message.LabelMessage;
+import dev.starling.core.message.LabelRecord;
+import dev.starling.core.monitor.Membership;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Makes the labels of each process known to all members. See {@code docs/protocols/labels.md}.
+ *
+ * <p>A process sends its record on each of its connections. A node that knows a member only through
+ * others <i>follows</i> the peers on the paths to it, and these forward every record that is new to
+ * them. Connections lose nothing, so nothing is repeated. Without labels, nothing is sent at all.
+ *
+ * <p>Not thread-safe.
+ */
+public final class LabelExchange {
+  /** A node with indirect members follows this many peers, in case older releases are on a path. */
+  private static final int MIN_FOLLOWED = 8;
+
+  /** The monitor reports no change of a path, so paths are checked at this interval. */
+  private static final long LOOK_NANOS = 500_000_000;
+
+  /** Rounds of sending have a limited rate. Changes in between are combined. */
+  private static final long GAP_NANOS = 10_000_000;
+
+  private static final long GAP_NANOS_PER_MEMBER = 100_000;
+  private static final long GAP_NANOS_PER_OWN_BYTE = 10_000;
+  private static final long BURST_NANOS = 100_000_000;
+  private static final int MAX_MESSAGE_WEIGHT = 64 << 10;
+
+  private static final class Peer {
+    final String node;
+
+    /** Whether it has the right to forward the records of others. */
+    final boolean forwards;
+
+    /** Whether this node has sent it a message, and whether it has sent one. */
+    boolean greeted;
+
+    boolean heard;
+
+    /** Whether this node follows it, and whether it follows this node. */
+    boolean followed;
+
+    boolean follows;
+
+    Peer(String node, boolean forwards) {
+      this.node = node;
+      this.forwards = forwards;
+    }
+  }
+
+  private final Membership members;
+  private final LabelTable table;
+  private final ProtocolEffects effects;
+  private final long patienceNanos;
+  private final Map<String, Peer> peers = new LinkedHashMap<>();
+  private final List<Consumer<LabelSnapshot>> listeners = new ArrayList<>();
+
+  /** The nodes whose records the next round sends. */
+  private final Set<String> unsent = new LinkedHashSet<>();
+
+  private boolean roundWanted;
+  private boolean memberCameUp;
+
+  /** Whether any label is known to exist. Before that, there are no rounds. */
+  private boolean inUse;
+
+  private long allowedNanos;
+  private long lookedNanos;
+
+  /** The highest number of members with labels that a peer has named, and when it did. */
+  private long expected;
+
+  private long expectedNanos;
+
+  /** Creates the exchange of a process without labels. */
+  public LabelExchange(
+      String self,
+      long creation,
+      HealthConfig health,
+      Membership members,
+      ProtocolEffects effects) {
+    this.members = members;
+    this.table = new LabelTable(LabelRecord.empty(self, creation), members);
+    this.effects = effects;
+    // A member behind a relay is listed after suspect-after.
+    this.patienceNanos = health.suspectAfter().toNanos() + 3 * health.pingInterval().toNanos();
+  }
+
+  /** Returns the labels of this process and of the members that are not down. */
+  public LabelSnapshot snapshot() {
+    return table.snapshot();
+  }
+
+  /** Calls a listener with each new snapshot, within the input that causes it. */
+  public void listen(Consumer<LabelSnapshot> listener) {
+    listeners.add(listener);
+  }
+
+  /**
+   * Replaces the labels of this process.
+   *
+   * @param own derived from {@link LabelSnapshot#own}; ignored unless its version is higher
+   */
+  public void announce(Now now, LabelRecord own) {
+    if (own.version() > snapshot().own().version()) {
+      table.setOwn(own);
+      unsent.add(own.node());
+      wantRound(now);
+      report();
+    }
+  }
+
+  /** Returns whether peers know members with labels that this node still waits for. */
+  public boolean isIncomplete(Now now) {
+    return table.appearances() < expected && now.nanos() - expectedNanos < patienceNanos;
+  }
+
+  /**
+   * A member with this feature is connected.
+   *
+   * @param forwards whether it has the right to forward the records of others
+   */
+  public void handleConnected(Now now, String node, boolean forwards) {
+    greet(now, peers.computeIfAbsent(node, name -> new Peer(name, forwards)));
+  }
+
+  /** A connection ended. */
+  public void handleDisconnected(String node) {
+    peers.remove(node);
+  }
+
+  /** An event of the monitor. */
+  public void handleEvent(SwarmEvent event) {
+    if (event instanceof SwarmEvent.NodeUp up) {
+      table.touch(up.node());
+      memberCameUp = true;
+      roundWanted |= inUse;
+    } else if (event instanceof SwarmEvent.NodeDown down) {
+      table.touch(down.node());
+    } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
+      table.touch(forgotten.node());
+    }
+  }
+
+  /** A message of a connected member. */
+  public void handleMessage(Now now, String from, LabelMessage message) {
+    Peer peer = peers.get(from);
+    if (peer == null) {
+      return;
+    }
+    if (message instanceof LabelMessage.Records records) {
+      handleRecords(now, peer, records);
+    } else if (message instanceof LabelMessage.Follow follow) {
+      peer.follows = true;
+      send(peer, table.differing(follow.known()));
+    } else {
+      peer.follows = false;
+    }
+  }
+
+  private void handleRecords(Now now, Peer peer, LabelMessage.Records message) {
+    for (LabelRecord record : message.records()) {
+      if (peer.forwards || record.node().equals(peer.node)) {
+        table.put(now, record);
+      }
+    }
+    if (!peer.heard) {
+      peer.heard = true;
+      wantRound(now);
+    }
+    if (peer.forwards && message.members() > expected) {
+      expectedNanos = isIncomplete(now) ? expectedNanos : now.nanos();
+      expected = message.members();
+    }
+  }
+
+  private void wantRound(Now now) {
+    if (!inUse) {
+      inUse = true;
+      allowedNanos = now.nanos() - BURST_NANOS;
+    }
+    roundWanted = true;
+  }
+
+  /** Called after each input. */
+  public void update(Now now) {
+    if (!inUse) {
+      return;
+    }
+    LabelSnapshot before = snapshot();
+    roundWanted |= unsent.addAll(table.refresh(now)) || now.nanos() - lookedNanos >= LOOK_NANOS;
+    if (untilNextNanos(now) <= 0) {
+      round(now);
+    }
+    if (!before.equals(snapshot())) {
+      report();
+    }
+  }
+
+  /** Returns the nanoseconds until {@link #update} has something to send. */
+  public long untilNextNanos(Now now) {
+    return roundWanted ? allowedNanos - now.nanos() : Long.MAX_VALUE;
+  }
+
+  private void report() {
+    listeners.forEach(listener -> listener.accept(snapshot()));
+  }
+
+  private void round(Now now) {
+    LabelRecord own = snapshot().own();
+    List<LabelRecord> all = unsent.stream().map(snapshot()::of).filter(Objects::nonNull).toList();
+    List<LabelRecord> onlyOwn = unsent.contains(own.node()) ? List.of(own) : List.of();
+    for (Peer peer : peers.values()) {
+      if (peer.greeted) {
+        send(peer, peer.follows ? all : onlyOwn);
+      } else if (!unsent.isEmpty()) {
+        greet(now, peer);
+      }
+    }
+    List<NodeHealth> listed = members.snapshot(now);
+    follow(listed);
+    unsent.clear();
+    roundWanted = false;
+    lookedNanos = now.nanos();
+    allowedNanos =
+        now.nanos()
+            + Math.max(allowedNanos - now.nanos(), -BURST_NANOS)
+            + GAP_NANOS
+            + listed.size() * GAP_NANOS_PER_MEMBER
+            + (onlyOwn.isEmpty() ? 0 : own.weight() * GAP_NANOS_PER_OWN_BYTE);
+  }
+
+  /** Sends the first message of a connection, once this node has a record that the peer may lack. */
+  private void greet(Now now, Peer peer) {
+    LabelRecord own = snapshot().own();
+    int others = snapshot().others().size() - (snapshot().others().containsKey(peer.node) ? 1 : 0);
+    if (!peer.greeted && (own.version() > 0 || others > 0)) {
+      peer.greeted = true;
+      effects.send(
+          peer.node,
+          new LabelMessage.Records(
+              own.version() > 0 ? List.of(own) : List.of(), table.countHealthy(now, peer.node)));
+    }
+  }
+
+  /** Follows peers for as long as this node knows a member only through others. */
+  private void follow(List<NodeHealth> listed) {
+    Set<String> firstHops = new HashSet<>();
+    for (NodeHealth member : listed) {
+      String via = member.via();
+      if (via != null && member.status() != NodeStatus.DOWN) {
+        firstHops.add(via);
+      }
+    }
+    // The record of a new member may have arrived before that member was listed.
+    boolean again = memberCameUp && table.takeDiscarded();
+    memberCameUp = false;
+    LabelMessage.Follow follow = null;
+    int count = 0;
+    for (Peer peer : peers.values()) {
+      boolean wanted =
+          !firstHops.isEmpty()
+              && peer.heard
+              && peer.forwards
+              && (count++ < MIN_FOLLOWED || peer.followed || firstHops.contains(peer.node));
+      if (wanted && (again || !peer.followed)) {
+        follow = follow == null ? new LabelMessage.Follow(table.hashes()) : follow;
+        effects.send(peer.node, follow);
+      } else if (!wanted && peer.followed) {
+        effects.send(peer.node, new LabelMessage.Unfollow());
+      }
+      peer.followed = wanted;
+    }
+  }
+
+  private void send(Peer peer, List<LabelRecord> records) {
+    List<LabelRecord> part = new ArrayList<>();
+    int weight = 0;
+    for (LabelRecord record : records) {
+      if (!record.node().equals(peer.node)) {
+        part.add(record);
+        weight += record.weight();
+      }
+      if (weight >= MAX_MESSAGE_WEIGHT || part.size() == LabelMessage.MAX_RECORDS) {
+        effects.send(peer.node, new LabelMessage.Records(part, 0));
+        part.clear();
+        weight = 0;
+      }
+    }
+    if (!part.isEmpty()) {
+      effects.send(peer.node, new LabelMessage.Records(part, 0));
+    }
+  }
+}

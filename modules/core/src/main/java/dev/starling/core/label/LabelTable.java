@@ -1,0 +1,156 @@
+package dev.starling.core.label;
+
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.message.LabelMessage;
+import dev.starling.core.message.LabelRecord;
+import dev.starling.core.message.LongList;
+import dev.starling.core.message.NameHash;
+import dev.starling.core.monitor.Membership;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The newest record of each process in the list of members. That list alone decides whose labels
+ * exist, so records need no expiry and no tombstones.
+ */
+final class LabelTable {
+  private final Membership members;
+
+  /** Includes members that are down, since they may return. */
+  private final Map<String, LabelRecord> records = new HashMap<>();
+
+  /** The nodes whose entry in the snapshot may be outdated. */
+  private final Set<String> touched = new LinkedHashSet<>();
+
+  private LabelSnapshot snapshot;
+
+  /** Whether a record was ignored or dropped that followed peers will not send again unasked. */
+  private boolean discarded;
+
+  /** How often the labels of a member have appeared. */
+  private long appearances;
+
+  LabelTable(LabelRecord own, Membership members) {
+    this.members = members;
+    this.snapshot = new LabelSnapshot(own, Collections.emptySortedMap());
+  }
+
+  LabelSnapshot snapshot() {
+    return snapshot;
+  }
+
+  long appearances() {
+    return appearances;
+  }
+
+  void setOwn(LabelRecord own) {
+    snapshot = new LabelSnapshot(own, snapshot.others());
+  }
+
+  /** Stores the record of another process, if that is a member and the record is new. */
+  void put(Now now, LabelRecord record) {
+    NodeHealth member = members.health(now, record.node());
+    if (member == null || member.creation() != record.creation()) {
+      discarded |= !record.node().equals(snapshot.own().node());
+      return;
+    }
+    LabelRecord known = records.get(record.node());
+    if (known == null
+        || known.creation() != record.creation()
+        || known.version() < record.version()) {
+      records.put(record.node(), record);
+      touched.add(record.node());
+    }
+  }
+
+  /** A member is up, down or forgotten. */
+  void touch(String node) {
+    if (records.containsKey(node)) {
+      touched.add(node);
+    }
+  }
+
+  /** Updates the snapshot. Returns the nodes whose records are new in it. */
+  List<String> refresh(Now now) {
+    if (touched.isEmpty()) {
+      return List.of();
+    }
+    SortedMap<String, LabelRecord> live = new TreeMap<>(snapshot.others());
+    List<String> fresh = new ArrayList<>();
+    for (String node : touched) {
+      LabelRecord record = Objects.requireNonNull(records.get(node));
+      NodeHealth member = members.health(now, node);
+      if (member == null || member.creation() != record.creation()) {
+        records.remove(node);
+        live.remove(node);
+        discarded = true;
+      } else if (member.status() == NodeStatus.DOWN) {
+        live.remove(node);
+      } else {
+        LabelRecord before = live.put(node, record);
+        appearances += before == null ? 1 : 0;
+        if (!record.equals(before)) {
+          fresh.add(node);
+        }
+      }
+    }
+    touched.clear();
+    if (!fresh.isEmpty() || live.size() != snapshot.others().size()) {
+      snapshot = new LabelSnapshot(snapshot.own(), Collections.unmodifiableSortedMap(live));
+    }
+    return fresh;
+  }
+
+  /** Returns whether a record was discarded since the last call. */
+  boolean takeDiscarded() {
+    boolean result = discarded;
+    discarded = false;
+    return result;
+  }
+
+  /** Returns the number of healthy members with a record, with this node and without a peer. */
+  long countHealthy(Now now, String peer) {
+    long count = snapshot.own().version() > 0 ? 1 : 0;
+    for (String node : snapshot.others().keySet()) {
+      NodeHealth member = members.health(now, node);
+      if (member != null && member.status() == NodeStatus.HEALTHY && !node.equals(peer)) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Returns a hash of the processes and versions for each group of names. */
+  LongList hashes() {
+    long[] hashes = new long[LabelMessage.GROUPS];
+    for (LabelRecord record : snapshot.all()) {
+      if (record.version() > 0) {
+        long process = NameHash.ofProcess(NameHash.of(record.node()), record.creation());
+        hashes[group(record)] += NameHash.mix(NameHash.mix(process + record.version()));
+      }
+    }
+    return LongList.wrap(hashes);
+  }
+
+  /** Returns the records of other members in all groups with another hash. */
+  List<LabelRecord> differing(LongList known) {
+    LongList own = hashes();
+    return snapshot.others().values().stream()
+        .filter(record -> own.get(group(record)) != known.get(group(record)))
+        .toList();
+  }
+
+  private static int group(LabelRecord record) {
+    return Math.floorMod(NameHash.of(record.node()), LabelMessage.GROUPS);
+  }
+}

@@ -1,0 +1,70 @@
+package dev.starling.core.message;
+
+import dev.starling.core.api.Right;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Messages that spread the labels of processes. */
+public sealed interface LabelMessage extends Message {
+  /** Maximum number of records in one message. */
+  int MAX_RECORDS = 256;
+
+  /** Number of hashes in a {@link Follow}. */
+  int GROUPS = 64;
+
+  @Override
+  default Feature feature() {
+    return Feature.LABELS;
+  }
+
+  /** Every member may describe itself. The protocol checks who may forward other records. */
+  @Override
+  default @Nullable Right right() {
+    return null;
+  }
+
+  @Override
+  default void routeTo(Protocols protocols) {
+    protocols.handle(this);
+  }
+
+  /**
+   * Carries records of the sender or of others.
+   *
+   * @param members in the first message of a connection, the number of healthy members with a
+   *     record that the sender knows, including itself and without the receiver; otherwise 0
+   */
+  record Records(List<LabelRecord> records, long members) implements LabelMessage {
+    public Records {
+      records = List.copyOf(records);
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of records", records.size(), 0, MAX_RECORDS);
+      check.count("members", members);
+      for (LabelRecord record : records) {
+        check.range("creation", record.creation(), 0, MessageCheck.MAX_CREATION);
+        check.range("version", record.version(), 1, MessageCheck.MAX_COUNT);
+      }
+    }
+  }
+
+  /**
+   * Asks for the records of other members, now and when they change.
+   *
+   * @param known a hash of the sender's records for each group of names
+   */
+  record Follow(LongList known) implements LabelMessage {
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of hashes", known.size(), GROUPS, GROUPS);
+    }
+  }
+
+  /** Ends a {@link Follow}. */
+  record Unfollow() implements LabelMessage {
+    @Override
+    public void check(MessageCheck check) {}
+  }
+}
