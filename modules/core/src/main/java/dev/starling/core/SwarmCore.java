@@ -85,8 +85,8 @@ public final class SwarmCore implements Timed {
   private final WriteMajority majority;
 
   /**
-   * Everything with timers, in the order in which it advances. Only the topology, the locks and the labels are
-   * missing, which {@link #handle} advances after each input.
+   * Everything with timers, in the order in which it advances. Only the topology, the locks and the
+   * labels are missing, which {@link #handle} advances after each input.
    */
   private final List<Timed> timed;
 
@@ -164,10 +164,13 @@ public final class SwarmCore implements Timed {
         new LockManager(
             self, kept.locks(), durability, topology::mandate, random::nextLong, new LockEffects());
     topology.keep(locks);
-    this.labels = new LabelExchange(self, config.creation(), config.health(), monitor.members(), new Effects());
+    this.labels =
+        new LabelExchange(
+            self, config.creation(), config.health(), monitor.members(), new Effects());
 
     this.links = new LinkSampler(monitor.members(), comms);
-    Protocols protocols = new Protocols(connector, monitor, overlay, comms, topology, locks, labels);
+    Protocols protocols =
+        new Protocols(connector, monitor, overlay, comms, topology, locks, labels);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
     this.incarnation =
         new OwnIncarnation(

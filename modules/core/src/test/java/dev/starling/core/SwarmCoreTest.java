@@ -75,7 +75,8 @@ class SwarmCoreTest {
                     "comms",
                     "batches",
                     "topology",
-                    "locks"))),
+                    "locks",
+                    "labels"))),
         bench.sentTo(B));
   }
 

@@ -3,11 +3,14 @@ package dev.starling.swarm;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.SwarmEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * The health of the other nodes, as this node measures it. This node is not included.
+ * The health of the other nodes, as this node measures it, and the {@linkplain Swarm#setTag tags}
+ * of all nodes. The methods for tags include this node, and the others do not.
  *
  * <pre>{@code
  * swarm.monitor().subscribe(event -> {
@@ -43,4 +46,39 @@ public interface Monitor {
    * events and receives one {@link SwarmEvent.EventsMissed} in their place.
    */
   Subscription subscribe(Consumer<? super SwarmEvent> listener);
+
+  /** Returns the tags of a node, sorted by key; empty if it has none, is down or is unknown. */
+  default Map<String, String> tags(String node) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
+  }
+
+  /** Returns the nodes that are not down, have tags, and whose tags match a filter. */
+  default List<TaggedMember> withTags(Predicate<Map<String, String>> filter) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
+  }
+
+  /** Returns the nodes that are not down and have this tag. */
+  default List<TaggedMember> withTag(String key, String value) {
+    return withTags(having(key, value));
+  }
+
+  /**
+   * Calls {@code listener} with the result of {@link #withTags}: at once, even if it is empty, and
+   * then whenever it has changed. Changes that happen while the listener is busy are combined in
+   * one update, so it never falls behind.
+   */
+  default Subscription watchTags(
+      Predicate<Map<String, String>> filter, Consumer<? super TagUpdate> listener) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
+  }
+
+  /** Same as {@link #watchTags} for the nodes that have this tag. */
+  default Subscription watchTag(String key, String value, Consumer<? super TagUpdate> listener) {
+    return watchTags(having(key, value), listener);
+  }
+
+  private static Predicate<Map<String, String>> having(String key, String value) {
+    Map.Entry<String, String> tag = Map.entry(key, value);
+    return tags -> tags.entrySet().contains(tag);
+  }
 }

@@ -62,8 +62,26 @@ public interface Swarm extends AutoCloseable {
   /** Returns the name, incarnation and port of this node. */
   Self self();
 
-  /** Returns the health of the other nodes. */
+  /** Returns the health of the other nodes, and the tags of all. */
   Monitor monitor();
+
+  /**
+   * Adds a tag to this node, or replaces its value. {@link Monitor#withTag} finds it here at once,
+   * and on other nodes a moment later. Tags are not stored: they end with this process.
+   *
+   * @param key 1 to 255 bytes of UTF-8
+   * @param value 0 to 1,024 bytes of UTF-8
+   * @throws IllegalArgumentException if one of them is not usable, or the node would have more than
+   *     64 tags or 32 KiB of them; nothing changes then
+   */
+  default void setTag(String key, String value) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
+  }
+
+  /** Removes a tag of this node, if it has one with this key. */
+  default void removeTag(String key) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
+  }
 
   /** Returns the elected commander and the role of each node. */
   Topology topology();

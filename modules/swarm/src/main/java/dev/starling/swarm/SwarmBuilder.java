@@ -8,6 +8,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.internal.NettyVersion;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -79,6 +80,7 @@ public final class SwarmBuilder {
   private @Nullable LeaseStore leases;
   private boolean joinOnly;
   private String swarmName = "";
+  private Map<String, String> tags = Map.of();
   private Duration leaveTimeout = Duration.ofSeconds(25);
   private boolean handOverOnShutdown = true;
   private Role role = TopologyConfig.DEFAULT.role();
@@ -123,6 +125,15 @@ public final class SwarmBuilder {
               + " without blanks at the ends");
     }
     this.swarmName = name;
+    return this;
+  }
+
+  /**
+   * Adds a tag with which the node starts, or replaces its value. See {@link Swarm#setTag} for the
+   * limits. Default: none.
+   */
+  public SwarmBuilder tag(String key, String value) {
+    this.tags = LabelKind.TAG.adding(tags, key, value);
     return this;
   }
 
@@ -564,6 +575,7 @@ public final class SwarmBuilder {
             fsync,
             listenerExecutor,
             bufferMemory,
+            tags,
             new SwarmSettings.Deployment(
                 swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown)));
   }

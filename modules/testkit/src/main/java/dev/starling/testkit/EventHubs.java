@@ -28,6 +28,9 @@ import java.util.concurrent.CompletableFuture;
 final class EventHubs {
   private final Map<Long, Listeners> all = new HashMap<>();
 
+  /** The tags with which each node starts. */
+  final Map<String, Map<String, String>> startTags = new HashMap<>();
+
   /** The listeners of one process, and the events that are not delivered yet. */
   private static final class Listeners implements Observer {
     final EventHub events = new EventHub(Runnable::run, Long.MAX_VALUE);
@@ -66,7 +69,12 @@ final class EventHubs {
               Runnable::run,
               this::updateTasks);
       this.forget = forget;
-      this.labels = new Labels(new ProcessAccess(process, hubs), process.core().labels());
+      this.labels =
+          new Labels(
+              new ProcessAccess(process, hubs),
+              process.core().labels(),
+              hubs.startTags.getOrDefault(process.node(), Map.of()),
+              process.now());
       this.locks =
           new Locks(new ProcessAccess(process, hubs), process::now, writes, this::advanceUntilDone);
     }

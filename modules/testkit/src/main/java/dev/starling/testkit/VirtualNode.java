@@ -7,6 +7,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.LabelKind;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Monitor;
@@ -23,7 +24,8 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.Topology;
-import dev.starling.swarm.internal.events.HealthView;
+import dev.starling.swarm.internal.label.MonitorView;
+import dev.starling.swarm.internal.label.Tags;
 import dev.starling.swarm.internal.leader.TopologyView;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.CommsView;
@@ -93,8 +95,10 @@ public final class VirtualNode implements Swarm {
   @Override
   public Monitor monitor() {
     SimulatedProcess process = process();
-    return new HealthView(
-        () -> process.core().monitor().members().snapshot(process.now()), hubs.of(process));
+    return new MonitorView(
+        () -> process.core().monitor().members().snapshot(process.now()),
+        hubs.of(process),
+        new Tags(hubs.labelsOf(process), hubs.of(process)));
   }
 
   /**
@@ -182,6 +186,16 @@ public final class VirtualNode implements Swarm {
   public Comms comms() {
     SimulatedProcess process = process();
     return new CommsView(new ProcessAccess(process, hubs), name, hubs.inboxOf(process), calls());
+  }
+
+  @Override
+  public void setTag(String key, String value) {
+    hubs.labelsOf(process()).set(LabelKind.TAG, key, value);
+  }
+
+  @Override
+  public void removeTag(String key) {
+    hubs.labelsOf(process()).remove(LabelKind.TAG, key);
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.message.LabelKind;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -11,6 +12,7 @@ import dev.starling.testkit.world.WorldSettings;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -99,6 +101,19 @@ public final class VirtualSwarm {
    */
   public void setRole(String node, Role role) {
     world.setRole(known(node), role);
+  }
+
+  /**
+   * Adds a tag with which the node starts from now on, like {@link
+   * dev.starling.swarm.SwarmBuilder#tag}. If the node runs, it gets the tag at once, too.
+   */
+  public void tag(String node, String key, String value) {
+    Map<String, String> tags =
+        LabelKind.TAG.adding(hubs.startTags.getOrDefault(known(node), Map.of()), key, value);
+    if (node(node).isAlive()) {
+      node(node).setTag(key, value);
+    }
+    hubs.startTags.put(node, tags);
   }
 
   /** Kills the process of a node, like {@code kill -9}. */

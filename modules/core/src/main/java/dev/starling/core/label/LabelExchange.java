@@ -247,7 +247,9 @@ public final class LabelExchange {
             + (onlyOwn.isEmpty() ? 0 : own.weight() * GAP_NANOS_PER_OWN_BYTE);
   }
 
-  /** Sends the first message of a connection, once this node has a record that the peer may lack. */
+  /**
+   * Sends the first message of a connection, once this node has a record that the peer may lack.
+   */
   private void greet(Now now, Peer peer) {
     LabelRecord own = snapshot().own();
     int others = snapshot().others().size() - (snapshot().others().containsKey(peer.node) ? 1 : 0);

@@ -146,7 +146,9 @@ final class LabelTable {
   List<LabelRecord> differing(LongList known) {
     LongList own = hashes();
     return snapshot.others().values().stream()
-        .filter(record -> own.get(group(record)) != known.get(group(record)))
+        .filter(
+            record ->
+                group(record) >= known.size() || own.get(group(record)) != known.get(group(record)))
         .toList();
   }
 

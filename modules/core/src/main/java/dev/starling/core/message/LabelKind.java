@@ -3,15 +3,16 @@ package dev.starling.core.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Map;
+import java.util.TreeMap;
 
 /** What a label of a process means. Each kind has names and limits of its own. */
 public enum LabelKind {
   /** A tag of the user. */
-  TAG("tag", 64),
+  TAG("tag", "key", 64),
   /** A topic that the process subscribes to. */
-  TOPIC("topic", 1_024),
+  TOPIC("topic", "name", 1_024),
   /** A group of shards in which the process takes part. */
-  SHARDS("shard group", 256);
+  SHARDS("shard group", "name", 256);
 
   public static final int MAX_NAME_BYTES = 255;
   public static final int MAX_VALUE_BYTES = 1_024;
@@ -20,10 +21,12 @@ public enum LabelKind {
   public static final int MAX_TOTAL_BYTES = 32 << 10;
 
   private final String noun;
+  private final String key;
   private final int maxCount;
 
-  LabelKind(String noun, int maxCount) {
+  LabelKind(String noun, String key, int maxCount) {
     this.noun = noun;
+    this.key = key;
     this.maxCount = maxCount;
   }
 
@@ -35,7 +38,7 @@ public enum LabelKind {
   public void check(Map<String, String> labels) {
     long bytes = 0;
     for (Map.Entry<String, String> label : labels.entrySet()) {
-      bytes += size("name", label.getKey(), 1, MAX_NAME_BYTES);
+      bytes += size(key, label.getKey(), 1, MAX_NAME_BYTES);
       bytes += size("value of \"" + label.getKey() + "\"", label.getValue(), 0, MAX_VALUE_BYTES);
     }
     if (labels.size() > maxCount) {
@@ -46,6 +49,14 @@ public enum LabelKind {
       throw new IllegalArgumentException(
           noun + ": the " + noun + "s of a node would have " + bytes + " bytes; accepted: 32 KiB");
     }
+  }
+
+  /** Returns a copy of labels of this kind with one more, after a {@link #check}. */
+  public Map<String, String> adding(Map<String, String> labels, String name, String value) {
+    Map<String, String> more = new TreeMap<>(labels);
+    more.put(name, value);
+    check(more);
+    return more;
   }
 
   private int size(String part, String text, int least, int most) {

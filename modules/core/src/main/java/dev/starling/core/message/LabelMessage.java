@@ -53,12 +53,12 @@ public sealed interface LabelMessage extends Message {
   /**
    * Asks for the records of other members, now and when they change.
    *
-   * @param known a hash of the sender's records for each group of names
+   * @param known a hash of the sender's records for each group of names; groups without one differ
    */
   record Follow(LongList known) implements LabelMessage {
     @Override
     public void check(MessageCheck check) {
-      check.range("the number of hashes", known.size(), GROUPS, GROUPS);
+      check.range("the number of hashes", known.size(), 0, GROUPS);
     }
   }
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All labels of one process. Only that process changes them. Immutable, and always within the
- * limits of {@link LabelKind}: the constructor throws an {@link IllegalArgumentException} otherwise.
+ * limits of {@link LabelKind}: the constructor throws an {@link IllegalArgumentException}
+ * otherwise.
  *
  * @param creation distinguishes the process from others with the same node name
  * @param version counts the changes; 0 if the process has never had a label

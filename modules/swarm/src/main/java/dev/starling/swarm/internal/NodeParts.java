@@ -106,7 +106,7 @@ final class NodeParts {
     this.leases = leaseCalls();
     this.loop =
         new CoreLoop(node.eventLoop(), sink -> core(incarnation, transport, sink), this::emit);
-    this.labels = new Labels(loop, loop.labels());
+    this.labels = new Labels(loop, loop.labels(), settings.tags(), CoreLoop.now());
     this.reports = new DiscoveryReports(node, loop);
     this.inbox =
         new MessageInbox(

@@ -8,6 +8,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.term.Term;
@@ -250,6 +251,16 @@ public final class SwarmNode implements Swarm {
   @Override
   public Topology topology() {
     return views.topology;
+  }
+
+  @Override
+  public void setTag(String key, String value) {
+    parts.labels.set(LabelKind.TAG, key, value);
+  }
+
+  @Override
+  public void removeTag(String key) {
+    parts.labels.remove(LabelKind.TAG, key);
   }
 
   @Override

@@ -48,6 +48,7 @@ public record SwarmSettings(
     Fsync fsync,
     @Nullable Executor listenerExecutor,
     long bufferBytes,
+    Map<String, String> tags,
     Deployment deployment) {
 
   /** Omits all values, because some are secret. */

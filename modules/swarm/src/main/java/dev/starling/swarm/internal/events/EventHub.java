@@ -84,6 +84,37 @@ public final class EventHub {
     return subscriber;
   }
 
+  /**
+   * Returns a signal that any thread may give. Each signal is followed by a run of {@code listener}
+   * on the executor. Runs do not overlap, and signals during a run are combined.
+   */
+  public Runnable coalescing(Runnable listener) {
+    AtomicLong signals = new AtomicLong();
+    Runnable runs =
+        () -> {
+          for (long seen = signals.get(); seen > 0; seen = signals.addAndGet(-seen)) {
+            call(listener);
+          }
+        };
+    return () -> {
+      if (signals.getAndIncrement() == 0) {
+        try {
+          executor.execute(runs);
+        } catch (RejectedExecutionException e) {
+          signals.set(0);
+        }
+      }
+    };
+  }
+
+  private void call(Runnable listener) {
+    try {
+      listener.run();
+    } catch (Throwable t) {
+      failures.record("a listener threw an exception", t);
+    }
+  }
+
   /** Removes all listeners. They may still receive the events in their queues. */
   public void close() {
     subscribers.clear();

@@ -4,9 +4,11 @@ import dev.starling.core.label.LabelExchange;
 import dev.starling.core.label.LabelSnapshot;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
+import dev.starling.core.port.Now;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,8 +27,17 @@ public final class Labels {
   /** Whether an input is on its way that announces the newest labels of this process. */
   private final AtomicBoolean announcing = new AtomicBoolean();
 
-  /** Call before the core gets its first input. */
-  public Labels(CoreAccess access, LabelExchange exchange) {
+  /**
+   * Call before the core gets its first input.
+   *
+   * @param tags the tags with which the process starts
+   */
+  public Labels(CoreAccess access, LabelExchange exchange, Map<String, String> tags, Now now) {
+    LabelRecord own = exchange.snapshot().own();
+    for (Map.Entry<String, String> tag : tags.entrySet()) {
+      own = own.with(LabelKind.TAG, tag.getKey(), tag.getValue());
+    }
+    exchange.announce(now, own);
     this.access = access;
     this.snapshot = new AtomicReference<>(exchange.snapshot());
     exchange.listen(this::handleChanged);

@@ -1,23 +1,30 @@
-package dev.starling.swarm.internal.events;
+package dev.starling.swarm.internal.label;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.TagUpdate;
+import dev.starling.swarm.TaggedMember;
+import dev.starling.swarm.internal.events.EventHub;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Implements {@link Monitor} by reading the latest snapshot of the core. */
-public final class HealthView implements Monitor {
+public final class MonitorView implements Monitor {
   private final Supplier<List<NodeHealth>> nodes;
   private final EventHub events;
+  private final Tags tags;
 
-  public HealthView(Supplier<List<NodeHealth>> nodes, EventHub events) {
+  public MonitorView(Supplier<List<NodeHealth>> nodes, EventHub events, Tags tags) {
     this.nodes = nodes;
     this.events = events;
+    this.tags = tags;
   }
 
   @Override
@@ -49,6 +56,22 @@ public final class HealthView implements Monitor {
                 || event instanceof SwarmEvent.NodeForgotten
                 || event instanceof SwarmEvent.StatusChange,
         listener);
+  }
+
+  @Override
+  public Map<String, String> tags(String node) {
+    return tags.of(node);
+  }
+
+  @Override
+  public List<TaggedMember> withTags(Predicate<Map<String, String>> filter) {
+    return tags.find(filter);
+  }
+
+  @Override
+  public Subscription watchTags(
+      Predicate<Map<String, String>> filter, Consumer<? super TagUpdate> listener) {
+    return tags.watch(filter, listener);
   }
 
   private List<NodeHealth> with(NodeStatus status) {
