@@ -157,18 +157,19 @@ class TagsTest {
 
   @Test
   void aNodeWithoutTheRightToSendHasTagsButForwardsNone() {
-    swarm.world().setRights(Rights.parse("a all\nc all"));
-    start("a", "b", "c");
-    LabelRecord ofC = new LabelRecord("c", swarm.node("c").self().creation(), 9, Map.of());
+    swarm.world().setRights(Rights.parse("a@h all\nc@h all"));
+    start("a@h", "b@h", "c@h");
+    LabelRecord ofC = new LabelRecord("c@h", swarm.node("c@h").self().creation(), 9, Map.of());
     swarm
         .world()
-        .requireProcess("a")
+        .requireProcess("a@h")
         .input(
             CoreInput.of(CoreInput.Kind.WRITE, "forwarded"),
             (core, now) ->
-                core.sessions().handleMessage(now, "b", new LabelMessage.Records(List.of(ofC), 0)));
-    assertEquals(List.of("a", "b", "c"), inZone("a"));
-    assertEquals(List.of("a", "b", "c"), inZone("b"));
+                core.sessions()
+                    .handleMessage(now, "b@h", new LabelMessage.Records(List.of(ofC), 0)));
+    assertEquals(List.of("a@h", "b@h", "c@h"), inZone("a@h"));
+    assertEquals(List.of("a@h", "b@h", "c@h"), inZone("b@h"));
   }
 
   @Test
