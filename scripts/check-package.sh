@@ -2,6 +2,8 @@
 # Builds the packages and tries them in a fresh Debian with systemd, in a container with a network of its own: installs,
 # upgrades, removes and purges the Debian package, and runs the image's program as its user. Needs root and 3 minutes.
 set -euo pipefail
+# Sort order and messages of other programs must not depend on the machine.
+export LC_ALL=C.UTF-8 LANGUAGE=
 
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 . "$root/scripts/toolchain.sh"

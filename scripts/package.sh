@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Builds the packages in target/packages and prints their paths. See usage below.
 set -euo pipefail
+# Sort order and messages of other programs must not depend on the machine.
+export LC_ALL=C.UTF-8 LANGUAGE=
 
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 . "$root/scripts/toolchain.sh"

@@ -4,6 +4,8 @@
 #   scripts/release.sh --trial 0.1.0   signs with a temporary key, and sets no tag
 # The result is in target/release/VERSION. docs/reference/releasing.md describes what to do before and afterwards.
 set -euo pipefail
+# Sort order and messages of other programs must not depend on the machine.
+export LC_ALL=C.UTF-8 LANGUAGE=
 # Archives contain the permissions of their files.
 umask 022
 

@@ -4,6 +4,7 @@ import dev.starling.app.cli.Cli;
 import dev.starling.app.cli.log.LastingLogManager;
 import dev.starling.erldist.connection.NettyDefaults;
 import java.io.PrintWriter;
+import java.util.Locale;
 
 /** Entry point of {@code ./starling}. */
 public final class Main {
@@ -11,6 +12,8 @@ public final class Main {
 
   @SuppressWarnings("deprecation") // Unlike a library, this program owns its JVM.
   public static void main(String[] arguments) {
+    // Digits, case and the texts of libraries are the same on each machine.
+    Locale.setDefault(Locale.ROOT);
     // Before anything logs. A manager that the user has chosen stays.
     System.getProperties()
         .putIfAbsent("java.util.logging.manager", LastingLogManager.class.getName());

@@ -1,13 +1,14 @@
 package dev.starling.app;
 
 import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.SystemErrors;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -28,10 +29,10 @@ public final class StandardOutput extends OutputStream {
 
   private StandardOutput() {}
 
-  /** Opens the standard output of the process. To be called once, at startup. */
+  /** Opens the standard output, in UTF-8 whatever the locale is. To be called once, at startup. */
   static PrintWriter open() {
     ENDS_PROCESS.set(true);
-    return new PrintWriter(new OutputStreamWriter(new StandardOutput(), Charset.defaultCharset()));
+    return new PrintWriter(new OutputStreamWriter(new StandardOutput(), StandardCharsets.UTF_8));
   }
 
   /** Flushes {@code out}; returns {@code code}, or another exit code if the output failed. */
@@ -64,7 +65,7 @@ public final class StandardOutput extends OutputStream {
     if (!ENDS_PROCESS.get()) {
       return;
     }
-    if (String.valueOf(error.getMessage()).contains("Broken pipe")) {
+    if (SystemErrors.isBrokenPipe(error)) {
       exit(SIGPIPE_EXIT_CODE);
     } else {
       System.err.println("starling: standard output cannot be written: " + Causes.describe(error));

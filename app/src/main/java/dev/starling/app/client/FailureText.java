@@ -1,6 +1,7 @@
 package dev.starling.app.client;
 
 import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.SystemErrors;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -37,8 +38,7 @@ final class FailureText {
     if (error instanceof UnknownHostException) {
       return "the host " + url.host() + " is not known here";
     }
-    if (error instanceof ConnectException
-        && String.valueOf(error.getMessage()).contains("refused")) {
+    if (SystemErrors.isRefused(error)) {
       return "nothing listens there";
     }
     boolean silent =

@@ -217,7 +217,7 @@ public final class Lifecycle {
     List<String> held = locks.client(now).unreturned();
     if (!held.isEmpty()) {
       missed.add(
-          "%d of its locks, such as \"%s\": their leases are open, or no commander has confirmed their end. Others wait until they have run out"
+          "%s of its locks, such as \"%s\": their leases are open, or no commander has confirmed their end. Others wait until they have run out"
               .formatted(held.size(), held.get(0)));
     }
     own.enter(now, Stage.GONE);

@@ -12,7 +12,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
@@ -26,7 +25,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -39,11 +37,11 @@ public final class DirectoryStorage implements Storage {
   /** Errors that are failures even if files in the same directory can be written. */
   private static final List<String> FAILURES =
       List.of(
-          "input/output error",
-          "no space left",
-          "quota exceeded",
-          "read-only file system",
-          "stale file handle");
+          SystemMessages.IO_ERROR,
+          SystemMessages.NO_SPACE,
+          SystemMessages.QUOTA,
+          SystemMessages.READ_ONLY,
+          SystemMessages.STALE);
 
   /**
    * The lock files that this JVM holds, by {@link #identity}. POSIX releases a lock when the
@@ -304,15 +302,13 @@ public final class DirectoryStorage implements Storage {
 
   /**
    * Returns whether the file system does not support an operation, as opposed to having failed at
-   * it. The system's messages may be in any language. Therefore an operation counts as unsupported
-   * if a file can be written and synced, unless the message is a known one of a failure.
+   * it. File systems use many errors for that. Therefore an operation counts as unsupported if a
+   * file can be written and synced, unless the message is a known one of a failure.
    *
    * @param writable a directory in which this process may create files
    */
   static boolean isUnsupported(IOException failure, Path writable) {
-    String reason =
-        failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
-    String words = String.valueOf(reason).toLowerCase(Locale.ROOT);
+    String words = SystemMessages.of(failure);
     return FAILURES.stream().noneMatch(words::contains) && canSyncFiles(writable);
   }
 
@@ -331,23 +327,20 @@ public final class DirectoryStorage implements Storage {
     }
   }
 
-  /**
-   * Determines the reason from the error message. Since messages may be localized, falls back to
-   * the state of the disk.
-   */
+  /** Determines the reason from the error message, or else from the state of the disk. */
   @Override
   public Reason reasonOf(IOException failure) {
     if (failure instanceof AccessDeniedException) {
       return Reason.DENIED;
     }
-    String words = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-    if (words.contains("no space left")
+    String words = SystemMessages.of(failure);
+    if (words.contains(SystemMessages.NO_SPACE)
         || words.contains("not enough space")
-        || words.contains("quota exceeded")
-        || words.contains("file too large")) {
+        || words.contains(SystemMessages.QUOTA)
+        || words.contains(SystemMessages.TOO_LARGE)) {
       return Reason.FULL;
     }
-    if (words.contains("read-only file system")) {
+    if (words.contains(SystemMessages.READ_ONLY)) {
       return Reason.READ_ONLY;
     }
     return reasonOfDisk();

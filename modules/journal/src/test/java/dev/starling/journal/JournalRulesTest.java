@@ -22,8 +22,10 @@ class JournalRulesTest {
   /** Everything except the real storage, which a simulator replaces. */
   private static final DescribedPredicate<JavaClass> LOGIC =
       DescribedPredicate.describe(
-          "the journal except DirectoryStorage",
-          type -> !type.getName().startsWith(DirectoryStorage.class.getName()));
+          "the journal except DirectoryStorage and SystemMessages",
+          type ->
+              !type.getName().startsWith(DirectoryStorage.class.getName())
+                  && !type.isEquivalentTo(SystemMessages.class));
 
   private static final DescribedPredicate<JavaClass> ENVIRONMENT =
       DescribedPredicate.describe(

@@ -83,7 +83,7 @@ final class SwarmLifecycle implements SmartLifecycle, ApplicationListener<Contex
     }
     QuorumState quorum = swarm.topology().quorum();
     String missing =
-        "; a commander needs %d votes, and this instance reaches %d voters"
+        "; a commander needs %s votes, and this instance reaches %s voters"
             .formatted(quorum.size(), quorum.have());
     LOG.log(
         Level.INFO,

@@ -96,7 +96,7 @@ public final class PageQuery {
 
   @Override
   public String toString() {
-    return "PageQuery[limit=%d, after=%s, prefix=%s, substring=%s]"
+    return "PageQuery[limit=%s, after=%s, prefix=%s, substring=%s]"
         .formatted(limit, after, prefix, substring);
   }
 }

@@ -65,7 +65,7 @@ public record LockEntry(
             .anyMatch(
                 c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE)) {
       throw new IllegalArgumentException(
-          "the %s of a lock must be %d to %d bytes of UTF-8 without control characters"
+          "the %s of a lock must be %s to %s bytes of UTF-8 without control characters"
               .formatted(field, least, most));
     }
   }

@@ -142,7 +142,7 @@ final class QuorumReport {
    */
   private String why(Quorum quorum, int present, List<Voters.Voter> seats, boolean mayBeGone) {
     String count =
-        "this node sees %d of the %d voters that a commander needs"
+        "this node sees %s of the %s voters that a commander needs"
             .formatted(present, quorum.size());
     if (present < quorum.size() && !seats.isEmpty()) {
       return count

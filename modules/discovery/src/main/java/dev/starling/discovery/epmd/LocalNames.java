@@ -43,7 +43,7 @@ final class LocalNames implements Poller.Source {
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       throw new IOException(
-          "EPMD on this host, port %d: %s".formatted(epmd.getPort(), Causes.describe(cause)), e);
+          "EPMD on this host, port %s: %s".formatted(epmd.getPort(), Causes.describe(cause)), e);
     }
     for (RegisteredName name : names) {
       if (!name.name().equals(self.alive())) {

@@ -173,7 +173,7 @@ public final class KubernetesLeases implements LeaseStore {
     private Builder(String name) {
       if (name.length() > MAX_NAME_CHARS || !NAME.matcher(name).matches()) {
         throw new IllegalArgumentException(
-            ("'%s' is not the name of a Kubernetes Lease: use up to %d lowercase letters, digits,"
+            ("'%s' is not the name of a Kubernetes Lease: use up to %s lowercase letters, digits,"
                     + " '-' and '.', with a letter or digit at both ends")
                 .formatted(name, MAX_NAME_CHARS));
       }

@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.internal.PatientTimeout;
+import dev.starling.erldist.internal.SystemErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -253,8 +254,7 @@ final class Dial implements HandshakeHandler.Listener {
       end(
           ConnectFailure.TIMEOUT,
           "no answer from " + address + "; open this port in the firewalls between the hosts");
-    } else if (String.valueOf(cause.getMessage()).contains("Connection refused")) {
-      // The same exception class covers a refused connection, an unreachable network, and more.
+    } else if (SystemErrors.isRefused(cause)) {
       end(ConnectFailure.REFUSED, address + " refused the connection");
     } else {
       end(ConnectFailure.UNREACHABLE, address + " cannot be reached: " + Causes.describe(cause));

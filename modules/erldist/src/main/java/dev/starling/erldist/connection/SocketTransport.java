@@ -20,9 +20,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.channel.unix.Errors;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.IOException;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Executor;
 
@@ -80,13 +78,6 @@ public enum SocketTransport {
   SocketTransport(Class<? extends Channel> socket, Class<? extends ServerChannel> serverSocket) {
     this.socket = socket;
     this.serverSocket = serverSocket;
-  }
-
-  /** Returns whether a read failed because the peer's system had dropped the connection. */
-  static boolean isReset(Throwable cause) {
-    return cause instanceof Errors.NativeIoException e
-        ? e.expectedErr() == Errors.ERRNO_ECONNRESET_NEGATIVE
-        : cause instanceof IOException && "Connection reset".equals(cause.getMessage());
   }
 
   /** Returns {@link #EPOLL} if it is available on this machine, otherwise {@link #NIO}. */

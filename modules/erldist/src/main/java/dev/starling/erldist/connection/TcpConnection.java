@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.internal.LogLimiter;
+import dev.starling.erldist.internal.SystemErrors;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
@@ -331,7 +332,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       // A write failed because the socket was closed. The reason for closing is reported elsewhere.
       return;
     }
-    if (SocketTransport.isReset(cause)) {
+    if (SystemErrors.isReset(cause)) {
       end(CloseReason.RESET);
     } else if (cause instanceof IOException || TlsFailures.isTls(cause)) {
       end(CloseReason.UNREACHABLE);

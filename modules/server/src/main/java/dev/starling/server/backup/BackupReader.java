@@ -179,7 +179,7 @@ public final class BackupReader {
     long announced = required(end.entries, "entries");
     if (announced != entries) {
       throw new BackupException(
-          "is incomplete or was edited: it has %d entries instead of %d"
+          "is incomplete or was edited: it has %s entries instead of %s"
               .formatted(entries, announced));
     }
     if (format > 1 && required(end.checksum, "checksum") != lines.checksumBeforeLine()) {

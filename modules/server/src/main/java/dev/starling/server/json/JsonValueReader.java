@@ -163,7 +163,7 @@ public final class JsonValueReader {
   }
 
   private static String where(TokenStreamLocation location) {
-    return "line %d, column %d".formatted(location.getLineNr(), location.getColumnNr());
+    return "line %s, column %s".formatted(location.getLineNr(), location.getColumnNr());
   }
 
   /** Parses one document. */
@@ -190,7 +190,7 @@ public final class JsonValueReader {
     private ValueJsonException tooLarge() {
       return fault(
           Kind.TOO_LARGE,
-          "a value has at most %d bytes on the wire and is nested at most %d deep; this goes beyond"
+          "a value has at most %s bytes on the wire and is nested at most %s deep; this goes beyond"
               .formatted(limits.maxValueBytes(), limits.maxDepth()));
     }
 

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -261,8 +262,12 @@ public final class CommanderChecker {
 
     private AssertionError violation(String problem) {
       return new AssertionError(
-          "at %.3f s, topology of %s: %s"
-              .formatted(self.world().nowNanos() / 1e9, self.node(), problem));
+          String.format(
+              Locale.ROOT,
+              "at %.3f s, topology of %s: %s",
+              self.world().nowNanos() / 1e9,
+              self.node(),
+              problem));
     }
   }
 }

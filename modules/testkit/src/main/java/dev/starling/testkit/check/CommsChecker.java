@@ -99,7 +99,7 @@ public final class CommsChecker implements Observer {
                 last -> completed(sent, last));
     SendOutcome first = sent.first;
     if (first.reason() == SendOutcome.Reason.QUEUE_FULL) {
-      check(before >= maxQueued, "%s although only %d messages wait", sent, before);
+      check(before >= maxQueued, "%s although only %s messages wait", sent, before);
     }
     check(open.getOrDefault(to, 0) <= maxQueued, "%s: too many messages wait", sent);
     if (first.kind() == SendOutcome.Kind.QUEUED) {
@@ -129,7 +129,7 @@ public final class CommsChecker implements Observer {
       long waited = self.world().nowNanos() - sent.sentNanos;
       long least =
           sent.priority == Priority.CRITICAL ? messageLog.deadline().toNanos() : 5_000_000_000L;
-      check(waited >= least, "%s expires after %d ns", sent, waited);
+      check(waited >= least, "%s expires after %s ns", sent, waited);
     } else {
       check(
           sent.priority.compareTo(Priority.HIGH) > 0 || last.reason() == SendOutcome.Reason.CLOSED,
@@ -301,7 +301,7 @@ public final class CommsChecker implements Observer {
           case NORMAL -> grade < 3;
           case LOW -> grade < 2;
         };
-    check(allowed, "a %s message leaves for %s, whose link has grade %d", priority, to, grade);
+    check(allowed, "a %s message leaves for %s, whose link has grade %s", priority, to, grade);
   }
 
   private void checkRelayed(String to, CommsMessage.Relayed message) {
@@ -313,7 +313,7 @@ public final class CommsChecker implements Observer {
     Set<Long> carriers = messageLog.forwarders.computeIfAbsent(name, key -> new HashSet<>());
     check(carriers.add(self.creation()), "%s is forwarded a second time", message);
     int most = self.core().view().isActive() ? MAX_LINKS_WITH_VIEWS : MAX_LINKS;
-    check(carriers.size() <= most, "%s crosses more than %d links", message, most);
+    check(carriers.size() <= most, "%s crosses more than %s links", message, most);
   }
 
   private static int grade(LinkQuality quality) {
@@ -330,14 +330,14 @@ public final class CommsChecker implements Observer {
   public void checkEachSecond() {
     for (Link link : self.core().comms().links()) {
       int expected = open.getOrDefault(link.node(), 0);
-      check(link.queued() == expected, "%s; %d messages have no last outcome", link, expected);
+      check(link.queued() == expected, "%s; %s messages have no last outcome", link, expected);
       Gauge gauge = gauges.get(link.node());
       boolean connected = self.connectedTo().contains(link.node());
 
       if (connected && gauge != null && gauge.grade >= 0) {
         check(
             grade(link.quality()) == gauge.grade,
-            "%s; its round trips require grade %d",
+            "%s; its round trips require grade %s",
             link,
             gauge.grade);
       } else if (!connected) {

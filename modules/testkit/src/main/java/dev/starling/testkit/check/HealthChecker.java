@@ -13,6 +13,7 @@ import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -462,7 +463,7 @@ public final class HealthChecker implements Observer {
   private void check(boolean holds, String problem, @Nullable Object... details) {
     if (!holds) {
       throw new AssertionError(
-          "at %.3f s %s sees: ".formatted(world.nowNanos() / 1e9, self.node())
+          String.format(Locale.ROOT, "at %.3f s %s sees: ", world.nowNanos() / 1e9, self.node())
               + problem.formatted(details));
     }
   }

@@ -5,6 +5,7 @@ import dev.starling.testkit.world.SimulatedProcess;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -108,8 +109,14 @@ public final class LockChecker {
 
     private AssertionError violation(String problem) {
       return new AssertionError(
-          "at %.3f s, %s holds %s with %s %s"
-              .formatted(process.world().nowNanos() / 1e9, process.host(), name, token, problem));
+          String.format(
+              Locale.ROOT,
+              "at %.3f s, %s holds %s with %s %s",
+              process.world().nowNanos() / 1e9,
+              process.host(),
+              name,
+              token,
+              problem));
     }
   }
 

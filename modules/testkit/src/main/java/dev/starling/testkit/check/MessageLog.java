@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +54,15 @@ public final class MessageLog {
 
     @Override
     public String toString() {
-      return "%s message %d of %s to %s, sent at %.3f s, %s"
-          .formatted(
-              priority, number, sender.node(), to, sentNanos / 1e9, last == null ? first : last);
+      return String.format(
+          Locale.ROOT,
+          "%s message %s of %s to %s, sent at %.3f s, %s",
+          priority,
+          number,
+          sender.node(),
+          to,
+          sentNanos / 1e9,
+          last == null ? first : last);
     }
   }
 
@@ -144,6 +151,7 @@ public final class MessageLog {
   }
 
   static AssertionError violation(World world, String problem) {
-    return new AssertionError("at %.3f s: %s".formatted(world.nowNanos() / 1e9, problem));
+    return new AssertionError(
+        String.format(Locale.ROOT, "at %.3f s: %s", world.nowNanos() / 1e9, problem));
   }
 }

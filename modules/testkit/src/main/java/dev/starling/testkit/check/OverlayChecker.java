@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -496,6 +497,11 @@ public final class OverlayChecker implements Observer {
 
   private AssertionError violation(String problem) {
     return new AssertionError(
-        "at %.3f s, overlay of %s: %s".formatted(self.world().nowNanos() / 1e9, node(), problem));
+        String.format(
+            Locale.ROOT,
+            "at %.3f s, overlay of %s: %s",
+            self.world().nowNanos() / 1e9,
+            node(),
+            problem));
   }
 }

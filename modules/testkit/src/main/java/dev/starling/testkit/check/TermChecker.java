@@ -6,6 +6,7 @@ import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,11 @@ public final class TermChecker {
 
   private static AssertionError violation(SimulatedProcess process, String problem) {
     return new AssertionError(
-        "at %.3f s, %s %s".formatted(process.world().nowNanos() / 1e9, process.host(), problem));
+        String.format(
+            Locale.ROOT,
+            "at %.3f s, %s %s",
+            process.world().nowNanos() / 1e9,
+            process.host(),
+            problem));
   }
 }

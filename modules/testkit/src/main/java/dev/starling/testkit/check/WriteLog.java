@@ -266,7 +266,7 @@ public final class WriteLog {
     for (OverlayChecker process : checkers.values()) {
       if (!lived && process.vector().count(replica) > count) {
         throw new AssertionError(
-            "%s retires %s, of which it knows %d operations, and %s knows %d"
+            "%s retires %s, of which it knows %s operations, and %s knows %s"
                 .formatted(
                     first.node(), replica, count, process.node(), process.vector().count(replica)));
       }

@@ -8,6 +8,7 @@ import dev.starling.testkit.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -177,7 +178,8 @@ public final class Orchestrator {
 
   /** Describes each instance, for error messages. */
   public String describe() {
-    StringBuilder text = new StringBuilder("at %.3f s".formatted(world.nowNanos() / 1e9));
+    StringBuilder text =
+        new StringBuilder(String.format(Locale.ROOT, "at %.3f s", world.nowNanos() / 1e9));
     for (String host : instances) {
       SimulatedProcess process = world.requireProcess(host);
       SwarmCore core = process.core();

@@ -1,6 +1,7 @@
 package dev.starling.testkit.world;
 
 import dev.starling.core.api.SwarmEvent;
+import java.util.Locale;
 
 /** A hash of everything that happened, and optionally a log on standard output. */
 public final class Trace {
@@ -38,7 +39,7 @@ public final class Trace {
   }
 
   private static void print(long atNanos, String what) {
-    System.out.printf("%10.4f %s%n", atNanos / 1e9, what);
+    System.out.printf(Locale.ROOT, "%10.4f %s%n", atNanos / 1e9, what);
   }
 
   public String fingerprint() {

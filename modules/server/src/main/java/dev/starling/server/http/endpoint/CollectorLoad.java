@@ -66,7 +66,7 @@ final class CollectorLoad {
     if (window >= WINDOW_MILLIS && collection - fromCollectionMillis > MAX_SHARE * window) {
       throw new ApiError(
           HttpStatus.SERVICE_UNAVAILABLE,
-          "The heap is full: %d of the last %d ms went into garbage collection. Give the process"
+          "The heap is full: %s of the last %s ms went into garbage collection. Give the process"
                   .formatted(collection - fromCollectionMillis, window)
               + " more memory (-Xmx).");
     }

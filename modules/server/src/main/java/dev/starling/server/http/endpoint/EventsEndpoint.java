@@ -69,7 +69,7 @@ public final class EventsEndpoint implements Endpoint {
       limits.increment(Limit.EVENT_STREAMS);
       throw new ApiError(
           HttpStatus.SERVICE_UNAVAILABLE,
-          "All %d places for readers of events are taken; close one, or poll /api/v1/nodes."
+          "All %s places for readers of events are taken; close one, or poll /api/v1/nodes."
               .formatted(MAX_READERS));
     }
     try {

@@ -111,7 +111,7 @@ public final class NodeHandle {
     if (stalled.compareTo(MAX_STALL) >= 0) {
       throw new ApiError(
           HttpStatus.SERVICE_UNAVAILABLE,
-          "The event loop of this node has been stalled for %d s; restart the node."
+          "The event loop of this node has been stalled for %s s; restart the node."
               .formatted(stalled.toSeconds()));
     }
   }

@@ -37,7 +37,7 @@ final class TopologyChange {
     } catch (TimeoutException e) {
       throw new ApiError(
           HttpStatus.GATEWAY_TIMEOUT,
-          "Outcome unknown: the change was not confirmed within %d s, but may still take effect."
+          "Outcome unknown: the change was not confirmed within %s s, but may still take effect."
               .formatted(TIMEOUT_SECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -129,7 +129,7 @@ final class WriteRequests {
         if (System.nanoTime() > end) {
           throw new ApiError(
               HttpStatus.REQUEST_TIMEOUT,
-              "The body took longer than %d s.".formatted(BODY_TIMEOUT.toSeconds()));
+              "The body took longer than %s s.".formatted(BODY_TIMEOUT.toSeconds()));
         }
         if (bytes.size() > maxBytes) {
           ignored += read;
@@ -156,7 +156,7 @@ final class WriteRequests {
     } catch (TimeoutException e) {
       throw new ApiError(
           HttpStatus.SERVICE_UNAVAILABLE,
-          "The write was not acknowledged within %d s, but may still succeed; read the value before you try again."
+          "The write was not acknowledged within %s s, but may still succeed; read the value before you try again."
               .formatted(TIMEOUT.toSeconds()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -38,7 +38,7 @@ public final class HttpSocket implements AutoCloseable {
       }
     }
     throw new IOException(
-        "the ports %d to %d of %s are all taken; name a free one"
+        "the ports %s to %s of %s are all taken; name a free one"
             .formatted(firstPort, lastPort, host));
   }
 
@@ -57,7 +57,7 @@ public final class HttpSocket implements AutoCloseable {
       return open(host, address);
     } catch (IOException e) {
       throw new IOException(
-          "%s:%d cannot be listened at (%s); name a free port"
+          "%s:%s cannot be listened at (%s); name a free port"
               .formatted(host, port, Causes.describe(e)),
           e);
     }

@@ -18,7 +18,7 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
   static void checkOrder(long minMillis, long maxMillis) {
     if (maxMillis > 0 && minMillis > maxMillis) {
       throw new IllegalArgumentException(
-          "the minimum holding time of %d ms is longer than the maximum of %d ms"
+          "the minimum holding time of %s ms is longer than the maximum of %s ms"
               .formatted(minMillis, maxMillis));
     }
   }
@@ -29,7 +29,7 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
         || time.compareTo(Duration.ofMillis(LockEntry.MAX_MILLIS)) > 0
         || (time.isZero() && least > 0)) {
       throw new IllegalArgumentException(
-          "%s: %s is not usable; accepted: %d ms to 366 days".formatted(what, time, least));
+          "%s: %s is not usable; accepted: %s ms to 366 days".formatted(what, time, least));
     }
     return time.plusNanos(999_999).toMillis();
   }
