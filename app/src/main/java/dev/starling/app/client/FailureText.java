@@ -8,6 +8,7 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -22,7 +23,7 @@ final class FailureText {
   /**
    * Matches messages such as "No subject alternative names matching IP address 127.0.0.1 found".
    */
-  private static final Pattern NAMES = Pattern.compile("(?i)^no (name|subject)");
+  private static final Pattern NAMES = Pattern.compile("(?i)\\bno (name|subject)");
 
   private FailureText() {}
 
@@ -68,6 +69,10 @@ final class FailureText {
     }
     if (has(error, CertificateNotYetValidException.class)) {
       return "its certificate is not valid yet; compare the clocks";
+    }
+    CertPathValidatorException invalid = find(error, CertPathValidatorException.class);
+    if (invalid != null && invalid.getReason() == CertPathValidatorException.BasicReason.REVOKED) {
+      return "its certificate was revoked";
     }
     if (has(error, CertPathBuilderException.class)) {
       return "its certificate was issued by an unknown authority; pass the certificate of that"

@@ -1,21 +1,36 @@
 package dev.starling.app.cli;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.TlsFiles;
+import dev.starling.server.SwarmServer;
+import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertsCommandTest {
+  private static final String A = "a@127.0.0.1";
+  private static final String B = "b@127.0.0.1";
+
   @TempDir Path directory;
+  private final Map<TlsFiles, Path> trustedFiles = new HashMap<>();
 
   @Test
   void laterCallsUseTheSameAuthority() throws IOException {
@@ -49,18 +64,106 @@ class CertsCommandTest {
     }
   }
 
+  /** Follows docs/operations/tls.md, and revokes a node while both authorities are trusted. */
   @Test
-  void revokesCertificates() throws IOException {
-    String dir = "--dir=" + directory;
-    assertEquals(0, Run.of("certs", "a@10.0.0.5", dir).exitCode());
-    Run revoked = Run.of("certs", "--revoke", "a@10.0.0.5", dir);
-    Path authority = directory.resolve("ca.pem");
+  void changesTheAuthorityAndRevokesCertificatesOfBoth() throws IOException {
+    Path old = directory.resolve("old");
+    Path next = directory.resolve("next");
+    certs(old, A, B);
+    TlsFiles a = install(A, old, "a");
+    TlsFiles b = install(B, old, "b");
+    TlsFiles stolen = install(B, old, "stolen");
+    SSLSession open = Handshake.between(stolen, a);
+
+    certs(next, A);
+    String onlyNext = Files.readString(next.resolve("ca.pem"));
+    String both = Files.readString(old.resolve("ca.pem")) + onlyNext;
+    Files.writeString(old.resolve("ca.pem"), both);
+    Files.writeString(next.resolve("ca.pem"), both);
+    certs(next, B);
+    distribute(both, a, b, stolen);
+    copy(A, next, "a");
+    a.refresh();
+    assertEquals(PemFiles.certificates(next.resolve(A + ".pem")).get(0), a.certificate());
+    assertFalse(a.isRevoked(Handshake.between(b, a)));
+
     assertEquals(
-        "a@10.0.0.5: revoked; copy " + authority + " to all nodes\n", revoked.out(), revoked.err());
-    assertEquals(1, PemFiles.revocationLists(authority).size());
+        B + ": revoked; copy " + next.resolve("ca.pem") + " to all nodes\n",
+        certs(next, "--revoke", B));
+    assertEquals(2, PemFiles.certificates(next.resolve("ca.pem")).size());
     assertEquals(
-        "rw-r--r--", PosixFilePermissions.toString(Files.getPosixFilePermissions(authority)));
-    assertTrue(Run.of("certs", "--revoke", "b@10.0.0.5", dir).err().contains("does not exist"));
+        "rw-r--r--",
+        PosixFilePermissions.toString(Files.getPosixFilePermissions(next.resolve("ca.pem"))));
+    String revoking = Files.readString(next.resolve("ca.pem"));
+    // A node that cannot use its own files still applies the revocation.
+    Files.writeString(directory.resolve("a/key"), "damaged");
+    distribute(revoking, a);
+    assertTrue(a.isRevoked(open));
+    assertThrows(SSLException.class, () -> Handshake.between(stolen, a));
+    IOException refused = assertThrows(IOException.class, () -> install(B, next, "revoked"));
+    assertTrue(refused.getMessage().endsWith("was revoked"), refused.getMessage());
+
+    certs(next, B);
+    copy(A, next, "a");
+    copy(B, next, "b");
+    distribute(revoking.substring(revoking.indexOf(onlyNext)), a, b);
+    assertFalse(a.isRevoked(Handshake.between(b, a)));
+    assertFalse(b.isRevoked(Handshake.between(a, b)));
+    assertThrows(SSLException.class, () -> Handshake.between(install(A, old, "late"), b));
+  }
+
+  /** The first release kept no replaced certificates. */
+  @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  void revokesCertificatesWhoseFilesAreLost() throws IOException {
+    certs(directory, A);
+    Path lost = Files.move(directory.resolve(A + ".pem"), directory.resolve("lost"));
+    Path lostKey = Files.move(directory.resolve(A + "-key.pem"), directory.resolve("lost-key"));
+    Run unknown = Run.of("certs", "--revoke", A, "--dir=" + directory);
+    assertTrue(unknown.err().contains("does not exist"), unknown.err());
+    certs(directory, A);
+    try (SwarmServer https =
+        SwarmServer.builder(new FakeSwarm()).http("127.0.0.1:0").tls(lost, lostKey).start()) {
+      String[] nodes = {"nodes", "--url=" + https.url(), "--cacert=" + directory.resolve("ca.pem")};
+      assertEquals(0, Run.of(nodes).exitCode());
+      certs(directory, "--revoke", A);
+      String err = Run.of(nodes).err();
+      assertTrue(err.contains("its certificate was revoked"), err);
+    }
+    assertEquals(2, Run.of("certs", "ca-key", "--dir=" + directory).exitCode());
+  }
+
+  private static String certs(Path authority, String... arguments) {
+    Run run =
+        Run.of(
+            Stream.concat(Stream.of("certs", "--dir=" + authority), Stream.of(arguments))
+                .toArray(String[]::new));
+    assertEquals(0, run.exitCode(), run.err());
+    return run.out();
+  }
+
+  /** Copies the files of a node to a folder, and loads them. */
+  private TlsFiles install(String node, Path authority, String folder) throws IOException {
+    Path host = Files.createDirectory(directory.resolve(folder));
+    copy(node, authority, folder);
+    Path trusted = Files.copy(authority.resolve("ca.pem"), host.resolve("ca.pem"));
+    TlsFiles files =
+        new TlsFiles(NodeName.parse(node), host.resolve("cert"), host.resolve("key"), trusted);
+    trustedFiles.put(files, trusted);
+    return files;
+  }
+
+  private void copy(String node, Path authority, String folder) throws IOException {
+    Path host = directory.resolve(folder);
+    Files.copy(authority.resolve(node + ".pem"), host.resolve("cert"), REPLACE_EXISTING);
+    Files.copy(authority.resolve(node + "-key.pem"), host.resolve("key"), REPLACE_EXISTING);
+  }
+
+  private void distribute(String authorities, TlsFiles... nodes) throws IOException {
+    for (TlsFiles node : nodes) {
+      Files.writeString(trustedFiles.get(node), authorities);
+      node.refresh();
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.starling.app.client;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.tls.PemFiles;
 import dev.starling.server.SwarmServer;
 import dev.starling.testkit.support.FakeSwarm;
 import dev.starling.testkit.support.TestKey;
@@ -46,7 +47,8 @@ class CertificateErrorsTest {
   }
 
   private static String ask(String url, @Nullable TestKey trusted) throws Exception {
-    SSLSocketFactory tls = trusted == null ? null : TrustedAuthorities.load(trusted.certificate);
+    SSLSocketFactory tls =
+        trusted == null ? null : PemFiles.trusting(trusted.certificate).getSocketFactory();
     try {
       new ApiClient(NodeUrl.parse(url), null, tls).get("/api/v1/node");
       return "answers";

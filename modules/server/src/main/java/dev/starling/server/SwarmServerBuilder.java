@@ -93,7 +93,7 @@ public final class SwarmServerBuilder {
    * Serves HTTPS instead of HTTP. Changes of the files take effect within 15 s.
    *
    * @param certificateChain PEM file with the certificate of the server and its issuers
-   * @param privateKey PEM file with the private key (PKCS #8, not encrypted; RSA or EC)
+   * @param privateKey PEM file with the private key (not encrypted); may be the same file
    * @throws IllegalArgumentException if the files cannot be used; the message gives the reason
    */
   public SwarmServerBuilder tls(Path certificateChain, Path privateKey) {

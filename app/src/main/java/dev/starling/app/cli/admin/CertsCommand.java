@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
       "For each NAME there are NAME.pem and NAME-key.pem, and NAME.conf with the same settings for"
           + " Erlang and Elixir nodes. The authority is ca.pem; keep ca-key.pem secret, because it"
           + " can admit nodes to the swarm. Later calls use the same authority.",
-      "With --revoke, the present certificates of these names become invalid: copy ca.pem to all"
+      "With --revoke, all certificates made for these names so far become invalid: copy ca.pem to all"
           + " nodes, which then refuse and disconnect nodes that use them."
     })
 public final class CertsCommand extends AppCommand {

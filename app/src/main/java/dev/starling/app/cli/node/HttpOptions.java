@@ -67,7 +67,7 @@ final class HttpOptions {
   @Option(
       names = "--http-tls-key",
       paramLabel = "FILE",
-      description = "PEM file with the private key (PKCS #8, not encrypted).")
+      description = "PEM file with the private key (not encrypted).")
   private @Nullable Path key;
 
   /** Checks the form of an address, so that a mistake is reported with the option's name. */

@@ -2,8 +2,8 @@ package dev.starling.app.cli.options;
 
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.NodeUrl;
-import dev.starling.app.client.TrustedAuthorities;
 import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import javax.net.ssl.SSLSocketFactory;
@@ -62,7 +62,7 @@ public final class ClientOptions {
     @Override
     public SSLSocketFactory convert(String file) {
       try {
-        return TrustedAuthorities.load(Path.of(file));
+        return PemFiles.trusting(Path.of(file)).getSocketFactory();
       } catch (IOException e) {
         throw new TypeConversionException("a file of certificates in PEM; " + Causes.describe(e));
       }

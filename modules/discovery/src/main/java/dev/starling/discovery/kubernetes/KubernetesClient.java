@@ -143,7 +143,7 @@ final class KubernetesClient {
           HttpClient.newBuilder()
               .version(HttpClient.Version.HTTP_1_1)
               .proxy(HttpClient.Builder.NO_PROXY)
-              .sslContext(ServiceAccount.tlsContext(current))
+              .sslContext(account.tlsContext())
               .build();
       client = made;
       authorities = current;

@@ -1,18 +1,12 @@
 package dev.starling.discovery.kubernetes;
 
-import dev.starling.erldist.connection.Causes;
-import java.io.ByteArrayInputStream;
+import dev.starling.erldist.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The service account files that Kubernetes mounts in a pod. They are read each time, because
@@ -45,28 +39,8 @@ record ServiceAccount(Path directory) {
   }
 
   /** Returns a TLS context that trusts only these CA certificates. */
-  static SSLContext tlsContext(byte[] authority) throws IOException {
-    try {
-      KeyStore trusted = KeyStore.getInstance("PKCS12");
-      trusted.load(null, null);
-      int count = 0;
-      for (Certificate certificate :
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(authority))) {
-        trusted.setCertificateEntry("ca-" + count++, certificate);
-      }
-      if (count == 0) {
-        throw new IOException("ca.crt holds no certificate in PEM");
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("ca.crt cannot be used: " + Causes.describe(e), e);
-    }
+  SSLContext tlsContext() throws IOException {
+    return PemFiles.trusting(directory.resolve("ca.crt"));
   }
 
   /** Reads and checks a file. Errors do not include its content, which may be secret. */

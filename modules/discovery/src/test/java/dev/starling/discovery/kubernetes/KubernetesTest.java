@@ -15,6 +15,7 @@ import dev.starling.discovery.DiscoveryRecorder;
 import dev.starling.swarm.discovery.DiscoveryException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -239,13 +240,18 @@ class KubernetesTest {
         api.account().resolve("ca.crt"),
         StandardCopyOption.REPLACE_EXISTING);
     IOException e = assertThrows(IOException.class, () -> poll.poll(found::add));
-    assertTrue(e.getMessage().contains("PKIX"), e.getMessage());
+    assertTrue(e.getMessage().contains("an authority that is not trusted"), e.getMessage());
     assertEquals(1, found.size());
 
     Files.writeString(api.account().resolve("ca.crt"), "");
     assertFails(pods, "ca.crt holds no certificate in PEM");
     Files.writeString(api.account().resolve("ca.crt"), "no PEM");
-    assertFails(pods, "ca.crt cannot be used: ");
+    assertFails(pods, "ca.crt holds no certificate in PEM");
+
+    String saved = "\uFEFF" + Files.readString(authority.certificate()).replace("\n", "\r\n");
+    Files.writeString(api.account().resolve("ca.crt"), saved, StandardCharsets.UTF_16LE);
+    poll.poll(found::add);
+    assertEquals(2, found.size());
   }
 
   @Test

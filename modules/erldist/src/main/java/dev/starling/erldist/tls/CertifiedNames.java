@@ -79,7 +79,7 @@ record CertifiedNames(List<String> hosts, @Nullable String node) {
     return names;
   }
 
-  private static @Nullable String commonName(X509Certificate certificate) {
+  static @Nullable String commonName(X509Certificate certificate) {
     try {
       for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
         if (rdn.getType().equalsIgnoreCase("CN") && rdn.getValue() instanceof String text) {

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.KeyStore;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +16,17 @@ import java.util.stream.Stream;
 /** Where the key and the certificates of a node come from. Methods may block. */
 sealed interface KeySource {
   record Keys(
-      PemFiles.KeyPairWithChain own, List<X509Certificate> authorities, List<X509CRL> revoked) {}
+      PemFiles.KeyPairWithChain own, List<X509Certificate> authorities, Revocations revoked) {}
 
   /** Returns what messages call this source. */
   String name();
 
   Keys read() throws IOException;
+
+  /** Returns the revocations that can be read, also if {@link #read} fails. */
+  default Revocations revocations() {
+    return Revocations.NONE;
+  }
 
   boolean canBeReadAgain();
 
@@ -38,10 +42,18 @@ sealed interface KeySource {
 
     @Override
     public Keys read() throws IOException {
-      return new Keys(
-          PemFiles.keyPair(certificate, key),
-          PemFiles.certificates(authorities),
-          PemFiles.revocationLists(authorities));
+      PemFiles.KeyPairWithChain own = PemFiles.keyPair(certificate, key);
+      PemFile trusted = new PemFile(authorities);
+      return new Keys(own, trusted.certificates(), Revocations.in(trusted));
+    }
+
+    @Override
+    public Revocations revocations() {
+      try {
+        return Revocations.in(new PemFile(authorities));
+      } catch (IOException e) {
+        return Revocations.NONE;
+      }
     }
 
     @Override
@@ -80,7 +92,7 @@ sealed interface KeySource {
         return new Keys(
             new PemFiles.KeyPairWithChain(entry.getPrivateKey(), chain),
             List.copyOf(authorities.get()),
-            List.of());
+            Revocations.NONE);
       } catch (RuntimeException e) {
         throw new IOException(Causes.describe(e), e);
       }

@@ -14,7 +14,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.PKIXReason;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -26,21 +25,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class NodeTrustManager extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager authorities;
 
-  private final List<X509CRL> revocations;
+  private final Revocations revocations;
 
-  private NodeTrustManager(X509ExtendedTrustManager authorities, List<X509CRL> revocations) {
+  private NodeTrustManager(X509ExtendedTrustManager authorities, Revocations revocations) {
     this.authorities = authorities;
     this.revocations = revocations;
   }
 
-  /**
-   * @throws GeneralSecurityException if a revocation list is not signed by one of the authorities
-   */
-  static NodeTrustManager of(List<X509Certificate> authorities, List<X509CRL> revocations)
+  static NodeTrustManager of(List<X509Certificate> authorities, Revocations revocations)
       throws GeneralSecurityException, IOException {
-    for (X509CRL list : revocations) {
-      requireSigned(list, authorities);
-    }
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     for (X509Certificate authority : authorities) {
@@ -56,30 +49,13 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     throw new IllegalStateException("every Java platform verifies X.509 certificates");
   }
 
-  private static void requireSigned(X509CRL list, List<X509Certificate> authorities)
-      throws GeneralSecurityException {
-    for (X509Certificate authority : authorities) {
-      if (authority.getSubjectX500Principal().equals(list.getIssuerX500Principal())) {
-        list.verify(authority.getPublicKey());
-        return;
-      }
-    }
-    throw new CertificateException(
-        "the revocation list of " + list.getIssuerX500Principal() + " is of no trusted authority");
+  /** Returns the same authorities with further revocations. */
+  NodeTrustManager and(Revocations more) {
+    return new NodeTrustManager(authorities, revocations.and(more));
   }
 
-  /** Returns whether one of these certificates was revoked by its issuer. */
   boolean isRevoked(Certificate... chain) {
-    for (Certificate certificate : chain) {
-      for (X509CRL list : revocations) {
-        if (certificate instanceof X509Certificate issued
-            && issued.getIssuerX500Principal().equals(list.getIssuerX500Principal())
-            && list.isRevoked(issued)) {
-          return true;
-        }
-      }
-    }
-    return false;
+    return revocations.include(chain);
   }
 
   /** Throws an exception if {@code certificate} is not valid for {@code node}. */
@@ -116,13 +92,13 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    checkServerTrusted(chain, type);
+    check(chain, () -> authorities.checkServerTrusted(chain, type, socket));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    checkClientTrusted(chain, type);
+    check(chain, () -> authorities.checkClientTrusted(chain, type, socket));
   }
 
   @Override

@@ -1,118 +1,83 @@
 package dev.starling.erldist.tls;
 
 import dev.starling.erldist.connection.Causes;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
-import java.security.SignatureException;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /**
- * Reads certificates and private keys from PEM files (RFC 7468). All methods throw an {@link
+ * Reads certificates and private keys from PEM files (RFC 7468) of up to 1 MiB. A file may hold
+ * keys, certificates, revocation lists and text in any order. All methods throw an {@link
  * IOException} that names the file and the reason.
  */
 public final class PemFiles {
-  private static final Pattern PKCS8 =
-      Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
-  private static final Pattern REVOCATION_LIST =
-      Pattern.compile("-----BEGIN X509 CRL-----[^-]+-----END X509 CRL-----");
-  private static final String[] KEY_TYPES = {"RSA", "EC"};
-
   private PemFiles() {}
 
-  /**
-   * Reads all certificates of a file, at least one. Ignores {@linkplain #revocationLists revocation
-   * lists} in the same file.
-   */
+  /** Reads all certificates of a file, at least one. */
   public static List<X509Certificate> certificates(Path file) throws IOException {
-    String text = new String(read(file), StandardCharsets.ISO_8859_1);
-    byte[] others =
-        REVOCATION_LIST.matcher(text).replaceAll("").getBytes(StandardCharsets.ISO_8859_1);
-    try {
-      List<X509Certificate> certificates =
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(others))
-              .stream()
-              .map(X509Certificate.class::cast)
-              .toList();
-      if (!certificates.isEmpty()) {
-        return certificates;
-      }
-    } catch (CertificateException e) {
-      throw new IOException(file + " holds no certificate in PEM: " + Causes.describe(e), e);
-    }
-    throw new IOException(file + " holds no certificate in PEM");
+    return new PemFile(file).certificates();
   }
 
   /** Reads all lists of revoked certificates in a file. There may be none. */
   public static List<X509CRL> revocationLists(Path file) throws IOException {
-    List<X509CRL> lists = new ArrayList<>();
-    Matcher pem = REVOCATION_LIST.matcher(new String(read(file), StandardCharsets.ISO_8859_1));
-    while (pem.find()) {
-      byte[] encoded = pem.group().getBytes(StandardCharsets.US_ASCII);
-      try {
-        CertificateFactory factory = CertificateFactory.getInstance("X.509");
-        lists.add((X509CRL) factory.generateCRL(new ByteArrayInputStream(encoded)));
-      } catch (GeneralSecurityException e) {
-        throw new IOException(
-            file + " holds an unreadable revocation list: " + Causes.describe(e), e);
-      }
-    }
-    return lists;
+    return new PemFile(file).revocationLists();
   }
 
-  /** Reads an unencrypted RSA or EC key. */
+  /** Reads an unencrypted RSA, EC or EdDSA key in PKCS #8, PKCS #1 or SEC 1. */
   public static PrivateKey privateKey(Path file) throws IOException {
-    Matcher pem = PKCS8.matcher(new String(read(file), StandardCharsets.US_ASCII));
-    if (pem.find()) {
-      byte[] encoded = Base64.getMimeDecoder().decode(pem.group(1));
-      for (String type : KEY_TYPES) {
-        try {
-          return KeyFactory.getInstance(type).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-        } catch (InvalidKeySpecException e) {
-          // Try the next type.
-        } catch (GeneralSecurityException e) {
-          throw new IOException(file + " cannot be read here: " + Causes.describe(e), e);
-        }
-      }
-    }
-    throw new IOException(
-        file + " holds no unencrypted RSA or EC key as BEGIN PRIVATE KEY (PKCS #8)");
+    return new PemFile(file).privateKey();
   }
 
   /**
-   * Reads a certificate chain, its own certificate first, and the key of that certificate. Checks
-   * that they belong together, because otherwise every TLS handshake would fail.
+   * Returns a context for clients that trusts only the authorities in a file, and no certificate
+   * that the file revokes.
+   */
+  public static SSLContext trusting(Path authorities) throws IOException {
+    PemFile file = new PemFile(authorities);
+    try {
+      TrustManager trusted = NodeTrustManager.of(file.certificates(), Revocations.in(file));
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[] {trusted}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException(authorities + " cannot be used: " + Causes.describe(e), e);
+    }
+  }
+
+  /**
+   * Reads a key, its certificate, and the certificates of its issuers. Both files may be the same.
+   * Certificates that are not part of the chain are left out.
    */
   public static KeyPairWithChain keyPair(Path certificateChain, Path privateKey)
       throws IOException {
-    List<X509Certificate> chain = certificates(certificateChain);
-    PrivateKey key = privateKey(privateKey);
+    PemFile chainFile = new PemFile(certificateChain);
+    List<X509Certificate> all = chainFile.certificates();
+    PemFile keyFile = privateKey.equals(certificateChain) ? chainFile : new PemFile(privateKey);
+    PrivateKey key = keyFile.privateKey();
+    Optional<X509Certificate> own;
     try {
-      requirePair(key, chain.get(0).getPublicKey());
+      own = all.stream().filter(PrivateKeys.certificatesOf(key)).findFirst();
     } catch (GeneralSecurityException e) {
-      throw new IOException(
-          "%s is not the key of the certificate in %s".formatted(privateKey, certificateChain), e);
+      throw keyFile.unusableKey(e);
     }
-    return new KeyPairWithChain(key, chain);
+    if (own.isEmpty()) {
+      throw new IOException(
+          "%s is not the key of the certificate in %s; these must print the same: openssl pkey -pubout -in %s; openssl x509 -pubkey -noout -in %s"
+              .formatted(
+                  privateKey,
+                  certificateChain,
+                  PemFile.quoted(privateKey),
+                  PemFile.quoted(certificateChain)));
+    }
+    return new KeyPairWithChain(key, chain(own.get(), all));
   }
 
   /** A private key and its certificate, which is followed by those of its issuers. */
@@ -123,25 +88,29 @@ public final class PemFiles {
     }
   }
 
-  private static void requirePair(PrivateKey key, PublicKey certified)
-      throws GeneralSecurityException {
-    String algorithm = key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
-    Signature signature = Signature.getInstance(algorithm);
-    signature.initSign(key);
-    byte[] signed = signature.sign();
-    signature.initVerify(certified);
-    if (!signature.verify(signed)) {
-      throw new SignatureException("signed by another key");
+  private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> all) {
+    List<X509Certificate> chain = new ArrayList<>(List.of(own));
+    List<X509Certificate> others = new ArrayList<>(all);
+    others.remove(own);
+    for (int i = 0; i < chain.size(); i++) {
+      X509Certificate issued = chain.get(i);
+      List<X509Certificate> issuers = others.stream().filter(by -> hasIssued(by, issued)).toList();
+      chain.addAll(issuers);
+      others.removeAll(issuers);
     }
+    return List.copyOf(chain);
   }
 
-  private static byte[] read(Path file) throws IOException {
+  /** Checks the signature, too, because two authorities can have the same name. */
+  static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
+    if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+      return false;
+    }
     try {
-      return Files.readAllBytes(file);
-    } catch (NoSuchFileException e) {
-      throw new IOException(file + " does not exist", e);
-    } catch (IOException e) {
-      throw new IOException(file + " cannot be read: " + Causes.describe(e), e);
+      certificate.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
     }
   }
 }

@@ -5,24 +5,28 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +37,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The authority is {@code ca.pem} with {@code ca-key.pem}, and each certificate {@code NAME.pem}
  * with {@code NAME-key.pem}. Only the owner can read the keys. {@code NAME.conf} has the same
- * settings for {@code erl -proto_dist inet_tls -ssl_dist_optfile NAME.conf}.
+ * settings for {@code erl -proto_dist inet_tls -ssl_dist_optfile NAME.conf}. {@code NAME.replaced}
+ * keeps the last 500 earlier certificates, so that they can be revoked.
  */
 public final class PrivateAuthority {
   /** How long the authority is valid, and the longest time for a certificate. */
@@ -49,11 +54,11 @@ public final class PrivateAuthority {
 
   private static final Duration CLOCK_DIFFERENCE = Duration.ofHours(1);
   private static final long KEYTOOL_SECONDS = 60;
-  private static final Set<StandardOpenOption> REPLACE =
-      Set.of(
-          StandardOpenOption.CREATE,
-          StandardOpenOption.WRITE,
-          StandardOpenOption.TRUNCATE_EXISTING);
+
+  /** How long before it is made a certificate starts, if it is valid for whole days. */
+  private static final Duration USUAL_HEAD_START = Duration.ofDays(1);
+
+  private static final int MAX_REPLACED = 500;
 
   private final Path directory;
 
@@ -114,6 +119,7 @@ public final class PrivateAuthority {
    * @throws IOException if the files cannot be read or written
    */
   public void issue(String name, List<String> moreHosts, Duration validity) throws IOException {
+    requireNoAuthority(name);
     List<String> hosts = new ArrayList<>();
     hosts.add(name.substring(name.indexOf('@') + 1));
     hosts.addAll(moreHosts);
@@ -151,40 +157,124 @@ public final class PrivateAuthority {
   }
 
   /**
-   * Revokes the present certificate of {@code name}. {@link #certificate()} then contains a list of
-   * all revoked certificates. Nodes with this file refuse and disconnect the nodes that use them.
+   * Revokes all certificates that were made for {@code name} until now, and records that in {@link
+   * #certificate()}. Nodes with this file refuse and disconnect the nodes that use them. Other
+   * authorities in the file stay there.
    *
+   * @throws IllegalArgumentException if the name is that of the authority
    * @throws IOException if the files cannot be read or written
    */
   public void revoke(String name) throws IOException {
-    Set<String> serials = new TreeSet<>();
-    serials.add(PemFiles.certificates(certificate(name)).get(0).getSerialNumber().toString());
-    for (X509CRL list : PemFiles.revocationLists(certificate())) {
+    requireNoAuthority(name);
+    List<X509Certificate> known = known(name);
+    if (known.isEmpty()) {
+      throw new IOException(
+          certificate(name)
+              + " does not exist; if the name is right, make a certificate for it, and revoke again");
+    }
+    // Certificates whose files are lost, or of another authority, started before this time.
+    Instant lastStart = Instant.now().minus(USUAL_HEAD_START).truncatedTo(ChronoUnit.SECONDS);
+    for (X509Certificate issued : known) {
+      lastStart = Revocations.later(lastStart, issued.getNotBefore().toInstant());
+    }
+    PemFile file = new PemFile(certificate());
+    try {
+      String certified = Objects.requireNonNullElse(CertifiedNames.commonName(known.get(0)), name);
+      Revocations before = Revocations.in(file);
+      Revocations after =
+          new Revocations(withSerials(before.lists(), known), before.names())
+              .and(new Revocations(Set.of(), Map.of(certified, lastStart.plusSeconds(1))));
+      write(certificate(), PemFile.blocks(file.certificates()) + after.text(), PUBLIC);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("no revocation of " + name + ": " + Causes.describe(e), e);
+    }
+  }
+
+  /** Replaces the lists of this authority by one that also has its certificates among these. */
+  private Set<X509CRL> withSerials(Set<X509CRL> lists, List<X509Certificate> revoked)
+      throws GeneralSecurityException, IOException {
+    X509Certificate own = PemFiles.keyPair(certificate(), key(AUTHORITY)).chain().get(0);
+    Set<BigInteger> serials = new TreeSet<>();
+    revoked.stream()
+        .filter(issued -> PemFiles.hasIssued(own, issued))
+        .forEach(issued -> serials.add(issued.getSerialNumber()));
+    if (serials.isEmpty()) {
+      return lists;
+    }
+    Set<X509CRL> result = new LinkedHashSet<>();
+    for (X509CRL list : lists) {
       Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
-      if (entries != null) {
-        entries.forEach(entry -> serials.add(entry.getSerialNumber().toString()));
+      if (!hasSigned(own, list)) {
+        result.add(list);
+      } else if (entries != null) {
+        entries.forEach(entry -> serials.add(entry.getSerialNumber()));
       }
     }
     Path store = Files.createTempFile(directory, "keytool", ".p12");
-    Path next = Files.createTempFile(directory, "ca", ".new");
+    Path next = Files.createTempFile(directory, "keytool", ".crl");
     try {
       fill(store, true);
       List<String> options = new ArrayList<>(List.of("-gencrl", "-rfc", "-alias", AUTHORITY));
-      serials.forEach(serial -> options.addAll(List.of("-id", serial)));
+      serials.forEach(serial -> options.addAll(List.of("-id", serial.toString())));
       options.addAll(List.of("-file", next.toString()));
       keytool(store, options);
-      byte[] authority = PemFiles.certificates(certificate()).get(0).getEncoded();
-      String list = Files.readString(next);
-      Files.writeString(next, pem("CERTIFICATE", authority) + list);
-      if (next.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-        Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(PUBLIC));
-      }
-      Files.move(next, certificate(), StandardCopyOption.REPLACE_EXISTING);
-    } catch (GeneralSecurityException e) {
-      throw new IOException("no revocation of " + name + ": " + Causes.describe(e), e);
+      result.addAll(PemFiles.revocationLists(next));
+      return result;
     } finally {
       Files.deleteIfExists(store);
       Files.deleteIfExists(next);
+    }
+  }
+
+  private static boolean hasSigned(X509Certificate authority, X509CRL list) {
+    try {
+      list.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Returns the present certificate of {@code name}, and those that it has replaced. */
+  private List<X509Certificate> known(String name) throws IOException {
+    List<X509Certificate> known = new ArrayList<>();
+    if (Files.exists(certificate(name))) {
+      known.add(PemFiles.certificates(certificate(name)).get(0));
+    }
+    if (Files.exists(replaced(name))) {
+      known.addAll(PemFiles.certificates(replaced(name)));
+    }
+    return known;
+  }
+
+  private Path replaced(String name) {
+    return directory.resolve(fileName(name) + ".replaced");
+  }
+
+  /** Keeps the certificates of {@code name} until they expire, for {@link #revoke}. */
+  private void keepReplaced(String name) throws IOException, CertificateException {
+    List<X509Certificate> known;
+    try {
+      known = known(name);
+    } catch (IOException e) {
+      // A damaged file must not prevent its renewal. The revocation by name covers it.
+      return;
+    }
+    Instant now = Instant.now();
+    List<X509Certificate> valid =
+        known.stream()
+            .filter(issued -> issued.getNotAfter().toInstant().isAfter(now))
+            .limit(MAX_REPLACED)
+            .toList();
+    if (!valid.isEmpty()) {
+      write(replaced(name), PemFile.blocks(valid), PUBLIC);
+    }
+  }
+
+  private static void requireNoAuthority(String name) {
+    if (name.equalsIgnoreCase(AUTHORITY) || name.equalsIgnoreCase(AUTHORITY + "-key")) {
+      throw new IllegalArgumentException(
+          "\"" + name + "\" is not usable: the files of the authority have this name");
     }
   }
 
@@ -229,8 +319,10 @@ public final class PrivateAuthority {
         keys.load(in, PASSWORD.toCharArray());
       }
       Key key = keys.getKey(alias, PASSWORD.toCharArray());
-      write(key(alias), "PRIVATE KEY", key.getEncoded(), "rw-------");
-      write(certificate(alias), "CERTIFICATE", keys.getCertificate(alias).getEncoded(), PUBLIC);
+      keepReplaced(alias);
+      write(key(alias), PemFile.block("PRIVATE KEY", key.getEncoded()), "rw-------");
+      byte[] certificate = keys.getCertificate(alias).getEncoded();
+      write(certificate(alias), PemFile.block("CERTIFICATE", certificate), PUBLIC);
     } catch (GeneralSecurityException e) {
       throw new IOException("no certificate for " + alias + ": " + Causes.describe(e), e);
     } finally {
@@ -254,11 +346,17 @@ public final class PrivateAuthority {
     return keys;
   }
 
-  private static void generate(Path store, String alias, Duration validity, List<String> options)
+  private void generate(Path store, String alias, Duration validity, List<String> options)
       throws IOException {
     // keytool accepts only whole days, and other hosts may have a clock that is slow.
     long days = validity.plus(CLOCK_DIFFERENCE).toDays() + 1;
-    Duration startedBefore = Duration.ofDays(days).minus(validity);
+    Instant now = Instant.now();
+    Instant start = now.minus(Duration.ofDays(days).minus(validity));
+    if (Files.exists(certificate())) {
+      start =
+          Revocations.later(start, Revocations.in(new PemFile(certificate())).earliestStart(alias));
+    }
+    long secondsAgo = Duration.between(start, now).toSeconds();
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -270,7 +368,7 @@ public final class PrivateAuthority {
                 "-groupname",
                 "secp256r1",
                 "-startdate",
-                "-" + startedBefore.toSeconds() + "S",
+                (secondsAgo < 0 ? "+" : "-") + Math.abs(secondsAgo) + "S",
                 "-validity",
                 Long.toString(days)));
     command.addAll(options);
@@ -282,6 +380,8 @@ public final class PrivateAuthority {
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     // The second compiler would take two thirds of the processor time of such a short program.
     command.add("-J-XX:TieredStopAtLevel=1");
+    // keytool compares its options by the rules of the locale.
+    command.addAll(List.of("-J-Duser.language=en", "-J-Duser.country=US"));
     // The password protects nothing, so there is no need to make guessing it slow.
     command.addAll(
         List.of(
@@ -305,21 +405,18 @@ public final class PrivateAuthority {
     }
   }
 
-  private static void write(Path file, String type, byte[] der, String permissions)
-      throws IOException {
-    Files.deleteIfExists(file);
-    if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+  /** Replaces a file at once, because running nodes may read it. */
+  private void write(Path file, String text, String permissions) throws IOException {
+    // Only the owner can read a temporary file.
+    Path next = Files.createTempFile(directory, "next", ".new");
+    try {
+      Files.writeString(next, text);
+      if (next.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(permissions));
+      }
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(next);
     }
-    try (var out = Files.newByteChannel(file, REPLACE)) {
-      out.write(StandardCharsets.US_ASCII.encode(pem(type, der)));
-    }
-  }
-
-  private static String pem(String type, byte[] der) {
-    byte[] lineEnd = {'\n'};
-    return "-----BEGIN %s-----%n%s%n-----END %s-----%n"
-        .formatted(type, Base64.getMimeEncoder(64, lineEnd).encodeToString(der), type);
   }
 }

@@ -23,7 +23,8 @@ import javax.net.ssl.TrustManager;
 
 /**
  * The identity of a node in PEM files or key stores. Changed files are used for new connections;
- * existing connections continue. If the new files are not usable, the previous ones stay in use.
+ * existing connections continue. If the new files are not usable, the previous ones stay in use,
+ * but new revocations apply.
  */
 public final class TlsFiles implements TlsIdentity {
   private static final System.Logger LOGGER = BackgroundLogger.of(TlsFiles.class.getName());
@@ -44,7 +45,7 @@ public final class TlsFiles implements TlsIdentity {
    * Loads the files of the node {@code self}. Blocks.
    *
    * @param certificate the certificate of this node, followed by those of intermediate authorities
-   * @param key the unencrypted key of the certificate, as PKCS #8
+   * @param key the unencrypted key of the certificate
    * @param authorities the certificates of the authorities that this node trusts, and their lists
    *     of revoked certificates
    * @throws IOException if a file cannot be read, or if other nodes would refuse the certificate:
@@ -107,6 +108,9 @@ public final class TlsFiles implements TlsIdentity {
         LOGGER.log(Level.INFO, "new certificates from " + source.name() + " are in use");
       }
     } catch (IOException e) {
+      Loaded previous = loaded;
+      NodeTrustManager stricter = previous.trusted().and(source.revocations());
+      loaded = new Loaded(previous.version(), previous.own(), stricter);
       problems.failed(Causes.describe(e));
     }
   }

@@ -336,6 +336,8 @@ class TlsConnectionTest {
         TestNode a = TestNode.start(A, identity.andThen(quick)::apply);
         TestNode b = TestNode.start(B, unaware.andThen(quick)::apply)) {
       a.connect(b);
+      // The connection still uses the certificate that this one replaces.
+      strict.issue(B, List.of(), Duration.ofDays(1));
       strict.revoke(B);
       log.await(B + " is disconnected: its certificate was revoked");
       assertRefusedBothWays(a, b, "the certificate was revoked");
@@ -344,7 +346,7 @@ class TlsConnectionTest {
         assertThrows(IOException.class, () -> tls(B, strict, B, strict.certificate()));
     assertTrue(refused.getMessage().endsWith("the certificate was revoked"), refused.getMessage());
     assertEquals(
-        2, PemFiles.revocationLists(strict.certificate()).get(0).getRevokedCertificates().size());
+        3, PemFiles.revocationLists(strict.certificate()).get(0).getRevokedCertificates().size());
   }
 
   /** Both sides report {@code reason}, or that the other one has it in its log. */

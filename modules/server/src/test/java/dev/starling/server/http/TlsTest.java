@@ -67,7 +67,7 @@ class TlsTest {
     Path text = Files.writeString(directory.resolve("text"), "no PEM\n");
 
     assertMessage("no certificate in PEM", text, ec.privateKey);
-    assertMessage("holds no unencrypted RSA or EC key", ec.certificate, text);
+    assertMessage("holds no private key in PEM", ec.certificate, text);
     assertMessage("does not exist", ec.certificate, directory.resolve("absent"));
     assertMessage("is not the key of the certificate", ec.certificate, rsa.privateKey);
     TestKey other = TestKey.generate(directory, "EC");

@@ -1,0 +1,91 @@
+package dev.starling.erldist.tls;
+
+import java.io.IOException;
+import java.security.cert.CRLException;
+import java.security.cert.Certificate;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a file of authorities revokes. It needs no signature, because whoever can write the file can
+ * also add an authority.
+ *
+ * <p>A revocation list names serial numbers, which are lost with the certificates, and only those
+ * of one authority. Therefore the file also revokes by name, in lines that other programs ignore.
+ *
+ * @param names for common names, the time before which no valid certificate starts
+ */
+record Revocations(Set<X509CRL> lists, Map<String, Instant> names) {
+  static final Revocations NONE = new Revocations(Set.of(), Map.of());
+
+  private static final String START = "Revoked if valid from before ";
+  private static final Pattern LINE = Pattern.compile("(?m)^\\h*" + START + "(\\S+): ([^\r\n]+)");
+
+  static Revocations in(PemFile file) throws IOException {
+    Map<String, Instant> names = new TreeMap<>();
+    Matcher line = LINE.matcher(file.text());
+    while (line.find()) {
+      try {
+        names.merge(line.group(2).strip(), Instant.parse(line.group(1)), Revocations::later);
+      } catch (DateTimeParseException e) {
+        throw new IOException(file.path() + " has a line \"" + START + "\" without a time", e);
+      }
+    }
+    return new Revocations(new LinkedHashSet<>(file.revocationLists()), names);
+  }
+
+  Revocations and(Revocations other) {
+    Set<X509CRL> allLists = new LinkedHashSet<>(lists);
+    allLists.addAll(other.lists);
+    Map<String, Instant> allNames = new TreeMap<>(names);
+    other.names.forEach((name, time) -> allNames.merge(name, time, Revocations::later));
+    return new Revocations(allLists, allNames);
+  }
+
+  /** Returns the time from which on a certificate for this common name may start. */
+  Instant earliestStart(String name) {
+    return names.getOrDefault(name.strip(), Instant.MIN);
+  }
+
+  /** Returns whether the first certificate or one of its issuers is revoked. */
+  boolean include(Certificate... chain) {
+    if (chain[0] instanceof X509Certificate own && !names.isEmpty()) {
+      String name = CertifiedNames.commonName(own);
+      if (name != null && own.getNotBefore().toInstant().isBefore(earliestStart(name))) {
+        return true;
+      }
+    }
+    for (Certificate certificate : chain) {
+      for (X509CRL list : lists) {
+        if (certificate instanceof X509Certificate issued
+            && issued.getIssuerX500Principal().equals(list.getIssuerX500Principal())
+            && list.isRevoked(issued)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Returns the text that {@link #in} reads. */
+  String text() throws CRLException {
+    StringBuilder text = new StringBuilder();
+    for (X509CRL list : lists) {
+      text.append(PemFile.block("X509 CRL", list.getEncoded()));
+    }
+    names.forEach((name, time) -> text.append(START + time + ": " + name + "\n"));
+    return text.toString();
+  }
+
+  static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
+  }
+}
