@@ -5,6 +5,7 @@ set -euo pipefail
 
 home=${XDG_CACHE_HOME:-$HOME/.cache}/starling/http
 if [ ! -d "$home/bin" ]; then
+  apt-cache show haproxy >/dev/null 2>&1 || apt-get update -qq >&2
   mkdir -p "$home"
   work=$(mktemp -d "$home/unpacking.XXXXXX")
   trap 'rm -rf "$work"' EXIT
@@ -12,7 +13,7 @@ if [ ! -d "$home/bin" ]; then
   cd "$work"
   # The libraries that this machine lacks, and promtool, which is a package of its own since Debian 13.
   more=$(LC_ALL=C apt-get install --simulate --no-install-recommends nginx-light haproxy prometheus |
-    awk '$1 == "Inst" && $2 ~ /^(lib|promtool)/ && $2 !~ /^libjs/ { print $2 }')
+    awk '$1 == "Inst" && $2 ~ /^(lib|promtool)/ && $2 !~ /^lib(js|nginx)/ { print $2 }')
   # shellcheck disable=SC2086 # One package in each word.
   apt-get download -qq nginx haproxy prometheus $more >&2
   for package in ./*.deb; do

@@ -1,5 +1,7 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.text.TerminalWriter;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -28,6 +30,16 @@ public final class Cli {
     CommandLine commandLine =
         new CommandLine(new StarlingCommand()) {
           @Override
+          public CommandLine setOut(PrintWriter out) {
+            return super.setOut(new TerminalWriter(out, false));
+          }
+
+          @Override
+          public CommandLine setErr(PrintWriter err) {
+            return super.setErr(new TerminalWriter(err, true));
+          }
+
+          @Override
           public ParseResult parseArgs(String... given) {
             // Variables are expanded in help texts, but not in values.
             setInterpolateVariables(false);
@@ -41,6 +53,7 @@ public final class Cli {
     for (Class<?> command : StarlingCommand.commands(arguments.length == 0 ? "" : arguments[0])) {
       commandLine.addSubcommand(command);
     }
+    commandLine.setErr(commandLine.getErr());
     // By default, picocli would change or misinterpret some values.
     commandLine.setExpandAtFiles(false);
     commandLine.setSplitQuotedStrings(true);

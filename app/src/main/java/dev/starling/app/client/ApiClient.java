@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
@@ -20,15 +22,26 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
-/** HTTP client for one running node. */
+/**
+ * HTTP client for one running node. It takes no answer of a proxy or of another server for that of
+ * a node, and gets any name or key through a proxy. Thread-safe.
+ */
 public final class ApiClient {
   private static final String JSON = "application/json";
   private static final byte[] NO_BODY = {};
+  private static final int MAX_SHORT_BYTES = 1 << 20;
+
+  /** Statuses that mean the same from a proxy as from a node. */
+  private static final Set<Integer> OF_PROXIES = Set.of(413, 502, 503, 504);
 
   private final NodeUrl url;
   private final @Nullable String token;
   private final @Nullable SSLSocketFactory tls;
+
+  /** Whether the server is known to be a node of the first release, whose answers have no mark. */
+  private volatile boolean isFirstRelease;
 
   public ApiClient(URI base, @Nullable String token) {
     this(NodeUrl.parse(base.toString()), token, null);
@@ -91,14 +104,11 @@ public final class ApiClient {
     }
     try (HttpCall call = call(method, path, headers, json)) {
       String body = new String(call.body().readAllBytes(), StandardCharsets.UTF_8);
-      if (call.status() / 100 != 2) {
-        throw refusal(call, body);
-      }
       return new Response(AnyJson.MAPPER.readTree(body), call.headers());
     } catch (IOException e) {
       throw notReachable(e);
     } catch (JacksonException e) {
-      throw new ApiException("the server at " + url + " is not a Starling node");
+      throw noNode();
     }
   }
 
@@ -119,9 +129,6 @@ public final class ApiClient {
       throws NotReachableException, ApiException, IOException {
     try (OutputStream out = Files.newOutputStream(file);
         HttpCall call = open(path)) {
-      if (call.status() / 100 != 2) {
-        throw refusal(call, new String(call.body().readAllBytes(), StandardCharsets.UTF_8));
-      }
       HttpCall.copy(call.body(), out, received);
     }
   }
@@ -139,10 +146,8 @@ public final class ApiClient {
       throws NotReachableException, ApiException {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("Content-Type", "application/x-ndjson");
-    try (HttpCall call = call("POST", path, headers, HttpCall.chunked(body, sent))) {
-      if (call.status() / 100 != 2) {
-        throw refusal(call, new String(call.body().readAllBytes(), StandardCharsets.UTF_8));
-      }
+    try (HttpCall call =
+        successful(exchange("POST", path, headers, HttpCall.chunked(body, sent)))) {
       BufferedReader response =
           new BufferedReader(new InputStreamReader(call.body(), StandardCharsets.UTF_8));
       for (String line = response.readLine(); line != null; line = response.readLine()) {
@@ -151,7 +156,7 @@ public final class ApiClient {
     } catch (IOException e) {
       throw notReachable(e);
     } catch (JacksonException e) {
-      throw new ApiException("the server at " + url + " is not a Starling node");
+      throw noNode();
     }
   }
 
@@ -164,7 +169,7 @@ public final class ApiClient {
     send("OPTIONS", path, NO_BODY);
   }
 
-  private HttpCall open(String path) throws NotReachableException {
+  private HttpCall open(String path) throws NotReachableException, ApiException {
     try {
       return call("GET", path, new LinkedHashMap<>(), NO_BODY);
     } catch (IOException e) {
@@ -186,24 +191,99 @@ public final class ApiClient {
       headers.put("Last-Event-ID", lastEventId);
     }
     try {
-      HttpCall call = call("GET", "/api/v1/events", headers, NO_BODY);
-      if (call.status() == 200) {
-        return new EventStream(call, lastEventId);
-      }
-      try (call) {
-        throw refusal(call, new String(call.body().readAllBytes(), StandardCharsets.UTF_8));
-      }
+      return new EventStream(call("GET", "/api/v1/events", headers, NO_BODY), lastEventId);
     } catch (IOException e) {
       throw notReachable(e);
     }
   }
 
+  /** Returns the successful response of a node. */
   private HttpCall call(String method, String path, Map<String, String> headers, byte[] body)
-      throws IOException {
-    return call(method, path, headers, HttpCall.whole(body, !method.equals("GET")));
+      throws IOException, ApiException {
+    ApiPath target = ApiPath.parse(path);
+    HttpCall.Content content = HttpCall.whole(body, !method.equals("GET"));
+    HttpCall call = exchange(method, target.safe(), headers, content);
+    if (target.fragile().isEmpty() || isMarked(call) || !(isSuccess(call) || isProblem(call))) {
+      return successful(call);
+    }
+    // The first release knows no segments in the query, and has changed nothing for the short path.
+    call.close();
+    requireFirstRelease();
+    requireIntact(target);
+    return successful(exchange(method, path, headers, content));
   }
 
-  private HttpCall call(
+  /** Returns a response if it is a success of a node; otherwise closes it. */
+  private HttpCall successful(HttpCall call) throws IOException, ApiException {
+    try {
+      if (!isMarked(call)) {
+        if (!isSuccess(call) && !isProblem(call)) {
+          throw foreignError(call);
+        }
+        requireFirstRelease();
+      }
+      if (!isSuccess(call)) {
+        throw refusal(call);
+      }
+      return call;
+    } catch (IOException | ApiException e) {
+      call.close();
+      throw e;
+    }
+  }
+
+  private static boolean isMarked(HttpCall call) {
+    return !call.header("Starling-Api").isEmpty();
+  }
+
+  private static boolean isSuccess(HttpCall call) {
+    return call.status() / 100 == 2;
+  }
+
+  private static boolean isProblem(HttpCall call) {
+    return call.header("Content-Type").startsWith("application/problem+json");
+  }
+
+  /** Asks a server whose answer has no mark whether it is a node nevertheless. */
+  private void requireFirstRelease() throws IOException, ApiException {
+    if (isFirstRelease) {
+      return;
+    }
+    try (HttpCall call = probe("/api/v1/node")) {
+      if (isProblem(call) && Set.of(401, 403, 503).contains(call.status())) {
+        return; // As a node does that is leaving or refuses the token.
+      }
+      if (OF_PROXIES.contains(call.status())) {
+        throw foreignError(call);
+      }
+      if (!shortJson(call).path("kind").asString("").equals("starling")) {
+        throw noNode();
+      }
+    } catch (ConnectException e) {
+      throw new IOException("the server has ended", e); // The request itself has arrived.
+    }
+    isFirstRelease = true;
+  }
+
+  /** Checks that a path reaches a node of the first release as it was sent. Its errors name it. */
+  private void requireIntact(ApiPath target) throws IOException, ApiException {
+    if (target.fragile().contains("")) {
+      throw new ApiException("the node runs an earlier release, which takes no empty name or key");
+    }
+    try (HttpCall call = probe(target.probe())) {
+      if (!target.isProbe(shortJson(call).path("instance").asString(""))) {
+        throw new ApiException(
+            "a proxy would change this name or key, and the node runs an earlier release; give the"
+                + " address of the node itself with --url");
+      }
+    }
+  }
+
+  private HttpCall probe(String path) throws IOException {
+    return exchange("GET", path, new LinkedHashMap<>(), HttpCall.whole(NO_BODY, false));
+  }
+
+  private HttpCall exchange(
       String method, String path, Map<String, String> headers, HttpCall.Content body)
       throws IOException {
     String userInfo = url.userInfo();
@@ -231,18 +311,45 @@ public final class ApiClient {
         !FailureText.isBeforeRequest(cause));
   }
 
-  private static ApiException refusal(HttpCall call, String body) {
+  private ApiException noNode() {
+    return new ApiException("the server at " + url + " is not a Starling node");
+  }
+
+  /**
+   * Describes an error that is not from a node. Callers must not read its 404 or 409 as a node's.
+   */
+  private ApiException foreignError(HttpCall call) {
+    int status = call.status();
     String location = call.header("Location");
-    if (call.status() / 100 == 3 && !location.isEmpty()) {
+    if (status / 100 == 3 && !location.isEmpty()) {
       return new ApiException(
           "the server redirects to " + location + "; use this address with --url");
     }
-    String status = "HTTP status " + call.status();
+    String advice =
+        switch (status) {
+          case 401, 403, 407 -> "; it refuses access";
+          case 404 -> "; check the path in --url";
+          case 413 -> "; raise its limit for the size of requests";
+          case 502, 503, 504 -> "; it gets no answer from the node";
+          default -> "";
+        };
+    return new ApiException(
+        "a proxy or another server at %s answers with HTTP status %d%s"
+            .formatted(url, status, advice),
+        OF_PROXIES.contains(status) ? status : 0);
+  }
+
+  private static ApiException refusal(HttpCall call) throws IOException {
+    return new ApiException(
+        shortJson(call).path("detail").asString("HTTP status " + call.status()), call.status());
+  }
+
+  /** Reads a body that may come from any server; a missing node unless it is short JSON. */
+  private static JsonNode shortJson(HttpCall call) throws IOException {
     try {
-      return new ApiException(
-          AnyJson.MAPPER.readTree(body).path("detail").asString(status), call.status());
+      return AnyJson.MAPPER.readTree(call.body().readNBytes(MAX_SHORT_BYTES));
     } catch (JacksonException e) {
-      return new ApiException(status, call.status());
+      return MissingNode.getInstance();
     }
   }
 }

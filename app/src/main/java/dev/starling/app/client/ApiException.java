@@ -1,6 +1,6 @@
 package dev.starling.app.client;
 
-/** A node refused a request. The message comes from the node. */
+/** A node has refused a request, or a proxy or another server has answered in its place. */
 public final class ApiException extends Exception {
   private static final long serialVersionUID = 1L;
 

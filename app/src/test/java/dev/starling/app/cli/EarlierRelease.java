@@ -46,6 +46,10 @@ final class EarlierRelease implements AutoCloseable {
               .build();
       HttpResponse<byte[]> answer =
           client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
+      answer
+          .headers()
+          .firstValue("Content-Type")
+          .ifPresent(type -> exchange.getResponseHeaders().set("Content-Type", type));
       int length = answer.body().length;
       exchange.sendResponseHeaders(answer.statusCode(), length == 0 ? -1 : length);
       exchange.getResponseBody().write(answer.body());

@@ -122,7 +122,8 @@ class SharedCommandsTest {
   @Test
   void anEarlierReleaseDoesNotIgnoreAFilterSilently() throws Exception {
     try (FixedResponseServer old =
-        new FixedResponseServer("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n[\"a\"]")) {
+        new FixedResponseServer(
+            "HTTP/1.1 200 OK\r\nStarling-Api: 1\r\nContent-Length: 5\r\n\r\n[\"a\"]")) {
       assertEquals(printed("a\n"), Run.of("set", "get", "s", "--url", old.url()));
       Run filtered = Run.of("set", "get", "s", "--prefix", "b", "--url", old.url());
       assertEquals("", filtered.out());

@@ -51,6 +51,7 @@ class NodeUrlTest {
                   + " "
                   + exchange.getRequestHeaders().getFirst("Authorization"));
           byte[] body = "{\"a\":\"é\"}".getBytes(StandardCharsets.UTF_8);
+          exchange.getResponseHeaders().set("Starling-Api", "1");
           // In this API, a length of 0 means chunked encoding.
           exchange.sendResponseHeaders(200, 0);
           exchange.getResponseBody().write(body, 0, 3);

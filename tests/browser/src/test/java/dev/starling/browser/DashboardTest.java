@@ -9,12 +9,15 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.RequestOptions;
 import dev.starling.beam.Await;
+import dev.starling.testkit.support.HttpProgram;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the dashboard with three real nodes. */
@@ -112,6 +115,31 @@ class DashboardTest {
     page.locator("#drawer").getByText("Remove entry").click();
     page.locator("#drawer").getByText("Remove it on all nodes").click();
     assertThat(price).hasCount(0);
+  }
+
+  @Test
+  void removesAnyKeyBehindNginxWithItsDefaults(@TempDir Path folder) throws Exception {
+    List<String> keys = List.of("", "..", "dir%2F", "%25%2B%3B%3F%E2%80%AE");
+    nodes.b().put("/api/v1/sets/odd/dir", "");
+    keys.forEach(key -> nodes.b().put("/api/v1/sets/odd?segment=" + key, ""));
+    int port = HttpProgram.freePort();
+    String server = "server { listen 127.0.0.1:%d; location /starling/ { proxy_pass %s/; } }";
+    HttpProgram nginx = HttpProgram.nginx(folder, port, server.formatted(port, nodes.b().url()));
+    try (nginx) {
+      Page page = chromium.open("http://127.0.0.1:" + port + "/starling/");
+      for (String title : List.of("odd", "odd: ..", "odd: dir/", "odd: %+;?\\u202e")) {
+        Locator entry =
+            page.locator("#data-rows")
+                .getByText(title, new Locator.GetByTextOptions().setExact(true));
+        entry.click();
+        page.locator("#drawer").getByText("Remove entry").click();
+        page.locator("#drawer").getByText("Remove it on all nodes").click();
+        assertThat(entry).hasCount(0);
+        page.keyboard().press("Escape");
+      }
+      assertThat(page.locator("#data-rows tr[data-id='odd: dir']")).hasCount(1);
+      chromium.closePages();
+    }
   }
 
   @Test

@@ -80,7 +80,8 @@ public final class EventsCommand extends AppCommand {
 
   private String line(JsonNode event) {
     Instant at = Instant.ofEpochMilli(event.path("at").asLong());
-    return ansi().string("%s  @|bold %-18s|@".formatted(TIME.format(at), EventText.type(event)))
+    String type = Printable.of(EventText.type(event));
+    return ansi().string("%s  @|bold %-18s|@".formatted(TIME.format(at), type))
         + "  "
         + Printable.of(EventText.of(event));
   }

@@ -47,7 +47,9 @@ final class OverlayChanges {
     if (place != null && entry != null) {
       String ttl = entry.ttlMillis() == 0 ? "" : "?ttlMs=" + entry.ttlMillis();
       byte[] json = JsonValueWriter.write(entry.value()).getBytes(StandardCharsets.UTF_8);
-      client.client().send("PUT", path(place) + ttl, json);
+      client
+          .client()
+          .send("PUT", path(place) + ttl, place.kind() == SharedKind.SET ? new byte[0] : json);
       return;
     }
     if (key.kind() == OverlayKind.WAYPOINT) {

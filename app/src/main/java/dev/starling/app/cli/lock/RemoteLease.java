@@ -17,17 +17,25 @@ final class RemoteLease {
   /** Leaves the node time to answer before the client gives up. */
   private static final long LONGEST_WAIT_MILLIS = 12_000;
 
+  /**
+   * The longest life of a lease before its first renewal. A proxy may keep waiting for a process
+   * that has ended, and then nobody releases the lease.
+   */
+  private static final long FIRST_TTL_MILLIS = 10_000;
+
   private static final long PAUSE_MILLIS = 200;
   private static final byte[] NO_BODY = {};
 
   private final ApiClient client;
   private final String path;
   private final String token;
+  private final Duration ttl;
 
-  private RemoteLease(ApiClient client, String path, String token) {
+  private RemoteLease(ApiClient client, String path, String token, Duration ttl) {
     this.client = client;
     this.path = path;
     this.token = token;
+    this.ttl = ttl;
   }
 
   /** What to ask for. */
@@ -45,7 +53,7 @@ final class RemoteLease {
         "?owner="
             + PathId.encode(terms.owner)
             + "&ttlMs="
-            + terms.ttl.toMillis()
+            + Math.min(terms.ttl.toMillis(), FIRST_TTL_MILLIS)
             + "&atLeastMs="
             + terms.atLeast.toMillis();
     long begin = System.nanoTime();
@@ -56,7 +64,8 @@ final class RemoteLease {
         return new RemoteLease(
             client,
             lock + "/" + PathId.encode(lease.path("lease").asString()),
-            lease.path("token").asString());
+            lease.path("token").asString(),
+            terms.ttl);
       } catch (ApiException e) {
         if (e.isTemporary() && left > 0) {
           Thread.sleep(PAUSE_MILLIS);
@@ -88,7 +97,8 @@ final class RemoteLease {
    */
   long renew() throws NotReachableException, ApiException {
     long sent = System.nanoTime();
-    return sent + client.send("PUT", path, NO_BODY).path("validMs").asLong(0) * 1_000_000;
+    JsonNode lease = client.send("PUT", path + "?ttlMs=" + ttl.toMillis(), NO_BODY);
+    return sent + lease.path("validMs").asLong(0) * 1_000_000;
   }
 
   void release() throws NotReachableException, ApiException {

@@ -47,6 +47,8 @@ public final class ClientOptions {
               + " runtime).")
   private @Nullable SSLSocketFactory tls;
 
+  private @Nullable ApiClient client;
+
   static final class BaseUrl implements ITypeConverter<NodeUrl> {
     @Override
     public NodeUrl convert(String text) {
@@ -74,7 +76,11 @@ public final class ClientOptions {
     return url.toString();
   }
 
-  public ApiClient client() {
-    return new ApiClient(url, token == null ? tokenInFile : token, tls);
+  /** Returns the same client each time, since it remembers what it has learned about the node. */
+  public synchronized ApiClient client() {
+    if (client == null) {
+      client = new ApiClient(url, token == null ? tokenInFile : token, tls);
+    }
+    return client;
   }
 }

@@ -73,12 +73,16 @@ public final class PageOptions {
       }
     } while (position != null && left > 0);
     if (position != null) {
-      err.println(
-          "there may be more; continue with --after='"
-              + Printable.of(position).replace("'", "'\\''")
-              + "'");
+      err.println("there may be more; continue with --after=" + quoted(position));
       err.flush();
     }
+  }
+
+  /** Quotes a text for a shell. Only bash's and zsh's {@code $'…'} has escapes for controls. */
+  private static String quoted(String text) {
+    return Printable.of(text).equals(text)
+        ? "'" + text.replace("'", "'\\''") + "'"
+        : "$'" + Printable.of(text.replace("\\", "\\\\").replace("'", "\\'")) + "'";
   }
 
   private String query(int left, @Nullable String position) {

@@ -1,5 +1,7 @@
 package dev.starling.app.cli.text;
 
+import dev.starling.erldist.input.Controls;
+
 /** Makes text from other nodes safe to print on a terminal. */
 public final class Printable {
   private static final char ELLIPSIS = '…';
@@ -21,15 +23,15 @@ public final class Printable {
     return text.indexOf(REPLACEMENT) < 0 || "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
   }
 
-  /** Escapes control characters, which a terminal would interpret. */
+  /** Escapes the characters that a terminal would interpret, as JSON does. */
   public static String of(String text) {
-    if (text.chars().noneMatch(Character::isISOControl)) {
+    if (text.chars().noneMatch(Controls::includes)) {
       return text;
     }
     StringBuilder printable = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      printable.append(Character.isISOControl(c) ? "\\u%04x".formatted((int) c) : c);
+      printable.append(Controls.includes(c) ? "\\u%04x".formatted((int) c) : c);
     }
     return printable.toString();
   }

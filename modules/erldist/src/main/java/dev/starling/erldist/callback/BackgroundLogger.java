@@ -1,5 +1,6 @@
 package dev.starling.erldist.callback;
 
+import dev.starling.erldist.input.Controls;
 import java.util.Arrays;
 import java.util.ResourceBundle;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -7,7 +8,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackgroundLogger implements System.Logger {
   private static final int MAX_PENDING = 1_000;
-  private static final Pattern CONTROLS = Pattern.compile("[\\p{Cntrl}\\x80-\\x9f]");
   private static final LongAdder LOST = new LongAdder();
   private static final ThreadPoolExecutor WRITER = writer();
 
@@ -102,7 +101,7 @@ public final class BackgroundLogger implements System.Logger {
   }
 
   private static @Nullable String printable(@Nullable String text) {
-    return text == null ? null : CONTROLS.matcher(text).replaceAll("?");
+    return text == null ? null : Controls.masked(text);
   }
 
   private void write(Runnable entry) {

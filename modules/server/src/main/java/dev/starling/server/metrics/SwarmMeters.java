@@ -35,24 +35,6 @@ import java.util.stream.Collectors;
 final class SwarmMeters {
   private static final double NANOS_PER_SECOND = 1e9;
 
-  private static final Map<String, String> GAUGE_HELP =
-      Map.of(
-          "voters", "Number of voters, present or missing; 0 without a set of voters",
-          "voters_present", "Number of voters that this node reaches, itself included",
-          "voters_wanted", "Number of voters that the swarm tries to keep",
-          "ready", "1 if this node is ready, so that another one may be stopped, otherwise 0",
-          "candidates", "Number of nodes that are connected, being dialed, or known to discovery",
-          "overlay_unsettled_members", "Number of members with which changes are being exchanged",
-          "store_bytes", "Estimated memory of all shared data",
-          "store_limit_bytes", "Memory above which this node refuses writes that need more",
-          "locks_held", "Number of locks that this node holds, also for HTTP and BEAM clients");
-
-  private static final Map<String, String> COUNTER_HELP =
-      Map.of(
-          "locks_acquired", "Number of locks that were granted to this node",
-          "locks_lost", "Number of locks of this node that ended before they were released",
-          "locks_failed", "Number of requests about locks that failed, unless the lock was taken");
-
   private final Swarm swarm;
   private final MeterRegistry registry;
   private final Tags tags;
@@ -251,7 +233,7 @@ final class SwarmMeters {
   private void addCounter(String name) {
     FunctionCounter.builder(
             "starling." + name, counters, current -> current.get().getOrDefault(name, 0L))
-        .description(COUNTER_HELP.getOrDefault(name, ""))
+        .description(MetricHelp.of(name))
         .tags(tags)
         .register(registry);
   }
@@ -259,7 +241,7 @@ final class SwarmMeters {
   private void addGauge(String name) {
     gauge(
         "starling." + name,
-        GAUGE_HELP.getOrDefault(name, ""),
+        MetricHelp.of(name),
         Tags.empty(),
         () -> swarm.gauges().getOrDefault(name, 0L));
   }

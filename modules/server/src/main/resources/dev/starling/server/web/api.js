@@ -51,16 +51,34 @@ function newToken(refused) {
   return asking;
 }
 
+/** Empty segments, dots, slashes, backslashes and control characters. */
+const FRAGILE = /^\.{0,2}$|%(2F|5C|[01].)/;
+
+/**
+ * Moves names and keys that the browser or a proxy would change from the path to the query.
+ *
+ * @param {string} target
+ */
+function safe(target) {
+  const [path, ...query] = target.split("?");
+  const segments = path.split("/");
+  const first = segments.findIndex((segment) => FRAGILE.test(segment));
+  if (first < 0) return target;
+  const moved = segments.splice(first).map((segment) => `segment=${segment}`);
+  return `${segments.join("/")}?${[...moved, ...query].join("&")}`;
+}
+
 /** Sends a request and returns the response if its status is OK. Asks for a token until one is accepted. */
 export async function request(path, { method = "GET", body, headers = {}, signal } = {}) {
   for (;;) {
     const used = token;
-    const all = { ...headers };
+    // Pages of other origins cannot add a header, so it passes where a proxy has replaced Host.
+    const all = { ...headers, "Starling-Page": "1" };
     if (used !== null) all.Authorization = `Bearer ${used}`;
     if (body !== undefined) all["Content-Type"] = "application/json";
     let response;
     try {
-      response = await fetch(path, { method, body, headers: all, signal, cache: "no-store" });
+      response = await fetch(safe(path), { method, body, headers: all, signal, cache: "no-store" });
     } catch (error) {
       throw new ApiError(0, signal?.aborted ? "no answer in time" : "the node does not answer");
     }
@@ -77,7 +95,7 @@ async function detailOf(response) {
   try {
     return (await response.json()).detail ?? response.statusText;
   } catch {
-    return `${response.status} ${response.statusText}`;
+    return `a proxy answers ${response.status} ${response.statusText}`.trim();
   }
 }
 

@@ -20,8 +20,19 @@ function fill(element, attributes, children) {
       setAttribute(element, name, value);
     }
   }
-  element.append(...children.filter((child) => child !== null && child !== undefined));
+  const present = children.filter((child) => child !== null && child !== undefined);
+  element.append(...present.map((child) => (typeof child === "string" ? visible(child) : child)));
   return element;
+}
+
+/**
+ * Escapes C1 controls, and the controls that would reverse the text around a name.
+ *
+ * @param {string} text
+ */
+function visible(text) {
+  const escape = (/** @type {string} */ c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return text.replace(/[\u0080-\u009f\u202a-\u202e\u2066-\u2069]/g, escape);
 }
 
 /** Sets an attribute if it differs. Removes it for null, undefined and false. */
@@ -36,7 +47,7 @@ export function setAttribute(element, name, value) {
 
 /** Sets the text if it differs. */
 export function setText(element, text) {
-  const wanted = String(text);
+  const wanted = visible(String(text));
   if (element.textContent !== wanted) element.textContent = wanted;
 }
 

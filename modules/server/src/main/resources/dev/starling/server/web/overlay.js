@@ -144,7 +144,11 @@ export class Overlay {
   }
 }
 
-const idOf = (name, key) => (key === "" ? name : `${name}: ${key}`);
+function idOf(name, key) {
+  // Without quotes, the key "b: c" of "a" would be the key "c" of "a: b".
+  const first = /^"|: /.test(name) ? JSON.stringify(name) : name;
+  return key === "" ? first : `${first}: ${key}`;
+}
 const placeOf = ({ kind, id }) => `${kind} ${id}`;
 
 /** Creates an entry of a named map or set, or a counter. */

@@ -5,15 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Value;
+import dev.starling.server.http.transport.Access;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
+import dev.starling.testkit.support.Await;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -166,6 +170,20 @@ class RequestInputTest {
     String body = api.get("/starling/api/v1/nodes", "Authorization", TOKEN).body();
 
     assertTrue(body.contains("the prefix /starling; a proxy must remove it"), body);
+  }
+
+  @Test
+  void aNodeWithoutATokenWarnsOfAProxy() throws Exception {
+    List<String> log = new CopyOnWriteArrayList<>();
+    Logger logger = Logger.getLogger(Access.class.getName());
+    logger.setFilter(entry -> log.add(entry.getMessage()));
+    try (Api open = Api.started()) {
+      open.raw("GET /api/v1/node HTTP/1.0", "Host: " + open.url().getAuthority());
+
+      Await.until("the warning", () -> log.toString().contains("through a proxy"));
+    } finally {
+      logger.setFilter(null);
+    }
   }
 
   @Test

@@ -34,13 +34,18 @@ class MetricsTest {
   private final FakeSwarm swarm = new FakeSwarm();
 
   @Test
-  void pageListsExactlyTheExistingMetrics() throws Exception {
+  void pageListsExactlyTheExistingMetricsAndEachHasHelp() throws Exception {
     swarm.nodes = List.of(FakeSwarm.healthy("b@h"));
     swarm.strategies = List.of(new StrategyStatus("gossip", 1_000, null));
     Set<String> actual = names("^# TYPE (starling_\\w+)", new PrometheusText(swarm).read());
     try (Swarm node =
         Swarm.builder().name("metrics@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
-      actual.addAll(names("^# TYPE (starling_\\w+)", new PrometheusText(node).read()));
+      String text = new PrometheusText(node).read();
+      actual.addAll(names("^# TYPE (starling_\\w+)", text));
+      assertEquals(
+          names("^# TYPE (\\w+)", text),
+          names("^# HELP (\\w+) (?!" + MetricHelp.UNKNOWN + ")\\w", text),
+          "each metric needs a description, or a line in MetricHelp");
     }
 
     String page = Files.readString(PAGE);

@@ -56,9 +56,11 @@ final class LocksEndpoint {
   private record Call(HttpMethod method, String path, Handler handler) implements Endpoint {
     @Override
     public List<String> parameters() {
-      return method == HttpMethod.POST
-          ? List.of("waitMs", "ttlMs", "atLeastMs", "owner")
-          : List.of();
+      return switch (method) {
+        case POST -> List.of("waitMs", "ttlMs", "atLeastMs", "owner");
+        case PUT -> List.of("ttlMs");
+        case GET, DELETE -> List.of();
+      };
     }
 
     @Override
@@ -131,7 +133,10 @@ final class LocksEndpoint {
   private void renew(Exchange exchange) throws InterruptedException {
     Held held = held(exchange);
     Duration minimum = Duration.ofNanos(Math.max(0, held.minimumEndNanos - System.nanoTime()));
-    if (!await(held.lease.extendAsync(minimum, longer(held.ttl, minimum)))) {
+    Duration ttl =
+        Duration.ofMillis(
+            new Query(exchange).number("ttlMs", MAX_MILLIS, (int) held.ttl.toMillis()));
+    if (!await(held.lease.extendAsync(minimum, longer(ttl, minimum)))) {
       throw noLease();
     }
     answer(exchange, segment(exchange, 1), held.lease);

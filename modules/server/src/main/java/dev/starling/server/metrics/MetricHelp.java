@@ -1,0 +1,71 @@
+package dev.starling.server.metrics;
+
+/** Describes the counters and gauges that a node lists by name. */
+final class MetricHelp {
+  /** Begins the help of a name that is missing here. Prometheus needs a help for each metric. */
+  static final String UNKNOWN = "The value of ";
+
+  private MetricHelp() {}
+
+  static String of(String name) {
+    return switch (name) {
+      case "candidates" ->
+          "Number of nodes that are connected, being dialed, or known to discovery";
+      case "candidates_refused" ->
+          "Number of node names that were ignored because there were too many";
+      case "dials" -> "Number of attempts to connect to a node";
+      case "dials_failed" -> "Number of attempts to connect to a node that failed";
+      case "discovery_failures" ->
+          "Number of failures of discovery strategies, partial ones included";
+      case "entries_unreadable" ->
+          "Number of reads of entries that do not fit the type of the program";
+      case "events_dropped" -> "Number of events that slow listeners have missed";
+      case "handlers_failed" -> "Number of exceptions from handlers and listeners of the program";
+      case "journal_failures" -> "Number of failed writes to the data directory";
+      case "locks_acquired" -> "Number of locks that were granted to this node";
+      case "locks_failed" ->
+          "Number of requests about locks that failed, unless the lock was taken";
+      case "locks_held" -> "Number of locks that this node holds, also for HTTP and BEAM clients";
+      case "locks_lost" -> "Number of locks of this node that ended before they were released";
+      case "loop_overrun_millis" ->
+          "Duration of the steps of the event loop above 1 ms, in milliseconds";
+      case "loop_overruns" -> "Number of steps of the event loop above 1 ms";
+      case "messages_lost" -> "Number of received messages that could not be decoded";
+      case "messages_malformed" -> "Number of messages between nodes that were not valid";
+      case "messages_too_large" -> "Number of received messages that were too large";
+      case "messages_undeliverable" -> "Number of messages to a process that does not exist";
+      case "messages_unhandled" ->
+          "Number of received messages that were lost to slow or absent handlers";
+      case "messages_unknown" -> "Number of messages between nodes that this version does not know";
+      case "operations_malformed" -> "Number of requests of Erlang nodes that were not valid";
+      case "operations_unknown" -> "Number of requests of Erlang nodes that were not known";
+      case "overlay_contradictions" ->
+          "Number of inconsistent messages about shared data that were dropped";
+      case "overlay_crowded_writes" ->
+          "Number of writes refused because too many ids have the same hash code";
+      case "overlay_divergences" -> "Number of repaired differences in the shared data";
+      case "overlay_nacks" -> "Number of times that changes were requested again after a gap";
+      case "overlay_stamps_ahead" -> "Number of timestamps that were ignored as too far ahead";
+      case "overlay_unsettled_members" ->
+          "Number of members with which changes are being exchanged";
+      case "overlay_writes_refused" -> "Number of writes of other nodes that were not valid";
+      case "own_writes_failed" ->
+          "Number of writes of this node that were refused or whose outcome is unknown";
+      case "processes_restarted" -> "Number of restarts of internal processes";
+      case "ready" -> "1 if this node is ready, so that another one may be stopped, otherwise 0";
+      case "refused_at_limit" ->
+          "Number of requests that were refused because a table or queue was full";
+      case "refused_by_rights" -> "Number of actions that nodes tried without the right to them";
+      case "relay_dropped" -> "Number of messages that this node should have forwarded and dropped";
+      case "steps_failed" -> "Number of internal errors in the event loop";
+      case "store_bytes" -> "Estimated memory of all shared data";
+      case "store_limit_bytes" -> "Memory above which this node refuses writes that need more";
+      case "store_memory_refusals" ->
+          "Number of changes of other nodes that did not fit into the memory";
+      case "voters" -> "Number of voters, present or missing; 0 without a set of voters";
+      case "voters_present" -> "Number of voters that this node reaches, itself included";
+      case "voters_wanted" -> "Number of voters that the swarm tries to keep";
+      default -> UNKNOWN + name;
+    };
+  }
+}
