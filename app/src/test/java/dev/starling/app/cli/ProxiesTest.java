@@ -268,9 +268,9 @@ class ProxiesTest {
         line.cut();
         assertEquals(3, waiting.get().exitCode());
       }
-      try (Lease next = swarm.lock("vanished").acquire(Duration.ofMinutes(1))) {
-        assertTrue(next.isCurrent());
-      }
+      Await.until("the request has got the lock", () -> !waitsForALock());
+      assertTrue(swarm.lock("vanished").tryAcquire().isEmpty());
+      swarm.lock("vanished").acquire(Duration.ofMinutes(1)).close();
     }
   }
 
