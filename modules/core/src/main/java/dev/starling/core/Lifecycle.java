@@ -187,10 +187,12 @@ public final class Lifecycle {
   public void handleLeaving(Now now) {
     leaving = topology.participation(now);
     leaving.enter(now, Stage.LEAVING);
-    locks.client(now).handleLeaving(now);
+    locks.handleLeaving(now);
   }
 
-  /** Returns whether the locks are back, and another node could command at once or none will. */
+  /**
+   * Returns whether locks and shards are back, and another node could command at once or none will.
+   */
   public boolean mayEndTasks() {
     return leaving != null && !leaving.preparesSuccessor() && locks.isIdle();
   }
@@ -225,7 +227,9 @@ public final class Lifecycle {
   }
 
   private List<Unfinished> unfinished(Participation own) {
-    return Stream.of(unfinishedData(own), own.unfinished()).filter(Objects::nonNull).toList();
+    return Stream.of(unfinishedData(own), own.unfinished(), locks.unfinishedShards())
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   /** One member that stays is enough, since the members exchange their data. */

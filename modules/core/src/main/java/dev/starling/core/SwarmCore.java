@@ -4,6 +4,7 @@ import dev.starling.core.Sessions.Session;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
@@ -510,6 +511,15 @@ public final class SwarmCore implements Timed {
     @Override
     public boolean mayLock() {
       return sessions.ownRights().contains(Right.WRITE);
+    }
+
+    @Override
+    public void reportShards(Now now, String group, @Nullable String problem) {
+      if (problem == null) {
+        problems.solved(Problem.Kind.SHARDS, group);
+      } else {
+        problems.report(now.epochMillis(), Problem.Kind.SHARDS, group, problem);
+      }
     }
 
     @Override

@@ -1,11 +1,13 @@
 package dev.starling.testkit;
 
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.port.Now;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.label.Labels;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.lock.ShardGroups;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.swarm.internal.messaging.MessageInbox;
@@ -47,6 +49,7 @@ final class EventHubs {
     final CommanderTasks tasks;
     private final Set<TaskThread> taskThreads = new LinkedHashSet<>();
     final Locks locks;
+    final ShardGroups shards;
     final Labels labels;
     private final SimulatedProcess process;
     private final Runnable forget;
@@ -60,10 +63,7 @@ final class EventHubs {
       this.tasks =
           new CommanderTasks(
               () -> process.core().topology().snapshot(process.now()),
-              () -> {
-                TaskThread.countClockReading();
-                return process.now().nanos();
-              },
+              () -> now().nanos(),
               // Not at once, because the caller holds a lock that the task may need.
               task -> due.add(() -> TaskThread.begin(task, process, taskThreads)),
               Runnable::run,
@@ -76,7 +76,13 @@ final class EventHubs {
               hubs.startTags.getOrDefault(process.node(), Map.of()),
               process.now());
       this.locks =
-          new Locks(new ProcessAccess(process, hubs), process::now, writes, this::advanceUntilDone);
+          new Locks(new ProcessAccess(process, hubs), this::now, writes, this::advanceUntilDone);
+      this.shards = new ShardGroups(locks, tasks);
+    }
+
+    private Now now() {
+      TaskThread.countClockReading();
+      return process.now();
     }
 
     /** The core ends each request about a lock by its deadline. */
@@ -120,6 +126,9 @@ final class EventHubs {
     public void afterInput() {
       shared.afterInput(process.core(), process.now());
       calls.checkConnections();
+      if (tasks.failed() > 0) {
+        updateTasks(); // Nothing else marks the end of the pause after a failure.
+      }
       while (!due.isEmpty()) {
         due.remove().run();
       }
@@ -176,6 +185,10 @@ final class EventHubs {
 
   Locks locksOf(SimulatedProcess process) {
     return listeners(process).locks;
+  }
+
+  ShardGroups shardsOf(SimulatedProcess process) {
+    return listeners(process).shards;
   }
 
   VirtualCalls callsOf(SimulatedProcess process) {

@@ -196,7 +196,7 @@ final class TaskThread extends Thread implements VirtualSleep {
 
   private AssertionError failure(String fault) {
     return new AssertionError(
-        "a task of whileCommander on %s %s, so virtual time cannot advance. Let it pause with"
+        "a task on %s %s, so virtual time cannot advance. Let it pause with"
                 .formatted(process.node(), fault)
             + " term.sleep(duration) instead of Thread.sleep or another blocking call");
   }

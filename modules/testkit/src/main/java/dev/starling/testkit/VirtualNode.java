@@ -3,6 +3,7 @@ package dev.starling.testkit;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
+import dev.starling.core.api.ShardGroup;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
@@ -17,6 +18,7 @@ import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Self;
+import dev.starling.swarm.Shards;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
@@ -154,6 +156,18 @@ public final class VirtualNode implements Swarm {
     return hubs.locksOf(process()).list();
   }
 
+  /** Tasks run as those of {@link #topology} do, and requests complete within {@code advance}. */
+  @Override
+  public Shards shards(String name, int count) {
+    return hubs.shardsOf(process()).group(name, count);
+  }
+
+  /** Completes within {@link VirtualSwarm#advance}. */
+  @Override
+  public CompletionStage<List<ShardGroup>> shardGroups() {
+    return hubs.shardsOf(process()).list();
+  }
+
   private SharedData shared() {
     SimulatedProcess process = process();
     return new SharedData(
@@ -281,8 +295,8 @@ public final class VirtualNode implements Swarm {
   }
 
   /**
-   * Shuts the node down cleanly. Has no effect if it does not run. With voters or open leases this
-   * is {@link #leave}; otherwise it takes no virtual time.
+   * Shuts the node down cleanly. Has no effect if it does not run. With voters, open leases or
+   * shards this is {@link #leave}; otherwise it takes no virtual time.
    */
   @Override
   public void close() {

@@ -38,6 +38,8 @@ public record Problem(long sinceMillis, Kind kind, String subject, String text) 
     /** Nobody can command, or the nodes are configured to elect in different ways. */
     QUORUM,
     /** A node was refused because it belongs to a swarm with another name. */
-    SWARM
+    SWARM,
+    /** This node takes part in a group of shards, and is refused. */
+    SHARDS
   }
 }

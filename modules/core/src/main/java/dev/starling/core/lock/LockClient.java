@@ -11,14 +11,12 @@ import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
-import dev.starling.core.message.Profile;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,26 +31,17 @@ public final class LockClient {
   static final int MAX_CLAIMS = 4_096;
   private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
+  private final CommanderLink link;
   private final Mandate mandate;
-  private final LockManager.Effects effects;
-  private final BiConsumer<String, Request> send;
   private final LongSupplier ids;
   private final Map<Long, Claim> claims = new LinkedHashMap<>();
   private final Alarm alarm = new Alarm();
 
-  /** The commander that has the last request of each claim. */
-  private @Nullable Commander asked;
-
   private boolean leaving;
 
-  LockClient(
-      Mandate mandate,
-      LockManager.Effects effects,
-      BiConsumer<String, Request> send,
-      LongSupplier ids) {
-    this.mandate = mandate;
-    this.effects = effects;
-    this.send = send;
+  LockClient(CommanderLink link, LongSupplier ids) {
+    this.link = link;
+    this.mandate = link.mandate;
     this.ids = ids;
   }
 
@@ -68,7 +57,7 @@ public final class LockClient {
     claim.waitNanos = now.nanos() + waitNanos;
     if (leaving) {
       caller.failed(leavingFailure());
-    } else if (!effects.mayLock()) {
+    } else if (!link.effects.mayLock()) {
       caller.failed(
           new LockException(
               Reason.NOT_ALLOWED, "this node may not take locks: it lacks the right \"write\""));
@@ -79,10 +68,18 @@ public final class LockClient {
     return claim;
   }
 
-  /** Asks for the table. */
+  /** Asks for all locks. */
   public void list(Now now, Claim.Caller caller) {
-    LockTerms none = new LockTerms("", "", 0, 0);
-    add(now, new Claim(now, ids.getAsLong(), Action.LIST, none, null), caller);
+    read(now, Action.LIST, "", caller);
+  }
+
+  /** Asks for the participants of a group of shards; with an empty name, for those of all. */
+  public void listGroups(Now now, String name, Claim.Caller caller) {
+    read(now, Action.GROUPS, name, caller);
+  }
+
+  private void read(Now now, Action action, String name, Claim.Caller caller) {
+    add(now, new Claim(now, ids.getAsLong(), action, new LockTerms(name, "", 0, 0), null), caller);
   }
 
   private boolean add(Now now, Claim claim, Claim.Caller caller) {
@@ -222,18 +219,12 @@ public final class LockClient {
         : " stays taken for " + entry.minMillis() + " ms, the minimum holding time of " + holder;
   }
 
-  /** A connection has begun, so a commander may have missed requests. */
-  void handleConnected(String node) {
-    if (asked != null && asked.node().equals(node)) {
-      asked = null;
-    }
-  }
-
-  /** Called after each input. */
-  void update(Now now) {
-    Commander commander = mandate.commander();
-    boolean changed = !Objects.equals(commander, asked);
-    asked = commander;
+  /**
+   * Called after each input.
+   *
+   * @param changed whether the commander may lack the last requests
+   */
+  void update(Now now, boolean changed) {
     if (alarm.take(now) || (!claims.isEmpty() && (changed || mandate.isHopeless()))) {
       for (Claim claim : List.copyOf(claims.values())) {
         claim.sendNanos = changed ? now.nanos() : claim.sendNanos;
@@ -259,7 +250,7 @@ public final class LockClient {
   /** Returns whether the claim still has something to ask. */
   private boolean fail(Now now, Claim claim, LockException failure) {
     claim.failCallers(failure);
-    if (claim.action == Action.LIST || claim.number == 0) {
+    if (claim.holder == null || claim.number == 0) {
       claims.remove(claim.id);
       return false;
     }
@@ -279,11 +270,9 @@ public final class LockClient {
     }
     claim.sent = now;
     LockTerms terms = claim.terms;
-    if (mandate.ownTerm(now) == 0) {
-      effects.connect(now, commander.node());
-    }
-    send.accept(
-        commander.node(),
+    link.send(
+        now,
+        commander,
         new Request(
             commander.token().term(),
             claim.id,
@@ -298,17 +287,9 @@ public final class LockClient {
 
   /** Returns why the callers cannot wait any longer; null if they can. */
   private @Nullable LockException failure(Now now, Claim claim) {
-    Commander commander = mandate.commander();
-    if (commander != null && effects.lacksLocks(commander.node())) {
-      return new LockException(
-          Reason.UNSUPPORTED,
-          "the commander " + commander.node() + " runs a release without locks; upgrade it");
-    }
-    if (mandate.mode() == Profile.Mode.OPEN
-        && mandate.isQuorum(node -> true)
-        && !mandate.isQuorum(node -> !effects.lacksLocks(node))) {
-      return new LockException(
-          Reason.UNSUPPORTED, "too many voters run a release without locks; upgrade them");
+    String unsupported = link.whyUnsupported();
+    if (unsupported != null) {
+      return new LockException(Reason.UNSUPPORTED, unsupported);
     }
     if (now.nanos() - claim.patienceNanos < 0 && !mandate.isHopeless()) {
       return null;
@@ -386,7 +367,7 @@ public final class LockClient {
   }
 
   /** This node leaves. It keeps renewing its leases until the program has closed them. */
-  public void handleLeaving(Now now) {
+  void handleLeaving(Now now) {
     leaving = true;
     for (Claim claim : List.copyOf(claims.values())) {
       if (claim.isAcquiring()) {
@@ -403,7 +384,7 @@ public final class LockClient {
   }
 
   /** Returns whether the program holds no lock, and waits for no answer. */
-  public boolean isIdle() {
+  boolean isIdle() {
     return claims.values().stream().noneMatch(claim -> claim.isHeld() || !claim.callers.isEmpty());
   }
 

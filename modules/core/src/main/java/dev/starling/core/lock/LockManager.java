@@ -8,6 +8,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.topology.LockKeeper;
 import dev.starling.core.topology.Mandate;
+import dev.starling.core.topology.Unfinished;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
@@ -17,9 +18,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's three parts in the named locks: it holds leases ({@link LockClient}), keeps a copy of
- * the table ({@link LockTable}), and grants locks while it commands ({@link LockServer}). See
- * {@code docs/protocols/locks.md}.
+ * This node's three parts in the named locks: it holds leases ({@link LockClient}, {@link
+ * ShardClient}), keeps a copy of the table ({@link LockTable}), and grants locks while it commands
+ * ({@link LockServer}). See {@code docs/protocols/locks.md}.
  *
  * <p>{@link #update} is due after the election has decided on each input, and after {@link
  * #untilNextNanos}. Not thread-safe.
@@ -35,7 +36,12 @@ public final class LockManager implements LockKeeper {
 
     /** Opens a connection to the commander, or keeps it open. */
     void connect(Now now, String node);
+
+    /** Reports why this node gets no shards of a group; with null, that nothing is wrong. */
+    void reportShards(Now now, String group, @Nullable String problem);
   }
+
+  private record Clients(CommanderLink link, LockClient locks, ShardClient shards) {}
 
   private final String self;
   private final Function<Now, Mandate> mandates;
@@ -52,7 +58,7 @@ public final class LockManager implements LockKeeper {
   /** The table from the journal, until the first input gives it a time to count from. */
   private LockChanges kept;
 
-  private @Nullable LockClient client;
+  private @Nullable Clients clients;
   private @Nullable LockServer server;
   private boolean warned;
 
@@ -79,8 +85,18 @@ public final class LockManager implements LockKeeper {
 
   /** Returns the leases and requests of this node. */
   public LockClient client(Now now) {
-    if (client == null) {
-      client = new LockClient(mandates.apply(now), effects, this::send, ids);
+    return clients(now).locks();
+  }
+
+  /** Returns this node's part in the groups of shards. */
+  public ShardClient shards(Now now) {
+    return clients(now).shards();
+  }
+
+  private Clients clients(Now now) {
+    if (clients == null) {
+      CommanderLink link = new CommanderLink(mandates.apply(now), effects, this::send);
+      clients = new Clients(link, new LockClient(link, ids), new ShardClient(link, ids));
       if (kept.term() > 0 && isPlausible(now, kept)) {
         table.apply(now, kept);
         // The next term must be higher, even if the wall clock was set back.
@@ -88,22 +104,33 @@ public final class LockManager implements LockKeeper {
       }
       kept = LockChanges.NONE;
     }
-    return client;
+    return clients;
   }
 
   private LockTable table(Now now) {
-    client(now);
+    clients(now);
     return table;
   }
 
-  /** Returns whether the program holds no lock, and waits for no answer. */
+  /** This node leaves, so the program must end its leases and the tasks of its shards. */
+  public void handleLeaving(Now now) {
+    client(now).handleLeaving(now);
+    shards(now).handleLeaving(now);
+  }
+
+  /** Returns whether the program holds no lock or shard, and waits for no answer. */
   public boolean isIdle() {
-    return client == null || client.isIdle();
+    return clients == null || (clients.locks().isIdle() && clients.shards().isIdle());
+  }
+
+  /** Returns the shards that a node that leaves has not handed over yet; null if there are none. */
+  public @Nullable Unfinished unfinishedShards() {
+    return clients == null ? null : clients.shards().unfinished();
   }
 
   /** Returns the table for an image of the journal. */
   public LockChanges image() {
-    return client == null ? kept : table.image();
+    return clients == null ? kept : table.image();
   }
 
   /** Returns once why locks are not exclusive with the settings of this node; otherwise null. */
@@ -128,7 +155,10 @@ public final class LockManager implements LockKeeper {
   /** A member with the feature {@code locks} is connected. */
   public void handleConnected(Now now, String node) {
     if (members.add(node)) {
-      client(now).handleConnected(node);
+      clients(now).link().handleConnected(node);
+      if (server != null) {
+        server.replication.handleConnected();
+      }
     }
   }
 
@@ -174,6 +204,7 @@ public final class LockManager implements LockKeeper {
     @Override
     public void handle(LockMessage.Answer answer) {
       client(now).handleAnswer(now, answer);
+      shards(now).handleAnswer(now, answer);
     }
 
     @Override
@@ -221,7 +252,9 @@ public final class LockManager implements LockKeeper {
           new Replication(now, term, self, mandate, table(now), members, effects);
       server = new LockServer(now, replication, table, this::send);
     }
-    client(now).update(now);
+    boolean changed = clients(now).link().takeChange();
+    client(now).update(now, changed);
+    shards(now).update(now, changed);
     do {
       for (LockMessage next = local.poll(); next != null; next = local.poll()) {
         next.passTo(new Received(now, self));
@@ -235,7 +268,9 @@ public final class LockManager implements LockKeeper {
   /** Returns the nanoseconds until {@link #update} is due. */
   public long untilNextNanos(Now now) {
     return Math.min(
-        client == null ? Long.MAX_VALUE : client.untilNextNanos(now),
+        clients == null
+            ? Long.MAX_VALUE
+            : Math.min(clients.locks().untilNextNanos(now), clients.shards().untilNextNanos(now)),
         server == null ? Long.MAX_VALUE : server.untilNextNanos(now));
   }
 

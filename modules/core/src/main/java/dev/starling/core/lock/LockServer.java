@@ -9,6 +9,7 @@ import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.message.ShardSet;
 import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -37,16 +38,19 @@ final class LockServer {
   final Replication replication;
   private final LockTable table;
   private final BiConsumer<String, Answer> send;
+  private final ShardServer shards;
   private final LockQueues queues = new LockQueues();
   private final Queue<Received> received = new ArrayDeque<>();
   private final Queue<Decided> decided = new ArrayDeque<>();
   private final Alarm expiry = new Alarm();
   private long rewrittenNanos;
+  private boolean begun;
 
   LockServer(Now now, Replication replication, LockTable table, BiConsumer<String, Answer> send) {
     this.replication = replication;
     this.table = table;
     this.send = send;
+    this.shards = new ShardServer(table, replication.term, this::write, send);
     this.rewrittenNanos = now.nanos();
     expiry.setWithin(now, 0);
   }
@@ -60,6 +64,7 @@ final class LockServer {
   void handleDisconnected(Now now, String node) {
     replication.handleDisconnected(node);
     queues.removeIf(place -> place.node.equals(node));
+    shards.handleAway(now, node::equals);
     expiry.setWithin(now, 0);
   }
 
@@ -69,13 +74,20 @@ final class LockServer {
     if (!replication.isRecovered()) {
       return;
     }
+    if (!begun) {
+      begun = true;
+      shards.handleAway(now, node -> !replication.reaches(node));
+    }
     boolean expired = expiry.take(now);
     if (expired) {
       expire(now);
     }
     if (expired || !received.isEmpty()) {
       for (Received next = received.poll(); next != null; next = received.poll()) {
-        decide(now, next.from(), next.request());
+        Answer answer = decide(now, next.from(), next.request());
+        if (answer != null) {
+          decided.add(new Decided(next.from(), table.version(), answer));
+        }
       }
       replication.update(now);
     }
@@ -85,14 +97,35 @@ final class LockServer {
     }
   }
 
-  private void decide(Now now, String from, Request request) {
+  /** Returns null if a later request has overtaken this one on another connection. */
+  private @Nullable Answer decide(Now now, String from, Request request) {
+    ShardSet held = request.shards();
+    if (held != null) {
+      return shards.decide(now, from, request, held);
+    }
+    List<LockEntry> read =
+        switch (request.action()) {
+          case LIST -> table.locks(now);
+          case GROUPS -> table.participants(now, request.name());
+          case PING -> List.of();
+          default -> null;
+        };
+    return read == null ? decideLock(now, from, request) : answer(request, Result.DONE, 0, read);
+  }
+
+  static Answer answer(Request request, Result result, long valid, List<LockEntry> entries) {
+    return new Answer(
+        request.claim(), request.number(), result, valid, new LockChanges(0, 0, false, entries));
+  }
+
+  private @Nullable Answer decideLock(Now now, String from, Request request) {
     LockEntry entry = table.get(now, request.name());
     LockEntry own =
         entry != null && entry.claim() == request.claim() && entry.token().node().equals(from)
             ? entry
             : null;
     if (own != null && request.number() <= own.number()) {
-      return; // A later request has overtaken this one on another connection.
+      return null;
     }
     Result result =
         switch (request.action()) {
@@ -101,18 +134,12 @@ final class LockServer {
           case RENEW -> own == null || own.holdMillis() == 0 ? Result.GONE : renew(now, own);
           case EXTEND ->
               own == null || own.holdMillis() == 0 ? Result.GONE : hold(now, own, request);
-          case RELEASE, WITHDRAW -> release(now, own, request);
-          case LIST -> Result.DONE;
+          default -> release(now, own, request);
         };
     LockEntry after = table.get(now, request.name());
-    LockChanges locks =
-        request.action() == Action.LIST
-            ? table.whole(now)
-            : new LockChanges(0, 0, false, after == null ? List.of() : List.of(after));
     long valid = result == Result.DONE ? table.validMillis(now, request.name()) : 0;
-    Answer answer = new Answer(request.claim(), request.number(), result, valid, locks);
-    decided.add(new Decided(from, table.version(), answer));
     callNext(now, request.name());
+    return answer(request, result, valid, after == null ? List.of() : List.of(after));
   }
 
   private Result acquire(Now now, String from, @Nullable LockEntry entry, Request request) {
@@ -131,9 +158,7 @@ final class LockServer {
     Token token = new Token(replication.term, table.version() + 1, from);
     LockEntry granted =
         new LockEntry(request.name(), request.owner(), token, request.claim(), 0, 0, 0, 0);
-    return table.bytes() + granted.bytes() > LockChanges.MAX_BYTES
-        ? Result.FULL
-        : hold(now, granted, request);
+    return table.hasRoomFor(granted) ? hold(now, granted, request) : Result.FULL;
   }
 
   private Result hold(Now now, LockEntry entry, Request request) {
@@ -143,11 +168,8 @@ final class LockServer {
     return Result.DONE;
   }
 
-  /** Needs no write, since each new commander renews all leases. */
   private Result renew(Now now, LockEntry entry) {
-    if (entry.leaseMillis() > 0) {
-      table.renew(now, entry.withTimes(entry.leaseMillis(), entry.minMillis()));
-    }
+    table.renew(now, entry);
     return Result.DONE;
   }
 
@@ -171,6 +193,12 @@ final class LockServer {
     return entry == null || entry.freeMillis() == 0;
   }
 
+  /** Returns whether an entry has times that no renewal writes again. */
+  private static boolean runsDown(LockEntry entry) {
+    return entry.minMillis() > 0
+        || (entry.leaseMillis() == 0 && entry.shards() == null && !isFree(entry));
+  }
+
   private void callNext(Now now, String name) {
     LockQueues.Place first = queues.first(name);
     if (first != null && !first.called && isFree(table.get(now, name))) {
@@ -185,8 +213,9 @@ final class LockServer {
     List<LockEntry> over = all.stream().filter(LockServer::isFree).toList();
     if (!over.isEmpty()) {
       replication.write(now, over);
+      shards.handleExpired(now, over);
     }
-    if (all.stream().anyMatch(e -> e.minMillis() > 0 || (e.leaseMillis() == 0 && !isFree(e)))) {
+    if (all.stream().anyMatch(LockServer::runsDown)) {
       if (now.nanos() - rewrittenNanos >= REWRITE_NANOS) {
         rewrittenNanos = now.nanos();
         replication.rewrite(now);

@@ -6,7 +6,7 @@ import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +24,12 @@ final class LockTable {
     }
   }
 
-  private final Map<String, Slot> slots = new TreeMap<>();
+  private final NavigableMap<String, Slot> slots = new TreeMap<>();
   private final Durability durability;
   private long term;
   private long version;
-  private int bytes;
+  private int lockBytes;
+  private int shardBytes;
 
   /** Whether the journal lacks a version, so that the next change alone would not describe it. */
   private boolean gap;
@@ -45,13 +46,30 @@ final class LockTable {
     return version;
   }
 
-  int bytes() {
-    return bytes;
+  /** Locks and shards each have their own room, so that neither can crowd out the other. */
+  boolean hasRoomFor(LockEntry entry) {
+    return entry.shards() == null
+        ? lockBytes + entry.bytes() <= LockChanges.MAX_BYTES - LockChanges.MAX_SHARD_BYTES
+        : shardBytes + entry.bytes() <= LockChanges.MAX_SHARD_BYTES;
+  }
+
+  /** Returns the entries of all locks. */
+  List<LockEntry> locks(Now now) {
+    return whole(now).entries().stream().filter(entry -> entry.shards() == null).toList();
+  }
+
+  /** Returns the entries of a group of shards; with an empty name, those of all groups. */
+  List<LockEntry> participants(Now now, String group) {
+    // Their keys continue with a tab, and the next character is the line feed.
+    String start = group.isEmpty() ? "" : "\t" + group;
+    return slots.subMap(start + "\t", start + "\n").values().stream()
+        .map(slot -> slot.at(now))
+        .toList();
   }
 
   /** Returns an entry with the times that are left; null if the table has none. */
-  @Nullable LockEntry get(Now now, String name) {
-    Slot slot = slots.get(name);
+  @Nullable LockEntry get(Now now, String key) {
+    Slot slot = slots.get(key);
     return slot == null ? null : slot.at(now);
   }
 
@@ -59,8 +77,8 @@ final class LockTable {
    * Returns how long the holder of a lock may count on it by its own clock. Any other copy of the
    * entry may have run 10 % faster ever since it was written.
    */
-  long validMillis(Now now, String name) {
-    Slot slot = slots.get(name);
+  long validMillis(Now now, String key) {
+    Slot slot = slots.get(key);
     if (slot == null) {
       return 0;
     }
@@ -92,25 +110,36 @@ final class LockTable {
   void apply(Now now, LockChanges changes) {
     if (changes.whole()) {
       slots.clear();
-      bytes = 0;
+      lockBytes = 0;
+      shardBytes = 0;
     }
     term = changes.term();
     version = changes.version();
     changes.entries().forEach(entry -> put(now, entry, changes.whole()));
   }
 
-  /** Replaces an entry without a new version. Only for what other copies need not know. */
+  /**
+   * Starts a lease without a maximum again. Needs no new version, since each new commander does the
+   * same with all of them.
+   */
   void renew(Now now, LockEntry entry) {
-    put(now, entry, true);
+    if (entry.leaseMillis() > 0) {
+      put(now, entry.withTimes(entry.leaseMillis(), entry.minMillis()), true);
+    }
   }
 
   /** In a whole table an entry may have run out, and a new commander may still renew it. */
   private void put(Now now, LockEntry entry, boolean keep) {
-    Slot before = slots.remove(entry.name());
-    bytes -= before == null ? 0 : before.entry().bytes();
+    Slot before = slots.remove(entry.key());
+    int added = before == null ? 0 : -before.entry().bytes();
     if (keep || entry.freeMillis() > 0) {
-      slots.put(entry.name(), new Slot(entry, now.nanos()));
-      bytes += entry.bytes();
+      slots.put(entry.key(), new Slot(entry, now.nanos()));
+      added += entry.bytes();
+    }
+    if (entry.shards() == null) {
+      lockBytes += added;
+    } else {
+      shardBytes += added;
     }
   }
 

@@ -50,6 +50,11 @@ final class Replication {
   private long confirmed;
   private long retryNanos;
 
+  /**
+   * The {@link Mandate#decisions} that {@link #copies} follows; -1 if it must be compared again.
+   */
+  private long followed = -1;
+
   /** Whether the election waits for {@link #mayChangeVoters}. */
   private boolean awaited;
 
@@ -106,9 +111,18 @@ final class Replication {
     return copy == null ? new Copy() : copy;
   }
 
+  void handleConnected() {
+    followed = -1;
+  }
+
   /** The next process under that name may have another table. */
   void handleDisconnected(String node) {
     copies.remove(node);
+  }
+
+  /** Returns whether a node is this one, or connected to it. */
+  boolean reaches(String node) {
+    return node.equals(self) || members.contains(node);
   }
 
   void handleCopy(Now now, String from, LockChanges locks) {
@@ -142,6 +156,7 @@ final class Replication {
   /** Changes entries. The change counts once {@link #confirmed} has reached its version. */
   void write(Now now, List<LockEntry> entries) {
     if (table.term() != term) {
+      followed = -1;
       rewrite(now);
     }
     spread(now, table.next(entries));
@@ -199,11 +214,15 @@ final class Replication {
     }
   }
 
+  /** Looks at the members only if they or the voters may have changed, or a retry is due. */
   private void updateCopies(Now now) {
     boolean retry = now.nanos() - retryNanos >= 0;
     if (retry) {
       retryNanos = now.nanos() + mandate.leaseNanos() / 4;
+    } else if (followed == mandate.decisions()) {
+      return;
     }
+    followed = mandate.decisions();
     for (String node : members) {
       if (!mandate.keepsLocks(node)) {
         copies.remove(node);
@@ -246,11 +265,7 @@ final class Replication {
     }
     recovered = true;
     // Only the last commander knew the renewals, and it may have confirmed one a moment ago.
-    for (LockEntry entry : table.whole(now).entries()) {
-      if (entry.leaseMillis() > 0) {
-        table.renew(now, entry.withTimes(entry.leaseMillis(), entry.minMillis()));
-      }
-    }
+    table.locks(now).forEach(entry -> table.renew(now, entry));
     if (table.term() != 0) {
       rewrite(now);
     } else {

@@ -10,9 +10,7 @@ public enum LabelKind {
   /** A tag of the user. */
   TAG("tag", "key", 64),
   /** A topic that the process subscribes to. */
-  TOPIC("topic", "name", 1_024),
-  /** A group of shards in which the process takes part. */
-  SHARDS("shard group", "name", 256);
+  TOPIC("topic", "name", 1_024);
 
   public static final int MAX_NAME_BYTES = 255;
   public static final int MAX_VALUE_BYTES = 1_024;

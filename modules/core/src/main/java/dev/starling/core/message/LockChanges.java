@@ -18,7 +18,10 @@ public record LockChanges(long term, long version, boolean whole, List<LockEntry
   public static final LockChanges NONE = new LockChanges(0, 0, true, List.of());
 
   /** The most {@link LockEntry#bytes} in a table. Kubernetes stores 256 KiB of annotations. */
-  public static final int MAX_BYTES = 200_000;
+  public static final int MAX_BYTES = 250_000;
+
+  /** The part of that which is for shards. The rest is for locks. */
+  public static final int MAX_SHARD_BYTES = 50_000;
 
   private static final String FORMAT = "1";
 
@@ -37,9 +40,9 @@ public record LockChanges(long term, long version, boolean whole, List<LockEntry
       return next;
     }
     Map<String, LockEntry> all = new LinkedHashMap<>();
-    entries.forEach(entry -> all.put(entry.name(), entry));
+    entries.forEach(entry -> all.put(entry.key(), entry));
     for (LockEntry entry : next.entries) {
-      all.compute(entry.name(), (name, before) -> entry.freeMillis() > 0 ? entry : null);
+      all.compute(entry.key(), (key, before) -> entry.freeMillis() > 0 ? entry : null);
     }
     return new LockChanges(next.term, next.version, whole, List.copyOf(all.values()));
   }
@@ -60,6 +63,11 @@ public record LockChanges(long term, long version, boolean whole, List<LockEntry
           e.leaseMillis(),
           e.holdMillis(),
           e.minMillis());
+      ShardSet shards = e.shards();
+      if (shards != null) {
+        text.setCharAt(text.length() - 1, '\t');
+        line(text, shards.text());
+      }
     }
     return text.toString();
   }
@@ -84,7 +92,7 @@ public record LockChanges(long term, long version, boolean whole, List<LockEntry
     List<LockEntry> entries = new ArrayList<>();
     for (int i = 1; i < lines.length - 1; i++) {
       String[] fields = lines[i].split("\t", -1);
-      require(fields.length == 8);
+      require(fields.length == 8 || fields.length == 9);
       entries.add(
           new LockEntry(
               fields[0],
@@ -94,7 +102,8 @@ public record LockChanges(long term, long version, boolean whole, List<LockEntry
               Long.parseLong(fields[4]),
               Long.parseLong(fields[5]),
               Long.parseLong(fields[6]),
-              Long.parseLong(fields[7])));
+              Long.parseLong(fields[7]),
+              fields.length == 8 ? null : ShardSet.parse(fields[8])));
     }
     return new LockChanges(
         Long.parseLong(head[1]), Long.parseLong(head[2]), head[3].equals("whole"), entries);

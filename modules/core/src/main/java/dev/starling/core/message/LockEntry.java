@@ -2,10 +2,12 @@ package dev.starling.core.message;
 
 import dev.starling.core.api.Token;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One lock in the table. Its times count from when the entry is sent or stored, so that no clocks
- * are compared. An entry without any time left removes the lock.
+ * One lock in the table, or one participant in a group of shards. Its times count from when the
+ * entry is sent or stored, so that no clocks are compared. An entry without any time left removes
+ * the lock.
  *
  * @param token the term of the grant, its version in that term, and the holder's node
  * @param claim the random number by which the holder names its lease
@@ -13,6 +15,7 @@ import java.nio.charset.StandardCharsets;
  * @param leaseMillis how long each renewal lasts; 0 if renewals do not prolong the lease
  * @param holdMillis how long the lease still lasts
  * @param minMillis how much of the minimum holding time is left
+ * @param shards the shards of a participant; null for a lock
  */
 public record LockEntry(
     String name,
@@ -22,7 +25,8 @@ public record LockEntry(
     long number,
     long leaseMillis,
     long holdMillis,
-    long minMillis) {
+    long minMillis,
+    @Nullable ShardSet shards) {
   /** The longest time of a lock, 366 days. */
   public static final long MAX_MILLIS = 366 * 86_400_000L;
 
@@ -40,21 +44,44 @@ public record LockEntry(
   public LockEntry {
     checkName(name);
     checkOwner(owner);
-    checkText("node", token.node(), 1, MAX_NODE_BYTES);
+    checkText("node of a lock", token.node(), 1, MAX_NODE_BYTES);
     if (Math.min(leaseMillis, Math.min(holdMillis, minMillis)) < 0
         || Math.max(leaseMillis, Math.max(holdMillis, minMillis)) > MAX_MILLIS) {
       throw new IllegalArgumentException("a time of a lock is out of range");
     }
   }
 
+  /** Creates the entry of a lock. */
+  public LockEntry(
+      String name,
+      String owner,
+      Token token,
+      long claim,
+      long number,
+      long leaseMillis,
+      long holdMillis,
+      long minMillis) {
+    this(name, owner, token, claim, number, leaseMillis, holdMillis, minMillis, null);
+  }
+
+  /** Returns what the table has one entry for. No name has a tab, so groups and locks differ. */
+  public String key() {
+    return shards == null ? name : "\t" + name + "\t" + claim;
+  }
+
+  /** Throws an {@link IllegalArgumentException} if a text is not usable as the name of a group. */
+  public static void checkGroup(String name) {
+    checkText("name of a group of shards", name, 1, MAX_TEXT_BYTES);
+  }
+
   /** Throws an {@link IllegalArgumentException} if a text is not usable as the name of a lock. */
   public static void checkName(String name) {
-    checkText("name", name, 1, MAX_TEXT_BYTES);
+    checkText("name of a lock", name, 1, MAX_TEXT_BYTES);
   }
 
   /** Throws an {@link IllegalArgumentException} if a text is not usable to describe a holder. */
   public static void checkOwner(String owner) {
-    checkText("owner", owner, 0, MAX_TEXT_BYTES);
+    checkText("owner of a lock", owner, 0, MAX_TEXT_BYTES);
   }
 
   private static void checkText(String field, String text, int least, int most) {
@@ -65,7 +92,7 @@ public record LockEntry(
             .anyMatch(
                 c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE)) {
       throw new IllegalArgumentException(
-          "the %s of a lock must be %s to %s bytes of UTF-8 without control characters"
+          "the %s must be %s to %s bytes of UTF-8 without control characters"
               .formatted(field, least, most));
     }
   }
@@ -76,7 +103,8 @@ public record LockEntry(
 
   /** Returns the room that this entry takes in the table, whatever its times are. */
   public int bytes() {
-    return bytes(name) + bytes(owner) + bytes(token.node()) + NUMBER_BYTES;
+    int texts = bytes(name) + bytes(owner) + bytes(token.node());
+    return texts + NUMBER_BYTES + (shards == null ? 0 : shards.bytes());
   }
 
   /** Returns when the lock is free. */
@@ -86,11 +114,17 @@ public record LockEntry(
 
   /** Returns this entry with other times left. */
   public LockEntry withTimes(long hold, long min) {
-    return new LockEntry(name, owner, token, claim, number, leaseMillis, hold, min);
+    return new LockEntry(name, owner, token, claim, number, leaseMillis, hold, min, shards);
+  }
+
+  /** Returns this entry with other shards. */
+  public LockEntry withShards(ShardSet others) {
+    return new LockEntry(
+        name, owner, token, claim, number, leaseMillis, holdMillis, minMillis, others);
   }
 
   /** Returns this entry as a request of its holder changes it. */
   public LockEntry changedBy(long request, long lease, long hold, long min) {
-    return new LockEntry(name, owner, token, claim, request, lease, hold, min);
+    return new LockEntry(name, owner, token, claim, request, lease, hold, min, shards);
   }
 }

@@ -52,17 +52,32 @@ public sealed interface LockMessage extends Message {
     RELEASE,
     /** The end of a place in the queue, and of a grant that no program has seen. */
     WITHDRAW,
-    /** The table. */
-    LIST
+    /** The locks. */
+    LIST,
+    /** The shards that this participant may own. Joins the group, or prolongs the lease. */
+    SHARE,
+    /** No more shards. Once the request names none, the participant has left. */
+    LEAVE,
+    /** Only an answer, after those to all earlier requests. */
+    PING,
+    /** The participants of a group of shards; with an empty name, those of all groups. */
+    GROUPS;
+
+    private boolean onlyReads() {
+      return this == LIST || this == GROUPS;
+    }
   }
 
   /** What the commander answers. */
   enum Result {
     /** The request has had its effect. */
     DONE,
-    /** The lock is not free. */
+    /** The lock is not free, or the group has another count. */
     TAKEN,
-    /** The lock is free for this waiter, who asks again. Answers no particular request. */
+    /**
+     * A lock is free or shards must move, so the receiver asks again. Answers no particular
+     * request.
+     */
     TURN,
     /** The lease has ended. */
     GONE,
@@ -78,6 +93,7 @@ public sealed interface LockMessage extends Message {
    * @param number rises with each request of that claim
    * @param leaseMillis how long a renewal lasts
    * @param maxMillis 0 for a lease that is renewed
+   * @param shards those that the sender still has, for {@code SHARE} and {@code LEAVE}
    */
   record Request(
       long term,
@@ -88,18 +104,36 @@ public sealed interface LockMessage extends Message {
       String owner,
       long leaseMillis,
       long minMillis,
-      long maxMillis)
+      long maxMillis,
+      @Nullable ShardSet shards)
       implements LockMessage {
     public Request {
-      if (action != Action.LIST) {
+      if (!action.onlyReads() || !name.isEmpty()) {
         LockEntry.checkName(name);
       }
       LockEntry.checkOwner(owner);
+      if ((action == Action.SHARE || action == Action.LEAVE) == (shards == null)) {
+        throw new IllegalArgumentException("shards belong to the actions share and leave");
+      }
+    }
+
+    /** Creates a request without shards. */
+    public Request(
+        long term,
+        long claim,
+        long number,
+        Action action,
+        String name,
+        String owner,
+        long leaseMillis,
+        long minMillis,
+        long maxMillis) {
+      this(term, claim, number, action, name, owner, leaseMillis, minMillis, maxMillis, null);
     }
 
     @Override
     public @Nullable Right right() {
-      return action == Action.LIST ? null : Right.WRITE;
+      return action.onlyReads() ? null : Right.WRITE;
     }
 
     @Override

@@ -17,6 +17,7 @@ public final class Mandate {
   private final ShownTopology shown;
   private final Participation participation;
   private final Runnable decide;
+  private long decisions;
 
   /**
    * Describes a running election.
@@ -34,6 +35,15 @@ public final class Mandate {
     this.shown = shown;
     this.participation = participation;
     this.decide = decide;
+  }
+
+  void handleDecided() {
+    decisions++;
+  }
+
+  /** Returns how often the election has decided, which it does after each change of the voters. */
+  public long decisions() {
+    return decisions;
   }
 
   /** Returns how this node elects. */

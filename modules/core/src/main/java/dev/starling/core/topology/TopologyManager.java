@@ -522,6 +522,7 @@ public final class TopologyManager implements Timed {
     run.shown.update(now, run.view.commanding());
     run.participation.update(now, run.shown.commander() != null);
     run.urgent |= run.admin.advance(now);
+    run.mandate.handleDecided();
     long untilNanos = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));
     untilNanos = Math.min(untilNanos, run.electorate.search.untilNextNanos(now));
     run.dueNanos = now.nanos() + Math.min(untilNanos, sender.update(now, state(now, run)));

@@ -4,6 +4,7 @@ import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Rights;
+import dev.starling.core.api.ShardGroup;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
@@ -23,6 +24,7 @@ import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Self;
+import dev.starling.swarm.Shards;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
@@ -236,6 +238,16 @@ public final class SwarmNode implements Swarm {
   @Override
   public CompletionStage<List<HeldLock>> locks() {
     return views.locks.list();
+  }
+
+  @Override
+  public Shards shards(String name, int count) {
+    return views.shards.group(name, count);
+  }
+
+  @Override
+  public CompletionStage<List<ShardGroup>> shardGroups() {
+    return views.shards.list();
   }
 
   @Override

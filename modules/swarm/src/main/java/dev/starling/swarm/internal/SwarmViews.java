@@ -12,6 +12,7 @@ import dev.starling.swarm.internal.label.Tags;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.leader.TopologyView;
 import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.lock.ShardGroups;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.CommsView;
@@ -34,6 +35,7 @@ final class SwarmViews {
   final SharedData shared;
   final Comms comms;
   final Locks locks;
+  final ShardGroups shards;
   final Labels labels;
 
   SwarmViews(
@@ -53,6 +55,7 @@ final class SwarmViews {
     this.shared = new SharedData(loop, events, calls);
     this.comms = new CommsView(loop, self, inbox, calls);
     this.locks = new Locks(loop, CoreLoop::now, calls, Locks.Waiting.REAL);
+    this.shards = new ShardGroups(locks, tasks);
   }
 
   /**

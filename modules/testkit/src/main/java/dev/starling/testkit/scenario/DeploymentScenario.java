@@ -100,6 +100,14 @@ public final class DeploymentScenario {
     return world;
   }
 
+  Orchestrator orchestrator() {
+    return orchestrator;
+  }
+
+  boolean hasLeaseStore() {
+    return leases != null;
+  }
+
   /** Returns the number of terms. */
   public long terms() {
     return checker.terms();
@@ -393,7 +401,7 @@ public final class DeploymentScenario {
   }
 
   /** Waits until all instances are ready and connected, and follow one commander. */
-  private void settle() {
+  void settle() {
     if (!world.advanceUntil(this::isSettled, SETTLED_WITHIN)) {
       throw new AssertionError("the swarm is stuck " + orchestrator.describe());
     }
@@ -424,7 +432,7 @@ public final class DeploymentScenario {
   }
 
   /** Returns how many instances may fail now. */
-  private int tolerated() {
+  int tolerated() {
     SimulatedProcess commander = checker.commander();
     int others = orchestrator.instances().size() - 1;
     if (leases != null || commander == null) {
@@ -439,13 +447,13 @@ public final class DeploymentScenario {
     world.setLease(Duration.ofSeconds(List.of(2, 5, 8).get(random.nextInt(3))));
   }
 
-  private void setCutOffFromLeases(List<String> hosts, boolean cutOff) {
+  void setCutOffFromLeases(List<String> hosts, boolean cutOff) {
     if (leases != null) {
       hosts.forEach(host -> leases.setCutOff(host, cutOff));
     }
   }
 
-  private void ensureInstances(int least) {
+  void ensureInstances(int least) {
     startInstances(Math.max(0, least - orchestrator.instances().size()));
     settle();
   }
@@ -471,7 +479,7 @@ public final class DeploymentScenario {
   }
 
   /** Returns the instances in random order, in most cases with the commander first. */
-  private List<String> commanderFirst() {
+  List<String> commanderFirst() {
     List<String> all = shuffled();
     SimulatedProcess commander = checker.commander();
     if (commander != null && random.nextInt(4) > 0 && all.remove(commander.host())) {

@@ -28,12 +28,16 @@ final class CommanderRun implements CommanderTerm, Runnable {
   private boolean returned;
   private boolean ended;
   private boolean closed;
+
+  /** Whether a reader has seen the lease run out. A renewal just after that must not undo it. */
+  private boolean lapsed;
+
   private @Nullable Throwable failure;
 
   /**
    * Creates a run that {@link #run} starts.
    *
-   * @param leftNanos returns how long this node still commands with {@code token}, or 0
+   * @param leftNanos returns how long the term lasts with {@code token}, or 0
    * @param closing runs the code that closes resources
    * @param changed is called when the task has returned, and when its resources are closed
    */
@@ -65,8 +69,8 @@ final class CommanderRun implements CommanderTerm, Runnable {
       // After the end, it is the expected result of the interrupt and of the closed resources.
       failure = ended || !isCurrent() ? null : thrown;
     }
-    if (thrown != null && !hasFailed()) {
-      LOG.log(Level.DEBUG, "a commander's task ended with an exception after its term", thrown);
+    if (thrown != null && failure() == null) {
+      LOG.log(Level.DEBUG, "a task ended with an exception after its term", thrown);
     }
     changed.run();
   }
@@ -84,11 +88,15 @@ final class CommanderRun implements CommanderTerm, Runnable {
   @Override
   public Duration remaining() {
     synchronized (this) {
-      if (ended) {
+      if (ended || lapsed) {
         return Duration.ZERO;
       }
     }
-    return Duration.ofNanos(leftNanos.getAsLong());
+    long left = leftNanos.getAsLong();
+    synchronized (this) {
+      lapsed |= left == 0;
+    }
+    return Duration.ofNanos(left);
   }
 
   @Override
@@ -100,7 +108,7 @@ final class CommanderRun implements CommanderTerm, Runnable {
       }
     }
     close(resource);
-    throw new IllegalStateException("the term of this commander has ended");
+    throw new IllegalStateException("the term has ended");
   }
 
   /** Interrupts the task and closes its resources, without waiting for either. */
@@ -130,13 +138,19 @@ final class CommanderRun implements CommanderTerm, Runnable {
     try {
       resource.close();
     } catch (Throwable t) {
-      LOG.log(Level.WARNING, "cannot close a resource at the end of a commander's term", t);
+      LOG.log(Level.WARNING, "cannot close a resource at the end of a term", t);
     }
   }
 
-  /** Returns whether the task threw an exception while this node commanded. */
-  boolean hasFailed() {
-    return failure() != null;
+  /** Returns whether the task has failed within its term, or has seen its lease run out. */
+  synchronized boolean mustEnd() {
+    return failure != null || lapsed;
+  }
+
+  /** The task waits for this node to leave. It counts as returned, and is not interrupted. */
+  synchronized void excuse() {
+    returned = true;
+    thread = null;
   }
 
   synchronized @Nullable Throwable failure() {

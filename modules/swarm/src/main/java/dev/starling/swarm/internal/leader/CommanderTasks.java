@@ -9,35 +9,37 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.FailureLog;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and ends the tasks of {@link dev.starling.swarm.Topology#whileCommander}. Compares them
- * with the topology whenever {@link #update} is called. Thread-safe.
+ * Starts and ends the tasks of {@link dev.starling.swarm.Topology#whileCommander}, and those of
+ * shards. Compares them with the topology whenever {@link #update} is called. Thread-safe.
  */
 public final class CommanderTasks {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
-  private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /** How long a task may continue after the end of its term before the log reports it. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /** Tasks whose terms do not follow the command. */
+  public interface Duty {
+    /** Starts and ends its tasks. Returns the nanoseconds until their lease ends; 0 for none. */
+    long update(long nowNanos);
 
+    List<TaskSlot> slots();
+  }
+
+  final Executor threads;
+  final Executor closing;
+  final FailureLog failures;
   private final Supplier<TopologySnapshot> topology;
   private final LongSupplier nanoClock;
-  private final Executor threads;
-  private final Executor closing;
   private final Runnable changed;
-  private final FailureLog failures;
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
+  private final List<Duty> duties = new CopyOnWriteArrayList<>();
   private volatile boolean ended;
 
   /**
@@ -70,7 +72,26 @@ public final class CommanderTasks {
     return registration;
   }
 
-  /** Returns how often a task threw an exception while this node commanded. */
+  /** Updates further tasks from now on. */
+  public void add(Duty duty) {
+    duties.add(duty);
+  }
+
+  public void remove(Duty duty) {
+    duties.remove(duty);
+  }
+
+  /** Arranges that {@link #update} is called soon. */
+  public void changed() {
+    changed.run();
+  }
+
+  /** Returns whether no task may run any more. */
+  public boolean hasEnded() {
+    return ended;
+  }
+
+  /** Returns how often a task threw an exception within its term. */
   public long failed() {
     return failures.count();
   }
@@ -78,8 +99,7 @@ public final class CommanderTasks {
   /**
    * Starts and ends tasks.
    *
-   * @return nanoseconds until this node loses the command if nothing renews it; 0 if it does not
-   *     command
+   * @return nanoseconds until the first term ends if nothing renews it; 0 if there is none
    */
   public long update() {
     long nowNanos = nanoClock.getAsLong();
@@ -88,6 +108,10 @@ public final class CommanderTasks {
     Commander commander = latest.commander(nowNanos);
     Token token = leftNanos > 0 && commander != null && !ended ? commander.token() : null;
     registrations.forEach(registration -> registration.update(nowNanos, token));
+    for (Duty duty : duties) {
+      long left = duty.update(nowNanos);
+      leftNanos = left > 0 && (leftNanos == 0 || left < leftNanos) ? left : leftNanos;
+    }
     return leftNanos;
   }
 
@@ -99,7 +123,17 @@ public final class CommanderTasks {
 
   /** Returns whether a task runs on another thread than this one. */
   boolean runsElsewhere() {
-    return registrations.stream().anyMatch(Registration::runsElsewhere);
+    return Stream.concat(registrations.stream().map(each -> each.slot), slotsOfDuties())
+        .anyMatch(TaskSlot::runsElsewhere);
+  }
+
+  /** This thread makes the node leave, which ends the tasks of shards first. */
+  void handleLeaving() {
+    slotsOfDuties().forEach(TaskSlot::excuseIfLeaving);
+  }
+
+  private Stream<TaskSlot> slotsOfDuties() {
+    return duties.stream().flatMap(duty -> duty.slots().stream());
   }
 
   private long leftNanos(Token token) {
@@ -112,110 +146,20 @@ public final class CommanderTasks {
   }
 
   private final class Registration implements Subscription {
-    private final CommanderTask task;
-    private @Nullable CommanderRun run;
-    private @Nullable Token lastToken;
-    private boolean ending;
-    private boolean reported;
-    private long endedNanos;
-    private long pauseNanos;
+    private final TaskSlot slot;
     private volatile boolean closed;
 
     Registration(CommanderTask task) {
-      this.task = task;
+      slot =
+          new TaskSlot(
+              CommanderTasks.this, "a commander's task", true, task, token -> leftNanos(token));
     }
 
     synchronized void update(long nowNanos, @Nullable Token token) {
-      CommanderRun current = run;
-      if (current == null) {
-        start(nowNanos, token);
-        return;
-      }
-      if (!ending && (closed || current.hasFailed() || !current.token().equals(token))) {
-        end(current, nowNanos);
-      }
-      if (ending && current.isOver()) {
-        run = null;
-        if (closed) {
-          registrations.remove(this);
-        } else {
-          start(nowNanos, token);
-        }
-      } else if (ending && !reported && nowNanos - endedNanos >= PATIENCE_NANOS) {
-        reported = true;
-        reportStuck(current);
-      }
-    }
-
-    private void start(long nowNanos, @Nullable Token token) {
-      if (closed) {
+      slot.update(nowNanos, closed ? null : token);
+      if (closed && slot.isEmpty()) {
         registrations.remove(this);
-        return;
       }
-      if (token == null || ended) {
-        return;
-      }
-      if (!token.equals(lastToken)) {
-        lastToken = token;
-        pauseNanos = 0;
-      } else if (nowNanos - endedNanos < pauseNanos) {
-        return;
-      }
-      CommanderRun next =
-          new CommanderRun(
-              task, token, () -> leftNanos(token), closing, CommanderTasks.this.changed);
-      run = next;
-      ending = false;
-      reported = false;
-      try {
-        threads.execute(next);
-      } catch (Throwable t) {
-        run = null; // The operating system or a container may allow no further thread now.
-        throw t;
-      }
-    }
-
-    private void end(CommanderRun current, long nowNanos) {
-      ending = true;
-      endedNanos = nowNanos;
-      Throwable failure = current.failure();
-      if (failure != null) {
-        pauseNanos = Math.min(Math.max(2 * pauseNanos, MIN_PAUSE_NANOS), MAX_PAUSE_NANOS);
-        failures.record(
-            "a commander's task failed; it starts again in "
-                + TimeUnit.NANOSECONDS.toSeconds(pauseNanos)
-                + " s",
-            failure);
-      }
-      current.end();
-    }
-
-    private void reportStuck(CommanderRun current) {
-      Thread thread = current.thread();
-      LOG.log(
-          Level.WARNING,
-          "a commander's task has not ended "
-              + TimeUnit.NANOSECONDS.toSeconds(PATIENCE_NANOS)
-              + " s after its term, and cannot start again before. It must return when it is"
-              + " interrupted. It is still at\n  "
-              + (thread == null
-                  ? "the close method of a resource"
-                  : Arrays.stream(thread.getStackTrace())
-                      .map(StackTraceElement::toString)
-                      .collect(Collectors.joining("\n  "))));
-    }
-
-    synchronized boolean runsElsewhere() {
-      CommanderRun current = run;
-      return current != null && !current.isOver() && !neverReturns(current.thread());
-    }
-
-    /** A task that closes the node or calls {@code System.exit} waits for the handover itself. */
-    private static boolean neverReturns(@Nullable Thread thread) {
-      return Thread.currentThread().equals(thread)
-          || (thread != null
-              && Arrays.stream(thread.getStackTrace())
-                  .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown")));
     }
 
     @Override

@@ -46,6 +46,7 @@ public final class Departure {
   public Handover handOver(Runnable endWrites) {
     long startNanos = System.nanoTime();
     List<String> missed = new ArrayList<>();
+    tasks.tasks().handleLeaving();
     loop.input((core, now) -> core.lifecycle().handleLeaving(now));
     await(loop.when(core -> core.lifecycle().mayEndTasks()), timeoutNanos / 4);
     // Before the command is released, so that no other node takes over while a task runs here.

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.wire;
 
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.ShardSet;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
 import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.List;
@@ -69,6 +70,10 @@ final class LockCodec {
     out.put("lease", request.leaseMillis());
     out.put("min", request.minMillis());
     out.put("max", request.maxMillis());
+    ShardSet shards = request.shards();
+    if (shards != null) {
+      out.put("shards", shards.text());
+    }
   }
 
   private static LockMessage.Request request(FieldReader in) throws FieldException {
@@ -81,7 +86,10 @@ final class LockCodec {
         in.text("owner"),
         in.integer("lease"),
         in.integer("min"),
-        in.integer("max"));
+        in.integer("max"),
+        in.get("shards") == null
+            ? null
+            : ShardSet.parse(FieldReader.text("shards", in.get("shards"), 300)));
   }
 
   private static void encodeAnswer(LockMessage.Answer answer, FieldWriter out) {

@@ -1,0 +1,137 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.api.Token;
+import dev.starling.core.message.ShardSet;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** This node's part in one group of shards, from its first request to the end of its handover. */
+public final class ShardClaim {
+  /** A shard that must move. It is given back when its task has stopped, or else at the end. */
+  private record Stopping(Token token, Deadline end) {}
+
+  final long id;
+  final String name;
+  final int count;
+  private final Consumer<Ownership> holder;
+  private final Map<Integer, Token> owned = new TreeMap<>();
+  private final Map<Integer, Stopping> stopping = new TreeMap<>();
+
+  /** When the lease ends; null if there is none. */
+  private @Nullable Deadline end;
+
+  /** The last request, an even number. A ping that follows it has the next odd one. */
+  long number;
+
+  /** When that request was sent; null once it is answered. */
+  @Nullable Now sent;
+
+  /** When the next request or ping is due. */
+  long sendNanos;
+
+  /** Whether the next request should not wait for the renewal. */
+  boolean urgent = true;
+
+  /** When a claim that leaves stops trying; null while it takes part. */
+  @Nullable Deadline leaveEnd;
+
+  /** Whether the last request has given back all shards for good. */
+  boolean finished;
+
+  ShardClaim(long id, String name, int count, Consumer<Ownership> holder) {
+    this.id = id;
+    this.name = name;
+    this.count = count;
+    this.holder = holder;
+  }
+
+  /** Returns the shards that no other node may get. */
+  ShardSet held() {
+    List<Integer> held = new ArrayList<>(owned.keySet());
+    held.addAll(stopping.keySet());
+    return ShardSet.of(count, held);
+  }
+
+  boolean hasLease() {
+    return end != null;
+  }
+
+  boolean isStopping() {
+    return !stopping.isEmpty();
+  }
+
+  /** The commander has renewed the lease. Shards that are new to this node get the token. */
+  void hold(ShardSet shards, Token token, Deadline until) {
+    stopAllBut(new HashSet<>(shards.list()));
+    end = until;
+    for (int shard : shards.list()) {
+      if (!stopping.containsKey(shard)) {
+        owned.putIfAbsent(shard, token);
+      }
+    }
+    publish();
+  }
+
+  void stopAll() {
+    stopAllBut(Set.of());
+    publish();
+  }
+
+  private void stopAllBut(Set<Integer> kept) {
+    for (Map.Entry<Integer, Token> shard : owned.entrySet()) {
+      if (end != null && !kept.contains(shard.getKey())) {
+        stopping.put(shard.getKey(), new Stopping(shard.getValue(), end));
+      }
+    }
+    owned.keySet().retainAll(kept);
+  }
+
+  /** The tasks with these tokens have stopped. */
+  void stopped(Map<Integer, Token> shards) {
+    if (stopping.entrySet().removeIf(s -> s.getValue().token().equals(shards.get(s.getKey())))) {
+      urgent = true;
+      publish();
+    }
+  }
+
+  /** Forgets the shards whose lease has ended. */
+  void expire(Now now) {
+    boolean lapsed = end != null && end.leftNanos(now) == 0;
+    if (lapsed) {
+      end = null;
+      owned.clear();
+    }
+    if (stopping.values().removeIf(shard -> lapsed || shard.end().leftNanos(now) == 0) || lapsed) {
+      urgent = true;
+      publish();
+    }
+  }
+
+  private void publish() {
+    Map<Integer, Token> tokens = new TreeMap<>();
+    stopping.forEach((shard, stop) -> tokens.put(shard, stop.token()));
+    holder.accept(
+        new Ownership(
+            Collections.unmodifiableMap(new TreeMap<>(owned)),
+            Collections.unmodifiableMap(tokens),
+            end));
+  }
+
+  long untilNextNanos(Now now) {
+    long until = sendNanos - now.nanos();
+    until = end == null ? until : Math.min(until, end.leftNanos(now));
+    until = leaveEnd == null ? until : Math.min(until, leaveEnd.leftNanos(now));
+    for (Stopping shard : stopping.values()) {
+      until = Math.min(until, shard.end().leftNanos(now));
+    }
+    return until;
+  }
+}

@@ -1,0 +1,246 @@
+package dev.starling.core.lock;
+
+import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.Token;
+import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage.Action;
+import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.LockMessage.Request;
+import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.message.ShardSet;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Unfinished;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renews this node's lease in each group of shards. A request names the shards that this node still
+ * has, and the answer those that it may own.
+ *
+ * <p><b>Invariant: while a task may run, the table has its shard for this node.</b> The commander
+ * takes a shard away only if a request lacks it, or the lease has ended. Only the answer to the
+ * last request counts, so no request that lacks a shard can follow its grant.
+ *
+ * <p>After an unanswered request, a node sends only pings. Otherwise one that cannot hear the
+ * commander would keep shards that it does not run.
+ */
+public final class ShardClient {
+  /**
+   * The length of a lease, in tenths of the commander's. The holder counts 1.54 of these and renews
+   * six times in each, which outlasts an election of 1.1. The shards of a dead node move within 2.
+   */
+  private static final int LEASE_TENTHS = 17;
+
+  private static final int RENEWALS = 6;
+
+  private final CommanderLink link;
+  private final LongSupplier ids;
+  private final Map<Long, ShardClaim> claims = new LinkedHashMap<>();
+  private final Alarm alarm = new Alarm();
+  private boolean leaving;
+
+  ShardClient(CommanderLink link, LongSupplier ids) {
+    this.link = link;
+    this.ids = ids;
+  }
+
+  /**
+   * Takes part in a group.
+   *
+   * @param holder hears of each change within an input, and must not cause another one
+   */
+  public ShardClaim join(Now now, String name, int count, Consumer<Ownership> holder) {
+    ShardClaim claim = new ShardClaim(ids.getAsLong(), name, count, holder);
+    if (!leaving) {
+      claims.put(claim.id, claim);
+      advance(now, claim);
+    }
+    return claim;
+  }
+
+  /** The tasks of these shards, which ran with these tokens, have stopped. */
+  public void stopped(Now now, ShardClaim claim, Map<Integer, Token> shards) {
+    claim.stopped(shards);
+    advance(now, claim);
+  }
+
+  /** Ends the terms of all shards, and hands each over once it is {@link #stopped}. */
+  public void leave(Now now, ShardClaim claim) {
+    if (claim.leaveEnd == null) {
+      claim.leaveEnd = Deadline.after(now, leaseMillis());
+      claim.urgent = true;
+      claim.stopAll();
+      advance(now, claim);
+    }
+  }
+
+  void handleLeaving(Now now) {
+    leaving = true;
+    List.copyOf(claims.values()).forEach(claim -> leave(now, claim));
+  }
+
+  void handleAnswer(Now now, Answer answer) {
+    ShardClaim claim = claims.get(answer.claim());
+    if (claim == null) {
+      return;
+    }
+    claim.expire(now);
+    Now sent = claim.sent;
+    if (answer.result() == Result.TURN) {
+      claim.urgent = true;
+    } else if (sent != null && answer.number() == claim.number + 1) {
+      // Answers come in order, so the request before this ping is lost.
+      claim.sent = null;
+      claim.urgent = true;
+    } else if (sent != null && answer.number() == claim.number) {
+      claim.sent = null;
+      handleResult(now, claim, sent, answer);
+    }
+    advance(now, claim);
+  }
+
+  private void handleResult(Now now, ShardClaim claim, Now sent, Answer answer) {
+    if (claim.leaveEnd != null) {
+      if (claim.finished) {
+        remove(now, claim);
+      }
+      return;
+    }
+    List<LockEntry> entries = answer.locks().entries();
+    LockEntry entry = entries.isEmpty() ? null : entries.get(0);
+    ShardSet shards = entry == null ? null : entry.shards();
+    if (entry == null || shards == null) {
+      claim.stopAll();
+      report(now, claim, "the swarm has no room for another participant; use fewer groups");
+    } else if (answer.result() != Result.DONE || shards.count() != claim.count) {
+      claim.stopAll();
+      report(
+          now,
+          claim,
+          "it has a count of %s, and %s has %s. It takes over when all nodes with that count have left"
+              .formatted(claim.count, entry.token().node(), shards.count()));
+    } else {
+      Deadline end = Deadline.after(sent, answer.validMillis());
+      if (end.leftNanos(now) > 0) {
+        claim.hold(shards, entry.token(), end);
+      }
+      report(now, claim, null);
+    }
+  }
+
+  private void report(Now now, ShardClaim claim, @Nullable String why) {
+    link.effects.reportShards(
+        now,
+        claim.name,
+        why == null ? null : "this node gets no shards of \"" + claim.name + "\": " + why);
+  }
+
+  private void remove(Now now, ShardClaim claim) {
+    claims.remove(claim.id);
+    report(now, claim, null);
+  }
+
+  /**
+   * Called after each input.
+   *
+   * @param changed whether the commander may lack the last requests
+   */
+  void update(Now now, boolean changed) {
+    if (alarm.take(now) || (changed && !claims.isEmpty())) {
+      for (ShardClaim claim : List.copyOf(claims.values())) {
+        if (changed) {
+          claim.sent = null;
+          claim.urgent = true;
+        }
+        advance(now, claim);
+      }
+    }
+  }
+
+  private void advance(Now now, ShardClaim claim) {
+    if (!claims.containsKey(claim.id)) {
+      return;
+    }
+    claim.expire(now);
+    if (claim.leaveEnd != null && (claim.number == 0 || claim.leaveEnd.leftNanos(now) == 0)) {
+      remove(now, claim);
+      return;
+    }
+    if ((claim.urgent && claim.sent == null) || now.nanos() - claim.sendNanos >= 0) {
+      send(now, claim);
+    }
+    alarm.setWithin(now, claim.untilNextNanos(now));
+  }
+
+  private void send(Now now, ShardClaim claim) {
+    // All nodes renew at the same time of their wall clocks, so that one write stores many leases.
+    long periodMillis = Math.max(1, link.mandate.leaseNanos() / RENEWALS / NANOS_PER_MILLI);
+    long waitMillis = periodMillis - Math.floorMod(now.epochMillis(), periodMillis);
+    claim.sendNanos = now.nanos() + waitMillis * NANOS_PER_MILLI;
+    Commander commander = link.mandate.commander();
+    String refusal =
+        link.effects.mayLock() ? link.whyUnsupported() : "it lacks the right \"write\"";
+    if (refusal != null) {
+      report(now, claim, refusal);
+    } else if (commander != null && claim.sent != null) {
+      ask(now, commander, claim, claim.number + 1, Action.PING, null);
+    } else if (commander != null) {
+      ShardSet held = claim.held();
+      boolean leaves = claim.leaveEnd != null;
+      claim.number += 2;
+      claim.sent = now;
+      claim.urgent = false;
+      claim.finished = leaves && held.size() == 0;
+      ask(now, commander, claim, claim.number, leaves ? Action.LEAVE : Action.SHARE, held);
+    }
+  }
+
+  private void ask(
+      Now now,
+      Commander commander,
+      ShardClaim claim,
+      long number,
+      Action action,
+      @Nullable ShardSet held) {
+    long term = commander.token().term();
+    link.send(
+        now,
+        commander,
+        new Request(term, claim.id, number, action, claim.name, "", leaseMillis(), 0, 0, held));
+  }
+
+  private long leaseMillis() {
+    return link.mandate.leaseNanos() / NANOS_PER_MILLI * LEASE_TENTHS / 10;
+  }
+
+  /** Returns whether no task may run, and no handover is worth waiting for. */
+  boolean isIdle() {
+    return claims.values().stream()
+        .allMatch(
+            claim ->
+                claim.leaveEnd != null
+                    && !claim.isStopping()
+                    && (link.mandate.isHopeless() || link.whyUnsupported() != null));
+  }
+
+  @Nullable Unfinished unfinished() {
+    List<String> groups =
+        claims.values().stream().filter(ShardClaim::hasLease).map(claim -> claim.name).toList();
+    return groups.isEmpty()
+        ? null
+        : new Unfinished(
+            "its shards of %s: a task still runs, or no commander has confirmed their end. Others wait until their lease has run out"
+                .formatted(groups),
+            !isIdle());
+  }
+
+  long untilNextNanos(Now now) {
+    return alarm.untilNanos(now);
+  }
+}

@@ -1,0 +1,154 @@
+package dev.starling.swarm.internal.lock;
+
+import dev.starling.core.api.Token;
+import dev.starling.core.lock.Ownership;
+import dev.starling.core.lock.ShardClaim;
+import dev.starling.swarm.ShardTask;
+import dev.starling.swarm.internal.leader.CommanderTasks;
+import dev.starling.swarm.internal.leader.TaskSlot;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks of this node in one group of shards, and tells the core which have stopped. It
+ * causes no input while it holds its lock, because the test kit runs tasks within an input.
+ */
+final class OwnedShards implements CommanderTasks.Duty {
+  /** One call of {@code whileOwner}. */
+  static final class Registration {
+    private final ShardTask task;
+    private final Map<Integer, TaskSlot> slots = new TreeMap<>();
+    private boolean closed;
+
+    private Registration(ShardTask task) {
+      this.task = task;
+    }
+  }
+
+  final int count;
+  private final String name;
+  private final Locks locks;
+  private final CommanderTasks tasks;
+  private final List<Registration> registrations = new ArrayList<>();
+  private volatile Ownership ownership = Ownership.NONE;
+
+  /** Whether the core will give these tasks no more shards. */
+  private volatile boolean left;
+
+  /** Belongs to the event loop. */
+  private @Nullable ShardClaim claim;
+
+  OwnedShards(String name, int count, Locks locks, CommanderTasks tasks) {
+    this.name = name;
+    this.count = count;
+    this.locks = locks;
+    this.tasks = tasks;
+  }
+
+  void join() {
+    tasks.add(this);
+    locks.core.input(
+        (core, now) -> {
+          String warning = core.locks().takeWarning(now);
+          if (warning != null) {
+            Locks.LOG.log(Level.WARNING, "locks and shards: {0}", warning);
+          }
+          // Another thread may have closed the last task, and its input may have come first.
+          claim =
+              left ? null : core.locks().shards(now).join(now, name, count, this::handleChanged);
+        });
+  }
+
+  void leave() {
+    locks.core.input(
+        (core, now) -> {
+          if (claim != null) {
+            core.locks().shards(now).leave(now, claim);
+          }
+          left = true;
+        });
+  }
+
+  private void handleChanged(Ownership next) {
+    ownership = next;
+    locks.core.afterInput(tasks::changed);
+  }
+
+  synchronized Registration add(ShardTask task) {
+    Registration registration = new Registration(task);
+    registrations.add(registration);
+    return registration;
+  }
+
+  synchronized void close(Registration registration) {
+    registration.closed = true;
+  }
+
+  /** Returns whether all tasks are closed. */
+  synchronized boolean isClosed() {
+    return registrations.stream().allMatch(registration -> registration.closed);
+  }
+
+  List<Integer> owned() {
+    Ownership latest = ownership;
+    return leftNanos(latest) > 0 ? List.copyOf(latest.owned().keySet()) : List.of();
+  }
+
+  private long leftNanos(Ownership latest) {
+    return tasks.hasEnded() ? 0 : latest.leftNanos(locks.clock.get());
+  }
+
+  @Override
+  public long update(long nowNanos) {
+    Map<Integer, Token> stopped;
+    long leftNanos;
+    synchronized (this) {
+      Ownership latest = ownership;
+      leftNanos = leftNanos(latest);
+      stopped = new TreeMap<>(latest.stopping());
+      for (Registration registration : registrations) {
+        boolean runs = leftNanos > 0 && !registration.closed;
+        update(nowNanos, registration, runs ? latest.owned() : Map.of());
+        stopped.keySet().removeAll(registration.slots.keySet());
+      }
+      registrations.removeIf(registration -> registration.closed && registration.slots.isEmpty());
+      if (registrations.isEmpty() && left && ownership.stopping().isEmpty()) {
+        tasks.remove(this);
+      }
+    }
+    if (!stopped.isEmpty()) {
+      locks.core.input(
+          (core, now) ->
+              core.locks().shards(now).stopped(now, Objects.requireNonNull(claim), stopped));
+    }
+    return leftNanos;
+  }
+
+  private void update(long nowNanos, Registration registration, Map<Integer, Token> owned) {
+    Map<Integer, TaskSlot> slots = registration.slots;
+    owned.keySet().forEach(shard -> slots.computeIfAbsent(shard, s -> slot(registration.task, s)));
+    slots.forEach((shard, slot) -> slot.update(nowNanos, owned.get(shard)));
+    slots
+        .entrySet()
+        .removeIf(slot -> !owned.containsKey(slot.getKey()) && slot.getValue().isEmpty());
+  }
+
+  private TaskSlot slot(ShardTask task, int shard) {
+    return new TaskSlot(
+        tasks,
+        "the task of shard " + shard + " of \"" + name + "\"",
+        false,
+        term -> task.run(shard, term),
+        token -> tasks.hasEnded() ? 0 : ownership.leftNanos(locks.clock.get(), shard, token));
+  }
+
+  @Override
+  public synchronized List<TaskSlot> slots() {
+    return registrations.stream().flatMap(each -> each.slots.values().stream()).toList();
+  }
+}
