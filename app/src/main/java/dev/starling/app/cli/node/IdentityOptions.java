@@ -7,6 +7,7 @@ import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.SwarmBuilder;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -29,6 +30,15 @@ public final class IdentityOptions {
           "Name of the swarm. Nodes with different names stay apart, even with the same cookie"
               + " (default: the first name that this node meets).")
   private @Nullable String swarmName;
+
+  @Option(
+      names = "--tag",
+      paramLabel = "KEY=VALUE",
+      converter = TagText.class,
+      description =
+          "Tag by which others find this node. May be repeated, or list several: zone=eu,rack=7."
+              + " A comma within a tag is written \\, (default: none).")
+  private List<TagText.Tags> tags = List.of();
 
   @Option(
       names = "--cookie",
@@ -151,6 +161,7 @@ public final class IdentityOptions {
     if (swarmName != null) {
       builder.swarmName(swarmName);
     }
+    tags.forEach(given -> given.values().forEach(builder::tag));
     if (cookie != null) {
       builder.cookie(cookie);
     }
