@@ -46,7 +46,9 @@ public record SendOutcome(Kind kind, @Nullable Reason reason) {
     /** This node is leaving the swarm, or has left it. */
     CLOSED,
     /** This node has no right to send, see {@link Rights}. */
-    NOT_ALLOWED
+    NOT_ALLOWED,
+    /** The node no longer subscribes to the topic, or the queue of a subscriber there was full. */
+    NOT_TAKEN
   }
 
   /** Returns the outcome of a message that was dropped. */

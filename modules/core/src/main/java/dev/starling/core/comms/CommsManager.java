@@ -51,6 +51,7 @@ public final class CommsManager implements Timed {
   private final Relays relays;
   private final Outbound outbound;
   private final SendAdmission admission;
+  private final TopicChannel topics;
 
   /** Effects on the outside, and what the manager has to know about members. */
   public interface Effects extends ProtocolEffects {
@@ -91,6 +92,12 @@ public final class CommsManager implements Timed {
     this.relays = new Relays(self, peers, transport, effects);
     this.outbound = new Outbound(incarnation, peers, transport, relays, effects::readsBatches);
     this.admission = new SendAdmission(self, config, peers, inbound, relays, outbound, effects);
+    this.topics = new TopicChannel(new Inbound(self, config, event -> {}), peers, relays, outbound, admission);
+  }
+
+  /** Returns the part that carries the messages of topics. */
+  public TopicChannel topics() {
+    return topics;
   }
 
   /** Sets which nodes have the role of a relay. Routes through them are preferred. */
@@ -125,7 +132,7 @@ public final class CommsManager implements Timed {
    * @return the first outcome
    */
   public SendOutcome send(Now now, String node, Value body, Priority priority, Completion last) {
-    return admission.send(now, node, body, priority, outcomes.count(priority, last));
+    return admission.send(now, node, body, priority, false, outcomes.count(priority, last));
   }
 
   /**
@@ -151,7 +158,7 @@ public final class CommsManager implements Timed {
       storeIncarnation(peer, peerIncarnation, creation);
     }
     if (fresh && kind == PeerKind.STARLING) {
-      peer.critical.pathChanged(now.nanos());
+      peer.pathChanged(now.nanos());
     }
     relays.handleConnected(now, node);
     outbound.pump(now, peer);
@@ -169,7 +176,9 @@ public final class CommsManager implements Timed {
       // Another process with the same incarnation. Messages of a process with a higher one may have
       // arrived through relays before.
       peer.critical.restart();
+      peer.topical.restart();
       inbound.forget(peer.node);
+      topics.inbound().forget(peer.node);
     }
     peer.incarnation = peerIncarnation;
     peer.creation = creation;
@@ -260,7 +269,8 @@ public final class CommsManager implements Timed {
    */
   public long incarnationOf(String node) {
     CommsPeer peer = peers.get(node);
-    return Math.max(peer == null ? 0 : peer.incarnation, inbound.sessionOf(node));
+    long session = Math.max(inbound.sessionOf(node), topics.inbound().sessionOf(node));
+    return Math.max(peer == null ? 0 : peer.incarnation, session);
   }
 
   /** Returns whether the link was measured since it was connected. */
@@ -375,6 +385,11 @@ public final class CommsManager implements Timed {
         content.passTo(new Received(now, message.origin(), from));
       }
     }
+
+    @Override
+    public void handle(CommsMessage.Topical message) {
+      topics.handle(now, from, message.payload());
+    }
   }
 
   /** A plain BEAM node has sent a message. */
@@ -412,6 +427,7 @@ public final class CommsManager implements Timed {
 
   /** This node leaves. All undelivered messages are dropped. */
   public void handleLeave() {
+    topics.acknowledge();
     admission.close();
     outbound.close();
     inbound.close();
@@ -419,6 +435,7 @@ public final class CommsManager implements Timed {
 
   @Override
   public void advance(Now now) {
+    topics.acknowledge();
     if (relays.advance(now)) {
       handleRoutesChanged(now);
     }
@@ -455,7 +472,7 @@ public final class CommsManager implements Timed {
         if (via != null) {
           peer.kind = PeerKind.STARLING;
           peer.reachable();
-          peer.critical.pathChanged(now.nanos());
+          peer.pathChanged(now.nanos());
           outbound.pump(now, peer);
         } else if (!peer.connected) {
           peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
@@ -466,7 +483,7 @@ public final class CommsManager implements Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    return Math.min(relays.untilNextNanos(now), outbound.untilNextNanos(now));
+    return topics.owesAcks() ? 0 : Math.min(relays.untilNextNanos(now), outbound.untilNextNanos(now));
   }
 
   /** Returns the quality of the link to a node. */

@@ -23,6 +23,10 @@ final class CommsPeer {
   final String node;
   final LinkGauge gauge = new LinkGauge();
   final CriticalSender critical;
+
+  /** The critical messages of topics. They wait while the node is not a Starling node. */
+  final CriticalSender topical;
+
   final PlainSender plain = new PlainSender();
 
   /** Created on demand, since a node of a large swarm sends messages to few others. */
@@ -54,6 +58,10 @@ final class CommsPeer {
   boolean forgotten;
   private final QueuedTotal ofAll;
   int queued;
+
+  /** How many of the queued messages belong to topics. */
+  int queuedTopical;
+
   long queuedBytes;
   long sent;
   long dropped;
@@ -67,6 +75,13 @@ final class CommsPeer {
     this.node = node;
     this.ofAll = ofAll;
     this.critical = new CriticalSender(firstNumber);
+    this.topical = new CriticalSender(firstNumber);
+  }
+
+  /** Messages take another path now. */
+  void pathChanged(long nowNanos) {
+    critical.pathChanged(nowNanos);
+    topical.pathChanged(nowNanos);
   }
 
   boolean isReachable() {
@@ -97,7 +112,9 @@ final class CommsPeer {
     ofAll.bytes += message.bytes;
     if (priority == Priority.CRITICAL) {
       message.deadlineNanos = nowNanos + config.criticalDeadline().toNanos();
-      if (kind == PeerKind.STARLING) {
+      if (message.topical) {
+        topical.add(message);
+      } else if (kind == PeerKind.STARLING) {
         critical.add(message);
       } else {
         plain.add(message);
@@ -133,15 +150,18 @@ final class CommsPeer {
 
   /** Drops messages whose deadline has passed. */
   void expire(long nowNanos) {
-    ReleasedSpace critically = critical.expire(nowNanos);
-    ReleasedSpace plainly = plain.expire(nowNanos);
-    dropped += critically.messages() + plainly.messages();
-    left(critically);
-    left(plainly);
+    expired(critical.expire(nowNanos));
+    expired(topical.expire(nowNanos));
+    expired(plain.expire(nowNanos));
     Queue<QueuedMessage> high = queue(Priority.HIGH);
     while (!high.isEmpty() && high.element().untilExpiredNanos(nowNanos) <= 0) {
       drop(high.remove(), Reason.EXPIRED);
     }
+  }
+
+  private void expired(ReleasedSpace released) {
+    dropped += released.messages();
+    left(released);
   }
 
   /**
@@ -174,7 +194,7 @@ final class CommsPeer {
     }
   }
 
-  private void drop(QueuedMessage message, Reason reason) {
+  void drop(QueuedMessage message, Reason reason) {
     left(message);
     dropped++;
     message.complete(SendOutcome.dropped(reason));
@@ -183,6 +203,7 @@ final class CommsPeer {
   void close() {
     SendOutcome closed = SendOutcome.dropped(Reason.CLOSED);
     critical.close(closed);
+    topical.close(closed);
     plain.drain().forEach(message -> message.complete(closed));
     waiting.values().forEach(queue -> queue.forEach(message -> message.complete(closed)));
     waiting.values().forEach(Queue::clear);
@@ -195,6 +216,7 @@ final class CommsPeer {
 
   long untilNextNanos(long nowNanos) {
     long until = critical.untilNextNanos(nowNanos, isReachable());
+    until = Math.min(until, topical.untilNextNanos(nowNanos, isReachable() && kind == PeerKind.STARLING));
     until = Math.min(until, plain.untilExpiredNanos(nowNanos));
     until = Math.min(until, untilDialEndsNanos(nowNanos));
     QueuedMessage high = queue(Priority.HIGH).peek();

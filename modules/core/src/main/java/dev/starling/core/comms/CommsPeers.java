@@ -63,7 +63,7 @@ final class CommsPeers {
    * again from 1.
    */
   void remove(CommsPeer peer) {
-    unusedNumber = Math.max(unusedNumber, peer.critical.next());
+    unusedNumber = Math.max(unusedNumber, Math.max(peer.critical.next(), peer.topical.next()));
     peers.remove(peer.node, peer);
     inOrder.remove(peer);
     sorted = null;

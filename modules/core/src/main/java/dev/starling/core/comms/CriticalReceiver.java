@@ -2,6 +2,7 @@ package dev.starling.core.comms;
 
 import dev.starling.core.message.CommsMessage;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * The receiving side of critical messages from one node: accepts them in order, and without
@@ -20,6 +21,9 @@ final class CriticalReceiver {
 
   /** Those of them that will never be handled. They block the acknowledgement of later ones. */
   private final TreeSet<Long> abandoned = new TreeSet<>();
+
+  /** Messages that were handled and refused. Each acknowledgement lists them, as one may be lost. */
+  private final TreeSet<Long> refused = new TreeSet<>();
 
   private long openBytes;
 
@@ -43,12 +47,16 @@ final class CriticalReceiver {
       expected = 1;
       open.clear();
       abandoned.clear();
+      refused.clear();
       openBytes = 0;
     }
     expected = Math.max(expected, floor);
     // The sender has also given these up.
     while (!abandoned.isEmpty() && abandoned.first() < floor) {
       open.remove(abandoned.pollFirst());
+    }
+    while (!refused.isEmpty() && refused.first() < floor) {
+      refused.pollFirst();
     }
     return true;
   }
@@ -72,6 +80,20 @@ final class CriticalReceiver {
     return true;
   }
 
+  /**
+   * Accepts a message and handles it at once, unless it is not the next one.
+   *
+   * @param handler returns false to refuse the message
+   */
+  void handleAtOnce(long number, BooleanSupplier handler) {
+    if (number == expected && refused.size() < MAX_OPEN) {
+      expected++;
+      if (!handler.getAsBoolean()) {
+        refused.add(number);
+      }
+    }
+  }
+
   /** A message was handled. Returns false if its session has ended. */
   boolean handled(long ofSession, long ofReceiver, long number, long bytes) {
     if (ofSession != session || ofReceiver != receiver || !open.remove(number)) {
@@ -83,6 +105,6 @@ final class CriticalReceiver {
 
   CommsMessage.CriticalAck ack() {
     long handled = open.isEmpty() ? expected - 1 : open.first() - 1;
-    return new CommsMessage.CriticalAck(session, receiver, expected - 1, handled);
+    return new CommsMessage.CriticalAck(session, receiver, expected - 1, handled, refused);
   }
 }

@@ -223,7 +223,10 @@ final class CriticalSender {
       QueuedMessage delivered = inFlight.remove();
       count++;
       bytes += delivered.bytes;
-      delivered.complete(SendOutcome.DELIVERED);
+      delivered.complete(
+          ack.refused().contains(delivered.number)
+              ? SendOutcome.dropped(Reason.NOT_TAKEN)
+              : SendOutcome.DELIVERED);
     }
     inFlightBytes -= bytes;
     if (count > 0 || ack.accepted() > accepted) {

@@ -131,7 +131,7 @@ final class Inbound {
   }
 
   /** Returns null if the session has ended, or belongs to another incarnation of this node. */
-  private @Nullable CriticalReceiver receiver(
+  @Nullable CriticalReceiver receiver(
       String from, long session, long to, long floor, long incarnation) {
     if (to != incarnation) {
       return null;

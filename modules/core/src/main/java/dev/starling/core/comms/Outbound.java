@@ -112,6 +112,7 @@ final class Outbound {
         return false;
       }
       peer.critical.enter(incarnation, peer.incarnation);
+      peer.topical.enter(incarnation, peer.incarnation);
     }
     boolean sent = false;
     while (!peer.isIdle()) {
@@ -167,11 +168,15 @@ final class Outbound {
     }
     boolean inBatches = peer.connected && readsBatches.test(peer.node);
     CommsMessage.Relayable message = peer.critical.poll(now.nanos(), inBatches);
+    boolean topical = message == null;
+    if (topical) {
+      message = peer.topical.poll(now.nanos(), true);
+    }
     if (message == null) {
       return false;
     }
     peer.sent += message instanceof CommsMessage.Critical critical ? critical.bodies().size() : 0;
-    relays.send(peer, incarnation, message);
+    relays.send(peer, incarnation, topical ? new CommsMessage.Topical(message) : message);
     return true;
   }
 
@@ -179,6 +184,10 @@ final class Outbound {
     for (Priority priority : UNACKNOWLEDGED) {
       Queue<QueuedMessage> queue = peer.queue(priority);
       QueuedMessage message = queue.poll();
+      if (message != null && message.topical && peer.kind == PeerKind.BEAM) {
+        peer.drop(message, SendOutcome.Reason.NOT_TAKEN);
+        return true;
+      }
       if (message != null) {
         peer.left(message);
         peer.sent++;
@@ -186,7 +195,8 @@ final class Outbound {
         if (peer.kind == PeerKind.BEAM) {
           transport.sendPlain(peer.node, message.body, false);
         } else {
-          relays.send(peer, incarnation, new CommsMessage.Ordinary(priority, message.body));
+          CommsMessage.Ordinary ordinary = new CommsMessage.Ordinary(priority, message.body);
+          relays.send(peer, incarnation, message.topical ? new CommsMessage.Topical(ordinary) : ordinary);
         }
         message.complete(SendOutcome.SENT);
         return true;

@@ -9,6 +9,7 @@ final class QueuedMessage {
 
   final Value body;
   final long bytes;
+  final boolean topical;
   private final Completion completion;
 
   /** When it expires, on the clock of {@code Now.nanos}. Ignored while {@link #patient} is true. */
@@ -31,9 +32,10 @@ final class QueuedMessage {
 
   boolean wasSent;
 
-  QueuedMessage(Value body, long bytes, Completion completion) {
+  QueuedMessage(Value body, long bytes, boolean topical, Completion completion) {
     this.body = body;
     this.bytes = bytes;
+    this.topical = topical;
     this.completion = completion;
   }
 

@@ -41,7 +41,7 @@ final class SendAdmission {
   }
 
   /** See {@link CommsManager#send}. */
-  SendOutcome send(Now now, String node, Value body, Priority priority, Completion last) {
+  SendOutcome send(Now now, String node, Value body, Priority priority, boolean topical, Completion last) {
     Reason refusal = refusal(body);
     CommsPeer peer = node.equals(self) || refusal != null ? null : peers.member(node);
     if (refusal == null && peer == null && !node.equals(self)) {
@@ -54,9 +54,7 @@ final class SendAdmission {
     if (peer == null) {
       return inbound.sendToSelf(now, body, bytes, priority, last);
     }
-    if (peer.queued >= config.maxQueued()
-        || peer.queuedBytes + bytes > config.maxQueuedBytes()
-        || peers.queuedBytes() + bytes > config.maxTotalQueuedBytes()) {
+    if (!hasRoom(peer, bytes, topical)) {
       return end(peer, SendOutcome.rejected(Reason.QUEUE_FULL), last);
     }
     relays.distant().connect(now, node);
@@ -73,10 +71,30 @@ final class SendAdmission {
       Reason reason = peer.connected ? Reason.LINK_POOR : Reason.NOT_CONNECTED;
       return end(peer, SendOutcome.dropped(reason), last);
     }
-    QueuedMessage message = new QueuedMessage(body, bytes, last);
+    QueuedMessage message = new QueuedMessage(body, bytes, topical, topical ? counted(peer, last) : last);
     peer.enqueue(now.nanos(), message, priority, config);
     outbound.handleQueued(now, peer);
     return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;
+  }
+
+  /**
+   * Topics send to many nodes at once. They use at most half of the free space for each, so that
+   * nodes that do not answer leave room for the others, and for other messages.
+   */
+  private boolean hasRoom(CommsPeer peer, long bytes, boolean topical) {
+    long freeBytes = config.maxTotalQueuedBytes() - peers.queuedBytes();
+    return (topical ? peer.queuedTopical : peer.queued - peer.queuedTopical) < config.maxQueued()
+        && peer.queuedBytes + bytes <= config.maxQueuedBytes()
+        && bytes <= freeBytes
+        && !(topical && peer.queuedBytes > freeBytes / 2);
+  }
+
+  private static Completion counted(CommsPeer peer, Completion last) {
+    peer.queuedTopical++;
+    return outcome -> {
+      peer.queuedTopical--;
+      last.complete(outcome);
+    };
   }
 
   /** Rejects all further messages. */

@@ -4,6 +4,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Messages of users, and information about links. */
@@ -38,6 +39,8 @@ public sealed interface CommsMessage extends Message {
     void handle(Links links);
 
     void handle(Relayed message);
+
+    void handle(Topical message);
   }
 
   /** Messages that can be relayed. */
@@ -131,9 +134,20 @@ public sealed interface CommsMessage extends Message {
    *
    * @param accepted the highest number that was accepted
    * @param handled number up to which all messages were handled
+   * @param refused those of them, from the sender's floor on, that the subscribers of a topic did
+   *     not take
    */
-  record CriticalAck(long session, long receiver, long accepted, long handled)
+  record CriticalAck(long session, long receiver, long accepted, long handled, Set<Long> refused)
       implements Relayable {
+    public CriticalAck {
+      refused = Set.copyOf(refused);
+    }
+
+    /** Creates an acknowledgement that refuses nothing. */
+    public CriticalAck(long session, long receiver, long accepted, long handled) {
+      this(session, receiver, accepted, handled, Set.of());
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.incarnation("session", session);
@@ -145,6 +159,32 @@ public sealed interface CommsMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * A message, probe or acknowledgement for topics. Their critical messages have a session of their
+   * own, so they neither wait for the handlers of other messages nor delay them.
+   */
+  record Topical(Relayable payload) implements Relayable {
+    @Override
+    public Feature feature() {
+      return Feature.TOPICS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      payload.check(check);
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return payload.right();
     }
 
     @Override
@@ -259,6 +299,11 @@ public sealed interface CommsMessage extends Message {
   record Relayed(
       String origin, long incarnation, long number, String target, int hops, Relayable payload)
       implements CommsMessage {
+    @Override
+    public Feature feature() {
+      return payload.feature();
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.incarnation("incarnation", incarnation);

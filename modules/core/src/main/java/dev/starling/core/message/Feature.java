@@ -32,6 +32,8 @@ public enum Feature {
   COMMS,
   /** Reads several {@linkplain CommsMessage.Critical critical messages} in one. */
   BATCHES,
+  /** Receives and relays {@linkplain CommsMessage.Topical messages of topics}. */
+  TOPICS,
   /** Takes part in elections. */
   TOPOLOGY,
   /** Replicates the records of members, and connects to only a few nodes of a large swarm. */

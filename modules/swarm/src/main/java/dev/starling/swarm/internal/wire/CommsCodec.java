@@ -15,7 +15,9 @@ import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
 import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommsCodec {
   static final int MAX_LINKS = 1_024;
+  private static final int MAX_REFUSED = 1_024;
 
   /** Critical messages have a type of their own. */
   private static final List<Priority> NOT_CRITICAL =
@@ -81,13 +84,22 @@ final class CommsCodec {
                 out.put("receiver", ack.receiver());
                 out.put("accepted", ack.accepted());
                 out.put("handled", ack.handled());
+                if (!ack.refused().isEmpty()) {
+                  out.put("refused", new ListTerm(ack.refused().stream().sorted().<Term>map(IntegerTerm::of).toList()));
+                }
               },
               in ->
                   new CommsMessage.CriticalAck(
                       in.integer("session"),
                       in.integer("receiver"),
                       in.integer("accepted"),
-                      in.integer("handled"))),
+                      in.integer("handled"), refused(in))),
+          MessageType.of(
+              CommsMessage.Topical.class,
+              "topic",
+              Lane.ORDINARY,
+              (message, out) -> encodePayload(message.payload(), out),
+              CommsCodec::topical),
           MessageType.of(
               CommsMessage.LinksDigest.class,
               "links_digest",
@@ -189,12 +201,36 @@ final class CommsCodec {
     out.put("seq", message.number());
     out.put("target", message.target());
     out.put("hops", message.hops());
-    MessageType<Relayable> type = MessageTypes.of(message.payload());
-    out.put("kind", type.kind());
-    out.put("payload", type.fields(message.payload()));
+    encodePayload(message.payload(), out);
   }
 
-  private static CommsMessage.Relayed relayed(FieldReader in) throws FieldException {
+  private static void encodePayload(Relayable payload, FieldWriter out) {
+    MessageType<Relayable> type = MessageTypes.of(payload);
+    out.put("kind", type.kind());
+    out.put("payload", type.fields(payload));
+  }
+
+  private static CommsMessage.Topical topical(FieldReader in) throws FieldException {
+    if (in.get("kind") instanceof Atom kind && kind.name().equals("topic")) {
+      throw new FieldException("a topic message contains another");
+    }
+    return new CommsMessage.Topical(payload(in));
+  }
+
+  private static Set<Long> refused(FieldReader in) throws FieldException {
+    if (in.get("refused") == null) {
+      return Set.of();
+    }
+    List<Term> terms = in.list("refused");
+    count("the length of refused", terms.size(), MAX_REFUSED);
+    Set<Long> refused = new HashSet<>();
+    for (Term term : terms) {
+      refused.add(FieldReader.integer("refused", term));
+    }
+    return refused;
+  }
+
+  private static Relayable payload(FieldReader in) throws FieldException {
     if (!(in.get("kind") instanceof Atom kind) || !(in.get("payload") instanceof MapTerm payload)) {
       throw new FieldException("kind is not an atom, or payload is not a map");
     }
@@ -202,7 +238,11 @@ final class CommsCodec {
     if (type == null || !Relayable.class.isAssignableFrom(type.type())) {
       throw new FieldException("a " + kind.name() + " is not relayed");
     }
-    Relayable content = (Relayable) type.decoder().decode(new FieldReader(payload, in.refusals));
+    return (Relayable) type.decoder().decode(new FieldReader(payload, in.refusals));
+  }
+
+  private static CommsMessage.Relayed relayed(FieldReader in) throws FieldException {
+    Relayable content = payload(in);
     return new CommsMessage.Relayed(
         in.text("origin"),
         in.integer("incarnation"),

@@ -1,0 +1,122 @@
+package dev.starling.core.comms;
+
+import dev.starling.core.api.LinkQuality;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.CommsMessage;
+import dev.starling.core.port.Now;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the messages of topics, over the queues, links and relays of all other messages. It
+ * differs from those in that the receiver takes or refuses a message at once.
+ */
+public final class TopicChannel {
+  private final Inbound inbound;
+  private final CommsPeers peers;
+  private final Relays relays;
+  private final Outbound outbound;
+  private final SendAdmission admission;
+
+  /** By sender. One acknowledgement covers all messages that were read in one turn. */
+  private final Map<String, CriticalReceiver> unacknowledged = new LinkedHashMap<>();
+
+  private Receiver receiver = (from, priority, body) -> false;
+
+  /** Receives the messages of topics. */
+  public interface Receiver {
+    /** Returns false to refuse a message. Only the sender of a critical one learns that. */
+    boolean take(String from, Priority priority, Value body);
+  }
+
+  TopicChannel(
+      Inbound inbound,
+      CommsPeers peers,
+      Relays relays,
+      Outbound outbound,
+      SendAdmission admission) {
+    this.inbound = inbound;
+    this.peers = peers;
+    this.relays = relays;
+    this.outbound = outbound;
+    this.admission = admission;
+  }
+
+  /** Sets who receives the messages. */
+  public void deliverTo(Receiver topics) {
+    receiver = topics;
+  }
+
+  /** Sends a value to another node, as {@link CommsManager#send} does. */
+  public void send(Now now, String node, Value body, Priority priority, Completion last) {
+    admission.send(now, node, body, priority, true, last);
+  }
+
+  /** Returns whether the link to a node is good, or is about to be opened. */
+  public boolean isHealthy(String node) {
+    CommsPeer peer = peers.get(node);
+    if (peer == null || peer.dialing) {
+      return true;
+    }
+    CommsPeer next = peer.connected || peer.via == null ? peer : peers.get(peer.via);
+    return next != null && next.quality().compareTo(LinkQuality.GOOD) <= 0;
+  }
+
+  Inbound inbound() {
+    return inbound;
+  }
+
+  void handle(Now now, String from, CommsMessage.Relayable message) {
+    if (message instanceof CommsMessage.Ordinary ordinary) {
+      receiver.take(from, ordinary.priority(), ordinary.body());
+    } else if (message instanceof CommsMessage.Critical critical) {
+      handleCritical(from, critical);
+    } else if (message instanceof CommsMessage.CriticalProbe probe) {
+      enter(from, probe.session(), probe.receiver(), probe.floor());
+    } else if (message instanceof CommsMessage.CriticalAck ack) {
+      CommsPeer peer = peers.get(from);
+      if (peer != null) {
+        peers.changed();
+        peer.left(peer.topical.handleAck(now.nanos(), ack));
+        outbound.pump(now, peer);
+      }
+    }
+  }
+
+  private void handleCritical(String from, CommsMessage.Critical critical) {
+    CriticalReceiver session =
+        enter(from, critical.session(), critical.receiver(), critical.floor());
+    if (session != null) {
+      long number = critical.number();
+      for (Value body : critical.bodies()) {
+        session.handleAtOnce(number++, () -> receiver.take(from, Priority.CRITICAL, body));
+      }
+    }
+  }
+
+  /** Returns the state of a session, which is acknowledged soon; null if it has ended. */
+  private @Nullable CriticalReceiver enter(String from, long session, long to, long floor) {
+    CriticalReceiver state = inbound.receiver(from, session, to, floor, outbound.incarnation());
+    if (state != null) {
+      unacknowledged.put(from, state);
+    }
+    return state;
+  }
+
+  boolean owesAcks() {
+    return !unacknowledged.isEmpty();
+  }
+
+  void acknowledge() {
+    unacknowledged.forEach(
+        (from, state) ->
+            relays.answer(
+                from,
+                outbound.incarnation(),
+                new CommsMessage.Topical(state.ack()),
+                relays.lastHop(from)));
+    unacknowledged.clear();
+  }
+}
