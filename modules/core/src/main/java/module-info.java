@@ -34,6 +34,9 @@ module dev.starling.core {
   exports dev.starling.core.port to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.topic to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.topology to
       dev.starling.swarm,
       dev.starling.testkit;

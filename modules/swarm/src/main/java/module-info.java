@@ -29,6 +29,8 @@ module dev.starling.swarm {
       dev.starling.testkit;
   exports dev.starling.swarm.internal.state to
       dev.starling.testkit;
+  exports dev.starling.swarm.internal.topic to
+      dev.starling.testkit;
   exports dev.starling.swarm.internal.wire to
       dev.starling.testkit;
 

@@ -27,6 +27,7 @@ import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
+import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.view.PartialView;
 import dev.starling.core.view.Protocols;
@@ -58,6 +59,7 @@ public final class SessionManager implements Timed {
   private final TopologyManager topology;
   private final LockManager locks;
   private final LabelExchange labels;
+  private final TopicManager topics;
   private final PartialView view;
   private final long intervalNanos;
   private final String self;
@@ -92,6 +94,7 @@ public final class SessionManager implements Timed {
     this.topology = protocols.topology();
     this.locks = protocols.locks();
     this.labels = protocols.labels();
+    this.topics = protocols.topics();
     this.intervalNanos = config.health().pingInterval().toNanos();
   }
 
@@ -509,6 +512,7 @@ public final class SessionManager implements Timed {
     topology.handleLeave(now);
     connector.handleLeave();
     overlay.handleLeave(now);
+    topics.handleLeave(now);
     comms.handleLeave();
     view.handleLeave();
     for (Session session : sessions.all()) {

@@ -27,6 +27,7 @@ import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
+import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.view.PartialView;
 import dev.starling.core.view.Protocols;
@@ -76,6 +77,7 @@ public final class SwarmCore implements Timed {
   private final TopologyManager topology;
   private final LockManager locks;
   private final LabelExchange labels;
+  private final TopicManager topics;
   private final PartialView view;
   private final LinkSampler links;
   private final Sessions peers = new Sessions();
@@ -168,10 +170,18 @@ public final class SwarmCore implements Timed {
     this.labels =
         new LabelExchange(
             self, config.creation(), config.health(), monitor.members(), new Effects());
+    this.topics =
+        new TopicManager(
+            comms.topics(),
+            labels,
+            monitor.members(),
+            node -> peers.supports(node, Feature.TOPICS),
+            node -> peers.supports(node, Feature.COMMS) && !peers.supports(node, Feature.TOPICS),
+            random::nextLong);
 
     this.links = new LinkSampler(monitor.members(), comms);
     Protocols protocols =
-        new Protocols(connector, monitor, overlay, comms, topology, locks, labels);
+        new Protocols(connector, monitor, overlay, comms, topology, locks, labels, topics);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
     this.incarnation =
         new OwnIncarnation(
@@ -207,6 +217,7 @@ public final class SwarmCore implements Timed {
             connector,
             overlay,
             comms,
+            topics,
             durability,
             problems);
   }
@@ -224,6 +235,7 @@ public final class SwarmCore implements Timed {
     for (SwarmEvent event = monitorEvents.poll(); event != null; event = monitorEvents.poll()) {
       topology.handleEvent(now, event);
       labels.handleEvent(event);
+      topics.handleEvent(now, event);
       majority.handleEvent(now, event, sessions.rights());
       if (event instanceof SwarmEvent.StatusChange change) {
         comms.handleReachabilityChanged(now, change.node());
@@ -315,6 +327,11 @@ public final class SwarmCore implements Timed {
   /** Returns the named locks. */
   public LockManager locks() {
     return locks;
+  }
+
+  /** Returns the component that publishes and receives the messages of topics. */
+  public TopicManager topics() {
+    return topics;
   }
 
   /** Returns the labels of this process and of the members. */

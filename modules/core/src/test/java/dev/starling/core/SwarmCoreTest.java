@@ -74,6 +74,7 @@ class SwarmCoreTest {
                     "packed_ranges",
                     "comms",
                     "batches",
+                    "topics",
                     "topology",
                     "locks",
                     "labels"))),

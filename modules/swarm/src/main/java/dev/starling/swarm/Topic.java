@@ -3,6 +3,7 @@ package dev.starling.swarm;
 import dev.starling.core.api.Priority;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -33,11 +34,12 @@ public interface Topic<T> {
 
   /**
    * Sends a value to each node that subscribes. Returns at once, unless the calling thread
-   * publishes faster than a good link can follow.
+   * publishes faster than a healthy link can follow.
    *
    * @return completes when the outcome is final for each of these nodes. Fails with a {@link
    *     TopicException}, which is also logged, if this node lacks the right to send
-   * @throws TopicException if the value is too large, or contains text that is not valid Unicode
+   * @throws TopicException if the value exceeds 1,023 KiB or 31 levels, or contains text that is
+   *     not valid Unicode
    * @throws dev.starling.core.api.ValueException if the value cannot be converted
    */
   CompletionStage<Receipt> publish(T value, Priority priority);
@@ -52,7 +54,7 @@ public interface Topic<T> {
   /**
    * Calls {@code handler} with each value, and {@code missed} in place of messages that it cannot
    * get. Waits until the members know the subscription, so that it gets what any of them publishes
-   * after this call. Waits at most 2 s for a member that does not answer.
+   * after this call. Waits at most 5 s for a member that does not answer.
    *
    * @throws TopicException if this node subscribes to too many topics
    */
@@ -65,6 +67,9 @@ public interface Topic<T> {
    * @throws TopicException if this node subscribes to too many topics
    */
   TopicSubscription listen(Consumer<? super TopicEvent<T>> listener);
+
+  /** Same as {@link #listen(Consumer)}, and calls the listener on {@code executor}. */
+  TopicSubscription listen(Consumer<? super TopicEvent<T>> listener, Executor executor);
 
   /** Returns the names of the nodes that subscribe, as far as this node knows. Never waits. */
   SortedSet<String> subscribers();

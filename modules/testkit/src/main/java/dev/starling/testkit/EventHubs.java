@@ -11,6 +11,8 @@ import dev.starling.swarm.internal.lock.ShardGroups;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.swarm.internal.messaging.MessageInbox;
+import dev.starling.swarm.internal.topic.TopicHub;
+import dev.starling.swarm.internal.topic.Topics;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -51,6 +53,7 @@ final class EventHubs {
     final Locks locks;
     final ShardGroups shards;
     final Labels labels;
+    final Topics topics;
     private final SimulatedProcess process;
     private final Runnable forget;
 
@@ -75,6 +78,13 @@ final class EventHubs {
               process.core().labels(),
               hubs.startTags.getOrDefault(process.node(), Map.of()),
               process.now());
+      this.topics =
+          new Topics(
+              new ProcessAccess(process, hubs),
+              new TopicHub(process.core().topics(), labels, Integer.MAX_VALUE),
+              due::add,
+              writes,
+              this::advanceUntilDone);
       this.locks =
           new Locks(new ProcessAccess(process, hubs), this::now, writes, this::advanceUntilDone);
       this.shards = new ShardGroups(locks, tasks);
@@ -85,7 +95,7 @@ final class EventHubs {
       return process.now();
     }
 
-    /** The core ends each request about a lock by its deadline. */
+    /** The core ends each request about a lock or topic by its deadline. */
     private boolean advanceUntilDone(CompletableFuture<?> future) {
       if (Thread.currentThread() instanceof TaskThread task) {
         task.sleepUntil(future::isDone);
@@ -177,6 +187,10 @@ final class EventHubs {
 
   CommanderTasks tasksOf(SimulatedProcess process) {
     return listeners(process).tasks;
+  }
+
+  Topics topicsOf(SimulatedProcess process) {
+    return listeners(process).topics;
   }
 
   Labels labelsOf(SimulatedProcess process) {

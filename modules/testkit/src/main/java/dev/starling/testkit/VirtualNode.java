@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
@@ -25,6 +26,7 @@ import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.Topic;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.label.MonitorView;
 import dev.starling.swarm.internal.label.Tags;
@@ -39,6 +41,7 @@ import dev.starling.testkit.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -210,6 +213,17 @@ public final class VirtualNode implements Swarm {
   @Override
   public void removeTag(String key) {
     hubs.labelsOf(process()).remove(LabelKind.TAG, key);
+  }
+
+  /** {@link Topic#subscribe} advances the virtual time of the whole swarm while it waits. */
+  @Override
+  public <T> Topic<T> topic(String name, Codec<T> values) {
+    return hubs.topicsOf(process()).topic(name, values);
+  }
+
+  @Override
+  public SortedMap<String, SortedSet<String>> topics() {
+    return hubs.topicsOf(process()).list();
   }
 
   @Override

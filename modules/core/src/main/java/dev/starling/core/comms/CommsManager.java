@@ -92,7 +92,9 @@ public final class CommsManager implements Timed {
     this.relays = new Relays(self, peers, transport, effects);
     this.outbound = new Outbound(incarnation, peers, transport, relays, effects::readsBatches);
     this.admission = new SendAdmission(self, config, peers, inbound, relays, outbound, effects);
-    this.topics = new TopicChannel(new Inbound(self, config, event -> {}), peers, relays, outbound, admission);
+    this.topics =
+        new TopicChannel(
+            new Inbound(self, config, event -> {}), peers, relays, outbound, admission);
   }
 
   /** Returns the part that carries the messages of topics. */
@@ -390,6 +392,11 @@ public final class CommsManager implements Timed {
     public void handle(CommsMessage.Topical message) {
       topics.handle(now, from, message.payload());
     }
+
+    @Override
+    public void handle(CommsMessage.TopicSync message) {
+      topics.handle(now, from, message);
+    }
   }
 
   /** A plain BEAM node has sent a message. */
@@ -483,7 +490,9 @@ public final class CommsManager implements Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    return topics.owesAcks() ? 0 : Math.min(relays.untilNextNanos(now), outbound.untilNextNanos(now));
+    return topics.owesAcks()
+        ? 0
+        : Math.min(relays.untilNextNanos(now), outbound.untilNextNanos(now));
   }
 
   /** Returns the quality of the link to a node. */

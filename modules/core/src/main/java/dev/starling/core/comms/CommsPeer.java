@@ -216,7 +216,9 @@ final class CommsPeer {
 
   long untilNextNanos(long nowNanos) {
     long until = critical.untilNextNanos(nowNanos, isReachable());
-    until = Math.min(until, topical.untilNextNanos(nowNanos, isReachable() && kind == PeerKind.STARLING));
+    until =
+        Math.min(
+            until, topical.untilNextNanos(nowNanos, isReachable() && kind == PeerKind.STARLING));
     until = Math.min(until, plain.untilExpiredNanos(nowNanos));
     until = Math.min(until, untilDialEndsNanos(nowNanos));
     QueuedMessage high = queue(Priority.HIGH).peek();

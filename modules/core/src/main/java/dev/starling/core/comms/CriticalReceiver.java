@@ -22,7 +22,9 @@ final class CriticalReceiver {
   /** Those of them that will never be handled. They block the acknowledgement of later ones. */
   private final TreeSet<Long> abandoned = new TreeSet<>();
 
-  /** Messages that were handled and refused. Each acknowledgement lists them, as one may be lost. */
+  /**
+   * Messages that were handled and refused. Each acknowledgement lists them, as one may be lost.
+   */
   private final TreeSet<Long> refused = new TreeSet<>();
 
   private long openBytes;

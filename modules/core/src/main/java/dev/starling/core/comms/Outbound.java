@@ -196,7 +196,8 @@ final class Outbound {
           transport.sendPlain(peer.node, message.body, false);
         } else {
           CommsMessage.Ordinary ordinary = new CommsMessage.Ordinary(priority, message.body);
-          relays.send(peer, incarnation, message.topical ? new CommsMessage.Topical(ordinary) : ordinary);
+          relays.send(
+              peer, incarnation, message.topical ? new CommsMessage.Topical(ordinary) : ordinary);
         }
         message.complete(SendOutcome.SENT);
         return true;

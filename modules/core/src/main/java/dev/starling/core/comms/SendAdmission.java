@@ -41,7 +41,8 @@ final class SendAdmission {
   }
 
   /** See {@link CommsManager#send}. */
-  SendOutcome send(Now now, String node, Value body, Priority priority, boolean topical, Completion last) {
+  SendOutcome send(
+      Now now, String node, Value body, Priority priority, boolean topical, Completion last) {
     Reason refusal = refusal(body);
     CommsPeer peer = node.equals(self) || refusal != null ? null : peers.member(node);
     if (refusal == null && peer == null && !node.equals(self)) {
@@ -71,7 +72,8 @@ final class SendAdmission {
       Reason reason = peer.connected ? Reason.LINK_POOR : Reason.NOT_CONNECTED;
       return end(peer, SendOutcome.dropped(reason), last);
     }
-    QueuedMessage message = new QueuedMessage(body, bytes, topical, topical ? counted(peer, last) : last);
+    QueuedMessage message =
+        new QueuedMessage(body, bytes, topical, topical ? counted(peer, last) : last);
     peer.enqueue(now.nanos(), message, priority, config);
     outbound.handleQueued(now, peer);
     return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;

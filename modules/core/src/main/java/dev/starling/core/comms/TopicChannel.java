@@ -1,6 +1,5 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
@@ -23,12 +22,17 @@ public final class TopicChannel {
   /** By sender. One acknowledgement covers all messages that were read in one turn. */
   private final Map<String, CriticalReceiver> unacknowledged = new LinkedHashMap<>();
 
-  private Receiver receiver = (from, priority, body) -> false;
+  private Receiver receiver = new Receiver() {};
 
   /** Receives the messages of topics. */
   public interface Receiver {
     /** Returns false to refuse a message. Only the sender of a critical one learns that. */
-    boolean take(String from, Priority priority, Value body);
+    default boolean take(String from, Priority priority, Value body) {
+      return false;
+    }
+
+    /** Another node asks or tells which subscriptions it knows. */
+    default void handle(Now now, String from, CommsMessage.TopicSync message) {}
   }
 
   TopicChannel(
@@ -54,14 +58,19 @@ public final class TopicChannel {
     admission.send(now, node, body, priority, true, last);
   }
 
-  /** Returns whether the link to a node is good, or is about to be opened. */
+  /** Sends at once if there is a path, and opens no connection. */
+  public void sendUnqueued(String node, CommsMessage.Relayable message) {
+    relays.answer(node, outbound.incarnation(), message, relays.lastHop(node));
+  }
+
+  /** Returns whether the link to a node is better than poor, or is about to be opened. */
   public boolean isHealthy(String node) {
     CommsPeer peer = peers.get(node);
     if (peer == null || peer.dialing) {
       return true;
     }
     CommsPeer next = peer.connected || peer.via == null ? peer : peers.get(peer.via);
-    return next != null && next.quality().compareTo(LinkQuality.GOOD) <= 0;
+    return next != null && next.quality().carries(Priority.NORMAL);
   }
 
   Inbound inbound() {
@@ -82,6 +91,8 @@ public final class TopicChannel {
         peer.left(peer.topical.handleAck(now.nanos(), ack));
         outbound.pump(now, peer);
       }
+    } else if (message instanceof CommsMessage.TopicSync sync) {
+      receiver.handle(now, from, sync);
     }
   }
 
@@ -111,12 +122,7 @@ public final class TopicChannel {
 
   void acknowledge() {
     unacknowledged.forEach(
-        (from, state) ->
-            relays.answer(
-                from,
-                outbound.incarnation(),
-                new CommsMessage.Topical(state.ack()),
-                relays.lastHop(from)));
+        (from, state) -> sendUnqueued(from, new CommsMessage.Topical(state.ack())));
     unacknowledged.clear();
   }
 }

@@ -10,6 +10,7 @@ import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -106,6 +107,11 @@ public final class LabelExchange {
   /** Returns the labels of this process and of the members that are not down. */
   public LabelSnapshot snapshot() {
     return table.snapshot();
+  }
+
+  /** Returns the labels of the other members, also of those that are down and may return. */
+  public Collection<LabelRecord> includingDown() {
+    return table.includingDown();
   }
 
   /** Calls a listener with each new snapshot, within the input that causes it. */

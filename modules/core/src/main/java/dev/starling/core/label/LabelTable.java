@@ -9,6 +9,7 @@ import dev.starling.core.message.NameHash;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -47,6 +48,10 @@ final class LabelTable {
 
   LabelSnapshot snapshot() {
     return snapshot;
+  }
+
+  Collection<LabelRecord> includingDown() {
+    return Collections.unmodifiableCollection(records.values());
   }
 
   long appearances() {

@@ -41,6 +41,8 @@ public sealed interface CommsMessage extends Message {
     void handle(Relayed message);
 
     void handle(Topical message);
+
+    void handle(TopicSync message);
   }
 
   /** Messages that can be relayed. */
@@ -154,6 +156,7 @@ public sealed interface CommsMessage extends Message {
       check.incarnation("receiver", receiver);
       check.count("accepted", accepted);
       check.count("handled", handled);
+      refused.forEach(number -> check.count("refused", number));
     }
 
     @Override
@@ -185,6 +188,39 @@ public sealed interface CommsMessage extends Message {
     @Override
     public @Nullable Right right() {
       return payload.right();
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * Tells how far two nodes know each other's labels, and so their subscriptions.
+   *
+   * @param version that of the sender's own labels
+   * @param knownCreation the process of the receiver whose labels the sender has; 0 if it has none
+   * @param knownVersion the version of those labels
+   * @param asks whether the sender wants the same in return
+   */
+  record TopicSync(long version, long knownCreation, long knownVersion, boolean asks)
+      implements Relayable {
+    @Override
+    public Feature feature() {
+      return Feature.TOPICS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.count("version", version);
+      check.range("known_creation", knownCreation, 0, MessageCheck.MAX_CREATION);
+      check.count("known_version", knownVersion);
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
     }
 
     @Override

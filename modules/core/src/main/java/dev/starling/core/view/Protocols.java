@@ -6,6 +6,7 @@ import dev.starling.core.lock.LockManager;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.TopologyManager;
 
 /** The protocols of a node that work with any set of connections. */
@@ -16,4 +17,5 @@ public record Protocols(
     CommsManager comms,
     TopologyManager topology,
     LockManager locks,
-    LabelExchange labels) {}
+    LabelExchange labels,
+    TopicManager topics) {}

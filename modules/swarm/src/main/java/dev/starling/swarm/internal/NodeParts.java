@@ -40,6 +40,8 @@ import dev.starling.swarm.internal.messaging.StarlingServer;
 import dev.starling.swarm.internal.messaging.UserConnector;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.Permissions;
+import dev.starling.swarm.internal.topic.TopicHub;
+import dev.starling.swarm.internal.topic.Topics;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +59,7 @@ final class NodeParts {
   final ListenerExecutor executor;
   final CoreLoop loop;
   final Labels labels;
+  final TopicHub topics;
   final DiscoveryReports reports;
   final MessageInbox inbox;
   final CommanderWatch commanderWatch;
@@ -107,6 +110,7 @@ final class NodeParts {
     this.loop =
         new CoreLoop(node.eventLoop(), sink -> core(incarnation, transport, sink), this::emit);
     this.labels = new Labels(loop, loop.labels(), settings.tags(), CoreLoop.now());
+    this.topics = new TopicHub(loop.topics(), labels, memory.share());
     this.reports = new DiscoveryReports(node, loop);
     this.inbox =
         new MessageInbox(
@@ -118,8 +122,9 @@ final class NodeParts {
     this.commanderWatch =
         new CommanderWatch(
             node.name(), loop::topology, System::nanoTime, executor::executeInternal);
-    this.views = views(executor.listeners(), executor.batchedOn(node.eventLoop()));
-    this.beamViews = views(executor.beam(), Runnable::run);
+    this.views =
+        views(executor.listeners(), executor.subscribers(), executor.batchedOn(node.eventLoop()));
+    this.beamViews = views(executor.beam(), executor.beam(), Runnable::run);
     this.permissions =
         new Permissions(
             settings.rights(),
@@ -173,17 +178,21 @@ final class NodeParts {
    * Creates the API for one group of users.
    *
    * @param listeners runs their listeners
+   * @param subscribers runs their subscribers of topics
    * @param callbacks runs the functions that depend on their calls
    */
-  private SwarmViews views(Executor listeners, Executor callbacks) {
+  private SwarmViews views(Executor listeners, Executor subscribers, Executor callbacks) {
+    PendingCalls calls =
+        new PendingCalls(() -> new SwarmException(node.name() + " is closed"), callbacks);
     return new SwarmViews(
         node.name(),
         loop,
         commanderWatch.tasks(),
         inbox,
         labels,
+        new Topics(loop, topics, subscribers, calls, Topics::await),
         new EventHub(listeners, memory.share()),
-        new PendingCalls(() -> new SwarmException(node.name() + " is closed"), callbacks));
+        calls);
   }
 
   /** Starts the processes and functions that other nodes use. */

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
@@ -31,6 +32,7 @@ import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.Topic;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.beam.BeamErrors;
@@ -46,6 +48,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -154,7 +157,10 @@ public final class SwarmNode implements Swarm {
   /** Does not close the node, since other hooks of the program may still use it. */
   private void handOverAtShutdown() {
     // Logging has a hook of its own, which may have closed its handlers by now.
-    departure.handOver(() -> {}).missed().forEach(what -> System.err.println(MISSED + what));
+    departure
+        .handOver(this::awaitPublished)
+        .missed()
+        .forEach(what -> System.err.println(MISSED + what));
     if (parts.disk != null) {
       parts.disk.drain();
     }
@@ -256,6 +262,16 @@ public final class SwarmNode implements Swarm {
   }
 
   @Override
+  public <T> Topic<T> topic(String name, Codec<T> values) {
+    return views.topics.topic(name, values);
+  }
+
+  @Override
+  public SortedMap<String, SortedSet<String>> topics() {
+    return views.topics.list();
+  }
+
+  @Override
   public Beam beam() {
     return beam;
   }
@@ -313,6 +329,7 @@ public final class SwarmNode implements Swarm {
   public Map<String, Long> counters() {
     Map<String, Long> counters = new TreeMap<>(parts.counters.read());
     views.locks.addCounters(counters);
+    parts.topics.addCounters(counters);
     parts.beamViews.locks.addCounters(counters);
     return Collections.unmodifiableMap(counters);
   }
@@ -325,6 +342,7 @@ public final class SwarmNode implements Swarm {
   @Override
   public Map<String, Long> gauges() {
     Map<String, Long> gauges = new TreeMap<>(loop.gauges());
+    gauges.put("topic_subscriptions", parts.topics.subscriptions());
     gauges.put("locks_held", views.locks.held() + parts.beamViews.locks.held());
     return Collections.unmodifiableMap(gauges);
   }
@@ -360,7 +378,12 @@ public final class SwarmNode implements Swarm {
     Handover handover = new Handover(List.of("anything, because closing the node has failed"));
     try {
       views.locks.giveUpOwn();
-      handover = departure.handOver(this::refuseCalls);
+      handover =
+          departure.handOver(
+              () -> {
+                refuseCalls();
+                awaitPublished();
+              });
       handover.missed().forEach(what -> LOG.log(System.Logger.Level.WARNING, MISSED + what));
       stop();
     } finally {
@@ -370,6 +393,10 @@ public final class SwarmNode implements Swarm {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  private void awaitPublished() {
+    parts.topics.awaitSent(settings.deployment().leaveTimeout().dividedBy(4));
   }
 
   private void refuseCalls() {

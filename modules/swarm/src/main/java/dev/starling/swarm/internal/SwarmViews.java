@@ -20,6 +20,7 @@ import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.state.OverlayView;
 import dev.starling.swarm.internal.state.SharedData;
+import dev.starling.swarm.internal.topic.Topics;
 import java.util.concurrent.Executor;
 
 /**
@@ -37,6 +38,7 @@ final class SwarmViews {
   final Locks locks;
   final ShardGroups shards;
   final Labels labels;
+  final Topics topics;
 
   SwarmViews(
       String self,
@@ -44,11 +46,13 @@ final class SwarmViews {
       CommanderTasks tasks,
       MessageInbox inbox,
       Labels labels,
+      Topics topics,
       EventHub events,
       PendingCalls calls) {
     this.events = events;
     this.calls = calls;
     this.labels = labels;
+    this.topics = topics;
     this.monitor = new MonitorView(loop::nodes, events, new Tags(labels, events));
     this.topology = new TopologyView(self, loop, System::nanoTime, events, calls, tasks);
     this.overlay = new OverlayView(loop, events, calls);

@@ -33,10 +33,14 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
   /** Each of the 1,000 subscribers that BEAM nodes may have can block a thread. */
   private static final int MAX_BEAM_THREADS = 1_000 + MAX_THREADS;
 
+  /** Each subscription to a topic can block a thread. */
+  public static final int MAX_SUBSCRIBERS = 1_024;
+
   private final @Nullable Executor userExecutor;
   private final ThreadPoolExecutor spare;
   private final TaskPool stages;
   private final TaskPool listeners;
+  private final TaskPool subscribers;
   private final TaskPool functions;
   private final TaskPool internal;
   private final TaskPool beam;
@@ -60,6 +64,7 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
     spare.prestartAllCoreThreads();
     this.stages = new TaskPool(MAX_THREADS, factory, spare);
     this.listeners = new TaskPool(MAX_THREADS, factory, spare);
+    this.subscribers = new TaskPool(MAX_SUBSCRIBERS, factory, spare);
     this.functions = new TaskPool(MAX_THREADS, factory, spare);
     this.internal = new TaskPool(MAX_THREADS, factory, spare);
     this.beam = new TaskPool(MAX_BEAM_THREADS, factory, spare);
@@ -79,6 +84,11 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
   /** Returns the executor for listeners and message handlers. */
   public Executor listeners() {
     return forUser(listeners);
+  }
+
+  /** Returns the executor for subscribers of topics. */
+  public Executor subscribers() {
+    return forUser(subscribers);
   }
 
   /** Returns the executor for exposed functions. */
@@ -130,7 +140,8 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
    */
   @Override
   public void close() {
-    List.of(stages, listeners, functions, internal, beam).forEach(TaskPool::endIdleThreads);
+    List.of(stages, listeners, subscribers, functions, internal, beam)
+        .forEach(TaskPool::endIdleThreads);
     spare.shutdown();
   }
 }

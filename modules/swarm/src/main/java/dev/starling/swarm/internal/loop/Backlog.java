@@ -89,6 +89,11 @@ public final class Backlog {
     }
   }
 
+  /** Returns whether the calling thread may wait for the event loop. */
+  public boolean mayWait() {
+    return !neverWaits.getAsBoolean();
+  }
+
   /** Removes a call. */
   public synchronized void leave(long valueBytes) {
     bytes -= CALL_BYTES + valueBytes;

@@ -15,6 +15,7 @@ import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
+import dev.starling.core.topic.TopicManager;
 import dev.starling.crdt.HybridClock;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -89,6 +90,11 @@ public final class CoreLoop implements CoreAccess {
     this.core = core.apply(this::handleEvent);
     shared.load(this.core.overlay());
     this.snapshots = new CoreSnapshots(this.core, now());
+  }
+
+  /** Returns the topics in the core, to attach an adapter before the first input. */
+  public TopicManager topics() {
+    return core.topics();
   }
 
   /** Returns the labels in the core, to attach an adapter before the first input. */

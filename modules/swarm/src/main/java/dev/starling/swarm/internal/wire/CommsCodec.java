@@ -85,7 +85,10 @@ final class CommsCodec {
                 out.put("accepted", ack.accepted());
                 out.put("handled", ack.handled());
                 if (!ack.refused().isEmpty()) {
-                  out.put("refused", new ListTerm(ack.refused().stream().sorted().<Term>map(IntegerTerm::of).toList()));
+                  out.put(
+                      "refused",
+                      new ListTerm(
+                          ack.refused().stream().sorted().<Term>map(IntegerTerm::of).toList()));
                 }
               },
               in ->
@@ -93,13 +96,30 @@ final class CommsCodec {
                       in.integer("session"),
                       in.integer("receiver"),
                       in.integer("accepted"),
-                      in.integer("handled"), refused(in))),
+                      in.integer("handled"),
+                      refused(in))),
           MessageType.of(
               CommsMessage.Topical.class,
               "topic",
               Lane.ORDINARY,
               (message, out) -> encodePayload(message.payload(), out),
               CommsCodec::topical),
+          MessageType.of(
+              CommsMessage.TopicSync.class,
+              "topic_sync",
+              Lane.CONTROL,
+              (sync, out) -> {
+                out.put("version", sync.version());
+                out.put("known_creation", sync.knownCreation());
+                out.put("known_version", sync.knownVersion());
+                out.put("asks", sync.asks());
+              },
+              in ->
+                  new CommsMessage.TopicSync(
+                      in.integer("version"),
+                      in.integer("known_creation"),
+                      in.integer("known_version"),
+                      in.bool("asks"))),
           MessageType.of(
               CommsMessage.LinksDigest.class,
               "links_digest",

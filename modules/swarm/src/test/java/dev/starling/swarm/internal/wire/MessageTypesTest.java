@@ -46,7 +46,16 @@ class MessageTypesTest {
     MessageTypes.all().forEach(type -> kinds.add(type.kind().name()));
     Set<String> examples = new HashSet<>();
     for (String page :
-        List.of("starling", "overlay", "topology", "comms", "relays", "views", "labels", "locks")) {
+        List.of(
+            "starling",
+            "overlay",
+            "topology",
+            "comms",
+            "relays",
+            "views",
+            "labels",
+            "topics",
+            "locks")) {
       for (byte[] example : MessageCodecTest.examples(page + ".md").values()) {
         TupleTerm message = (TupleTerm) MessageCodecTest.decode(example);
         examples.add(((Atom) message.get(2)).name());

@@ -48,7 +48,16 @@ class PeerInputTest {
   void everyNumberInAMessageHasAValidRange() throws Exception {
     int changed = 0;
     for (String page :
-        List.of("starling", "overlay", "topology", "comms", "relays", "views", "labels", "locks")) {
+        List.of(
+            "starling",
+            "overlay",
+            "topology",
+            "comms",
+            "relays",
+            "views",
+            "labels",
+            "topics",
+            "locks")) {
       for (Map.Entry<String, byte[]> example : MessageCodecTest.examples(page + ".md").entrySet()) {
         TupleTerm term = (TupleTerm) MessageCodecTest.decode(example.getValue());
         MapTerm fields = (MapTerm) term.get(3);

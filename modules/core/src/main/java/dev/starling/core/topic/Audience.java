@@ -1,0 +1,69 @@
+package dev.starling.core.topic;
+
+import dev.starling.core.label.LabelExchange;
+import dev.starling.core.message.LabelKind;
+import dev.starling.core.message.LabelRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads from the labels who subscribes to a topic. */
+final class Audience {
+  static final long NONE = -1;
+
+  private final LabelExchange labels;
+
+  /** Only for topics with a subscriber, so the labels bound its size. */
+  private final Map<String, List<Subscriber>> cache = new HashMap<>();
+
+  /**
+   * Another process that subscribes.
+   *
+   * @param id differs after a restart, and after the process has unsubscribed in between
+   * @param live false while it is down. It gets no messages, but may return and ask for their count
+   */
+  record Subscriber(String node, long id, boolean live) {}
+
+  Audience(LabelExchange labels) {
+    this.labels = labels;
+  }
+
+  /** Labels or members have changed. */
+  void changed() {
+    cache.clear();
+  }
+
+  /** Returns the id of the subscription of this process, or {@link #NONE}. */
+  long ownId(String topic) {
+    return id(labels.snapshot().own(), topic);
+  }
+
+  /** Returns the other processes that subscribe. */
+  List<Subscriber> of(String topic) {
+    List<Subscriber> all = cache.get(topic);
+    if (all == null) {
+      all = new ArrayList<>();
+      for (LabelRecord record : labels.includingDown()) {
+        long id = id(record, topic);
+        if (id != NONE) {
+          all.add(new Subscriber(record.node(), id, labels.snapshot().of(record.node()) != null));
+        }
+      }
+      all.sort(Comparator.comparing(Subscriber::node));
+      if (!all.isEmpty()) {
+        cache.put(topic, all);
+      }
+    }
+    return all;
+  }
+
+  /** The value of the label counts the subscriptions of its process. */
+  private static long id(LabelRecord record, String topic) {
+    String value = record.of(LabelKind.TOPIC).get(topic);
+    return value == null
+        ? NONE
+        : (record.creation() << 31) | (value.hashCode() & Integer.MAX_VALUE);
+  }
+}

@@ -1,0 +1,178 @@
+package dev.starling.core.topic;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.Value;
+import dev.starling.core.comms.Completion;
+import dev.starling.core.comms.TopicChannel;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.Timed;
+import dev.starling.core.topic.Audience.Subscriber;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Numbers what this node publishes, and sends it to the other subscribers.
+ *
+ * <p>A receiver finds a gap when a later number arrives. To show the loss of the last messages,
+ * too, a critical <i>mark</i> with the last number follows them. It is sent only when none of them
+ * waits any more, since it would overtake them.
+ */
+final class Streams implements Timed {
+  private static final long MARK_NANOS = 500_000_000;
+
+  private final TopicChannel channel;
+  private final Audience audience;
+  private final LongSupplier random;
+  private final Map<Key, Stream> streams = new LinkedHashMap<>();
+
+  /** Whether a stream may need a mark, or may have lost its readers. */
+  private boolean unchecked;
+
+  private long checkedNanos;
+
+  private record Key(String topic, Priority priority) {}
+
+  private static final class Stream {
+    final long id;
+    long number;
+    List<Subscriber> audience = List.of();
+    List<Reader> readers = List.of();
+
+    Stream(long id) {
+      this.id = id;
+    }
+
+    /** Adds and removes readers. New ones begin after the current number. */
+    void follow(List<Subscriber> current) {
+      if (!current.equals(audience)) {
+        Map<String, Reader> before = new HashMap<>();
+        readers.forEach(reader -> before.put(reader.subscriber.node(), reader));
+        readers = new ArrayList<>();
+        for (Subscriber subscriber : current) {
+          Reader reader = before.get(subscriber.node());
+          if (reader == null || reader.subscriber.id() != subscriber.id()) {
+            reader = new Reader(subscriber, number);
+          }
+          reader.subscriber = subscriber;
+          readers.add(reader);
+        }
+      }
+      audience = current;
+    }
+  }
+
+  private static final class Reader {
+    Subscriber subscriber;
+
+    /** It has received or counted all messages up to this number that were meant for it. */
+    long settled;
+
+    /** Its messages and marks without a final outcome. */
+    int open;
+
+    Reader(Subscriber subscriber, long settled) {
+      this.subscriber = subscriber;
+      this.settled = settled;
+    }
+  }
+
+  Streams(TopicChannel channel, Audience audience, LongSupplier random) {
+    this.channel = channel;
+    this.audience = audience;
+    this.random = random;
+  }
+
+  void publish(Now now, Publication message) {
+    List<Subscriber> subscribers = audience.of(message.topic);
+    if (subscribers.isEmpty()) {
+      return;
+    }
+    Stream stream =
+        streams.computeIfAbsent(
+            new Key(message.topic, message.priority), key -> new Stream(random.getAsLong() >>> 1));
+    stream.follow(subscribers);
+    stream.number++;
+    for (Reader reader : stream.readers) {
+      if (reader.subscriber.live()) {
+        String node = reader.subscriber.node();
+        Completion last = message.copyFor(node, channel.isHealthy(node));
+        send(now, new Key(message.topic, message.priority), stream, reader, message.value, last);
+      }
+    }
+    if (!unchecked) {
+      checkedNanos = now.nanos();
+      unchecked = true;
+    }
+  }
+
+  private void send(
+      Now now, Key key, Stream stream, Reader reader, @Nullable Value value, Completion last) {
+    long number = stream.number;
+    Priority priority = value == null ? Priority.CRITICAL : key.priority();
+    Envelope envelope =
+        new Envelope(key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, value);
+    reader.open++;
+    channel.send(
+        now,
+        reader.subscriber.node(),
+        envelope.toValue(),
+        priority,
+        outcome -> {
+          reader.open--;
+          if (priority == Priority.CRITICAL && hasArrived(outcome)) {
+            reader.settled = Math.max(reader.settled, number);
+          }
+          last.complete(outcome);
+        });
+  }
+
+  private static boolean hasArrived(SendOutcome outcome) {
+    return outcome.kind() == SendOutcome.Kind.DELIVERED
+        || outcome.reason() == SendOutcome.Reason.NOT_TAKEN;
+  }
+
+  void handleAudienceChanged() {
+    unchecked |= !streams.isEmpty();
+  }
+
+  /** Sends the marks that are due, and removes the streams without readers. */
+  void check(Now now) {
+    checkedNanos = now.nanos();
+    unchecked = false;
+    for (Iterator<Map.Entry<Key, Stream>> all = streams.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Key, Stream> entry = all.next();
+      Stream stream = entry.getValue();
+      stream.follow(audience.of(entry.getKey().topic()));
+      for (Reader reader : stream.readers) {
+        if (reader.subscriber.live() && reader.settled < stream.number) {
+          unchecked = true;
+          if (reader.open == 0) {
+            send(now, entry.getKey(), stream, reader, null, Completion.IGNORED);
+          }
+        }
+      }
+      if (stream.readers.isEmpty()) {
+        all.remove();
+      }
+    }
+  }
+
+  @Override
+  public void advance(Now now) {
+    if (untilNextNanos(now) <= 0) {
+      check(now);
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return unchecked ? checkedNanos + MARK_NANOS - now.nanos() : Long.MAX_VALUE;
+  }
+}

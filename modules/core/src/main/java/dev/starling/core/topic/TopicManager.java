@@ -1,0 +1,234 @@
+package dev.starling.core.topic;
+
+import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Value;
+import dev.starling.core.comms.TopicChannel;
+import dev.starling.core.label.LabelExchange;
+import dev.starling.core.message.CommsMessage;
+import dev.starling.core.monitor.Membership;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.Timed;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Publishes to the subscribers of topics, and receives for those of this node. See {@code
+ * docs/protocols/topics.md}.
+ *
+ * <p>Not thread-safe.
+ */
+public final class TopicManager implements Timed {
+  /** The limits of a value. They leave room for its {@link Envelope} in a message. */
+  public static final OverlayLimits LIMITS =
+      new OverlayLimits(
+          CommsConfig.DEFAULT.maxMessageBytes() - 1_024, OverlayLimits.DEFAULT.maxDepth() - 1, 0);
+
+  /** How long a new subscription waits for a member to confirm it. */
+  public static final long ANNOUNCE_NANOS = 5_000_000_000L;
+
+  /** For this time after a member has connected, its labels may still be on their way. */
+  private static final long NEWCOMER_NANOS = 1_000_000_000;
+
+  private static final int MAX_STREAMS = 32_768;
+
+  private final String self;
+  private final Predicate<String> hasTopics;
+  private final Audience audience;
+  private final Streams streams;
+  private final Confirmations confirmations;
+
+  /** The last number of each received stream. Those that were used last come last. */
+  private final Map<Received, Long> received = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** Members that have connected since the last publication, with the time. */
+  private final Map<String, Long> newcomers = new LinkedHashMap<>();
+
+  /** Wait for the subscriptions of newcomers. */
+  private final Queue<Publication> held = new ArrayDeque<>(0);
+
+  private Subscribers subscribers = new Subscribers() {};
+
+  private record Received(String from, long to, long stream) {}
+
+  /** The subscribers of this process. Called within an input, so they must only queue. */
+  public interface Subscribers {
+    /** Returns whether the topic has subscribers, and each has taken the message. */
+    default boolean take(String topic, String from, Priority priority, Value value) {
+      return false;
+    }
+
+    /** Messages of a topic were lost on their way to this node. */
+    default void lost(String topic, long count) {}
+  }
+
+  /**
+   * Creates a manager without subscribers.
+   *
+   * @param hasTopics whether a node is connected and has announced the feature
+   * @param lacksTopics whether a node is connected and has announced features without it
+   */
+  public TopicManager(
+      TopicChannel channel,
+      LabelExchange labels,
+      Membership members,
+      Predicate<String> hasTopics,
+      Predicate<String> lacksTopics,
+      LongSupplier random) {
+    this.self = labels.snapshot().own().node();
+    this.hasTopics = hasTopics;
+    this.audience = new Audience(labels);
+    this.streams = new Streams(channel, audience, random);
+    this.confirmations = new Confirmations(channel, labels, members, lacksTopics);
+    labels.listen(snapshot -> handleAudienceChanged());
+    channel.deliverTo(new FromOthers());
+  }
+
+  /** Sets the subscribers of this process. Call before the first input. */
+  public void deliverTo(Subscribers local) {
+    subscribers = local;
+  }
+
+  /** Sends a value that is within the {@link #LIMITS} to all subscribers. */
+  public void publish(Now now, Publication message) {
+    if (held.isEmpty() && newcomers.isEmpty()) {
+      send(now, message);
+      return;
+    }
+    held.add(message);
+    if (held.size() == 1) {
+      awaitNewcomers(now);
+    }
+  }
+
+  private void awaitNewcomers(Now now) {
+    List<String> recent = new ArrayList<>();
+    newcomers.forEach(
+        (node, nanos) -> {
+          if (now.nanos() - nanos < NEWCOMER_NANOS) {
+            recent.add(node);
+          }
+        });
+    newcomers.clear();
+    confirmations.request(now, recent, NEWCOMER_NANOS, (then, missing) -> sendHeld(then));
+  }
+
+  /** This node leaves. Tells the subscribers about the last messages that were dropped. */
+  public void handleLeave(Now now) {
+    sendHeld(now);
+    streams.check(now);
+  }
+
+  private void sendHeld(Now now) {
+    for (Publication next = held.poll(); next != null; next = held.poll()) {
+      send(now, next);
+    }
+  }
+
+  private void send(Now now, Publication message) {
+    streams.publish(now, message);
+    if (audience.ownId(message.topic) != Audience.NONE) {
+      boolean taken = subscribers.take(message.topic, self, message.priority, message.value);
+      SendOutcome ifCritical =
+          taken ? SendOutcome.DELIVERED : SendOutcome.dropped(SendOutcome.Reason.NOT_TAKEN);
+      message
+          .copyFor(self, false)
+          .complete(message.priority == Priority.CRITICAL ? ifCritical : SendOutcome.SENT);
+    }
+    message.allCopiesMade();
+  }
+
+  /**
+   * Waits until the members know the current labels of this process, at most {@link
+   * #ANNOUNCE_NANOS}.
+   *
+   * @param done called once, with the members that have not confirmed in time
+   */
+  public void awaitKnown(Now now, Consumer<Set<String>> done) {
+    confirmations.request(
+        now,
+        confirmations.publishers(now),
+        ANNOUNCE_NANOS,
+        (then, missing) -> {
+          missing.forEach(confirmations::giveUp);
+          done.accept(missing);
+        });
+  }
+
+  /** An event of the monitor. */
+  public void handleEvent(Now now, SwarmEvent event) {
+    if (event instanceof SwarmEvent.NodeUp up && hasTopics.test(up.node())) {
+      newcomers.put(up.node(), now.nanos());
+    } else if (event instanceof SwarmEvent.NodeDown down) {
+      handleGone(now, down.node());
+    } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
+      handleGone(now, forgotten.node());
+    }
+    if (event instanceof SwarmEvent.NodeUp || event instanceof SwarmEvent.NodeForgotten) {
+      // The labels of a member that was down end without a new snapshot.
+      handleAudienceChanged();
+    }
+  }
+
+  private void handleGone(Now now, String node) {
+    newcomers.remove(node);
+    confirmations.handleGone(now, node);
+  }
+
+  private void handleAudienceChanged() {
+    audience.changed();
+    streams.handleAudienceChanged();
+  }
+
+  @Override
+  public void advance(Now now) {
+    confirmations.advance(now);
+    streams.advance(now);
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return Math.min(confirmations.untilNextNanos(now), streams.untilNextNanos(now));
+  }
+
+  private final class FromOthers implements TopicChannel.Receiver {
+    @Override
+    public boolean take(String from, Priority priority, Value body) {
+      Envelope message = Envelope.of(body);
+      if (message == null || message.to() != audience.ownId(message.topic())) {
+        return false;
+      }
+      Received stream = new Received(from, message.to(), message.stream());
+      long last = received.getOrDefault(stream, message.settled());
+      if (message.number() <= last) {
+        return false; // A duplicate, or it was overtaken on another path and counted as lost.
+      }
+      received.put(stream, message.number());
+      if (received.size() > MAX_STREAMS) {
+        received.remove(received.keySet().iterator().next());
+      }
+      Value value = message.value();
+      long lost = message.number() - last - (value == null ? 0 : 1);
+      if (lost > 0) {
+        subscribers.lost(message.topic(), lost);
+      }
+      return value == null || subscribers.take(message.topic(), from, priority, value);
+    }
+
+    @Override
+    public void handle(Now now, String from, CommsMessage.TopicSync message) {
+      confirmations.handleMessage(now, from, message);
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package dev.starling.swarm.internal.topic;
+
+import dev.starling.core.api.Codec;
+import dev.starling.core.api.Value;
+import dev.starling.swarm.TopicEvent;
+import dev.starling.swarm.TopicEvent.Cause;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The messages that wait for one subscriber, with the gaps between them. Thread-safe. */
+final class SubscriberQueue<T> {
+  static final int MAX_WAITING = 100_000;
+
+  /** A queue holds this many bytes, however much the others hold. */
+  private static final int OWN_BYTES = 16 << 10;
+
+  final String topic;
+  private final Codec<T> codec;
+  private final Consumer<? super TopicEvent<T>> listener;
+  private final Executor executor;
+  private final TopicHub hub;
+  private final Deque<Item> items = new ArrayDeque<>();
+  private int waiting;
+  private long bytes;
+  private boolean running;
+  private volatile boolean closed;
+
+  private sealed interface Item {}
+
+  private record Waiting(TopicEvent.Message<Value> message, long bytes) implements Item {}
+
+  /** All messages that were missed in a row. Changed only while it is in the queue. */
+  private static final class Gap implements Item {
+    long slow;
+    long lost;
+  }
+
+  SubscriberQueue(
+      String topic,
+      Codec<T> codec,
+      Consumer<? super TopicEvent<T>> listener,
+      Executor executor,
+      TopicHub hub) {
+    this.topic = topic;
+    this.codec = codec;
+    this.listener = listener;
+    this.executor = executor;
+    this.hub = hub;
+  }
+
+  /**
+   * Adds a message, or counts it as missed and returns false. All queues share their memory, and
+   * each grows only while it holds less than is free. So slow subscribers leave room for others.
+   */
+  synchronized boolean offer(TopicEvent.Message<Value> message, long size) {
+    if (closed) {
+      return false;
+    }
+    boolean fits = waiting < MAX_WAITING && bytes < Math.max(OWN_BYTES, hub.freeBytes.get());
+    if (fits) {
+      items.add(new Waiting(message, size));
+      waiting++;
+      bytes += size;
+      hub.freeBytes.addAndGet(-size);
+    } else {
+      gap().slow++;
+      hub.count(Cause.SLOW, 1);
+    }
+    wake();
+    return fits;
+  }
+
+  synchronized void lost(long count) {
+    if (!closed) {
+      gap().lost += count;
+      hub.count(Cause.LOST, count);
+      wake();
+    }
+  }
+
+  private Gap gap() {
+    if (items.peekLast() instanceof Gap last) {
+      return last;
+    }
+    Gap gap = new Gap();
+    items.add(gap);
+    return gap;
+  }
+
+  private void wake() {
+    if (!running) {
+      running = true;
+      executor.execute(this::run);
+    }
+  }
+
+  synchronized void close() {
+    closed = true;
+    items.clear();
+    hub.freeBytes.addAndGet(bytes);
+    bytes = 0;
+  }
+
+  private synchronized @Nullable Item next() {
+    Item item = items.poll();
+    running = item != null;
+    if (item instanceof Waiting taken) {
+      waiting--;
+      bytes -= taken.bytes();
+      hub.freeBytes.addAndGet(taken.bytes());
+    }
+    return item;
+  }
+
+  private void run() {
+    for (Item item = next(); item != null; item = next()) {
+      if (item instanceof Waiting taken) {
+        deliver(taken.message());
+      } else if (item instanceof Gap gap) {
+        miss(gap.lost, Cause.LOST, "dropped by their publisher's node, or lost on the way");
+        miss(gap.slow, Cause.SLOW, "the subscriber is too slow, and its queue was full");
+      }
+    }
+  }
+
+  private void deliver(TopicEvent.Message<Value> message) {
+    T value;
+    try {
+      value = Objects.requireNonNull(codec.decode(message.value()), "the codec returned null");
+    } catch (Throwable t) {
+      hub.count(Cause.UNREADABLE, 1);
+      String why = Objects.requireNonNullElse(t.getMessage(), t.toString());
+      miss(1, Cause.UNREADABLE, "a value from " + message.from() + " does not fit: " + why);
+      return;
+    }
+    call(new TopicEvent.Message<>(message.from(), message.priority(), value));
+  }
+
+  private void miss(long count, Cause cause, String detail) {
+    if (count > 0) {
+      TopicEvent.Missed<T> missed =
+          new TopicEvent.Missed<>(count, cause, detail.replaceAll("\\p{Cc}+", " "));
+      hub.log(topic, missed);
+      call(missed);
+    }
+  }
+
+  private void call(TopicEvent<T> event) {
+    try {
+      if (!closed) {
+        listener.accept(event);
+      }
+    } catch (Throwable t) {
+      hub.failures.record("a subscriber of the topic " + topic + " threw an exception", t);
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package dev.starling.swarm.internal.topic;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueMemory;
+import dev.starling.core.message.LabelKind;
+import dev.starling.core.topic.TopicManager;
+import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.internal.Throttle;
+import dev.starling.swarm.TopicEvent;
+import dev.starling.swarm.TopicEvent.Cause;
+import dev.starling.swarm.TopicException;
+import dev.starling.swarm.internal.events.FailureLog;
+import dev.starling.swarm.internal.events.ListenerExecutor;
+import dev.starling.swarm.internal.label.Labels;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The subscribers of one process, their labels, and the counters of its topics. Thread-safe. */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
+public final class TopicHub implements TopicManager.Subscribers {
+  private static final int MAX_SUBSCRIPTIONS = ListenerExecutor.MAX_SUBSCRIBERS;
+
+  static final Logger LOG = BackgroundLogger.of("dev.starling.topics");
+
+  /** Estimated size of a waiting message without its value. */
+  private static final int MESSAGE_BYTES = 64;
+
+  final Labels labels;
+  final Pace pace;
+  final AtomicLong freeBytes;
+  final FailureLog failures = new FailureLog(LOG, Level.WARNING, System::nanoTime);
+  final FailureLog refusals = new FailureLog(LOG, Level.WARNING, System::nanoTime);
+  final LongAdder published = new LongAdder();
+  final LongAdder undelivered = new LongAdder();
+
+  private final LongAdder received = new LongAdder();
+  private final Map<Cause, Long> missed = new ConcurrentHashMap<>();
+  private final Throttle throttle = new Throttle(3, Duration.ofSeconds(10), System::nanoTime);
+  private final Map<String, List<SubscriberQueue<?>>> queues = new ConcurrentHashMap<>();
+  private int subscriptions;
+
+  /** Becomes the value of each new label, so that publishers notice a new subscription. */
+  private long labelled;
+
+  /**
+   * Creates a hub. Call before the core gets its first input.
+   *
+   * @param maxBytes the memory for all queues of subscribers, and that for the queues of links
+   */
+  public TopicHub(TopicManager manager, Labels labels, long maxBytes) {
+    this.labels = labels;
+    this.pace = new Pace(maxBytes);
+    this.freeBytes = new AtomicLong(maxBytes);
+    manager.deliverTo(this);
+  }
+
+  synchronized void add(SubscriberQueue<?> queue) {
+    if (subscriptions >= MAX_SUBSCRIPTIONS) {
+      throw new TopicException(
+          TopicException.Reason.FULL,
+          "topic: a node has at most " + MAX_SUBSCRIPTIONS + " subscriptions; close one");
+    }
+    List<SubscriberQueue<?>> before = of(queue.topic);
+    List<SubscriberQueue<?>> after = new ArrayList<>(before);
+    after.add(queue);
+    // Before the label, since messages can arrive from then on.
+    queues.put(queue.topic, after);
+    subscriptions++;
+    if (before.isEmpty()) {
+      try {
+        labels.set(LabelKind.TOPIC, queue.topic, Long.toString(++labelled));
+      } catch (IllegalArgumentException e) {
+        remove(queue);
+        throw new TopicException(TopicException.Reason.FULL, String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  synchronized void remove(SubscriberQueue<?> queue) {
+    List<SubscriberQueue<?>> rest = new ArrayList<>(of(queue.topic));
+    if (rest.remove(queue)) {
+      subscriptions--;
+      if (rest.isEmpty()) {
+        queues.remove(queue.topic);
+        labels.remove(LabelKind.TOPIC, queue.topic);
+      } else {
+        queues.put(queue.topic, rest);
+      }
+      queue.close();
+    }
+  }
+
+  private List<SubscriberQueue<?>> of(String topic) {
+    return queues.getOrDefault(topic, List.of());
+  }
+
+  @Override
+  public boolean take(String topic, String from, Priority priority, Value value) {
+    received.increment();
+    TopicEvent.Message<Value> message = new TopicEvent.Message<>(from, priority, value);
+    long bytes = MESSAGE_BYTES + ValueMemory.bytes(value);
+    List<SubscriberQueue<?>> all = of(topic);
+    boolean taken = !all.isEmpty();
+    for (SubscriberQueue<?> queue : all) {
+      taken &= queue.offer(message, bytes);
+    }
+    return taken;
+  }
+
+  @Override
+  public void lost(String topic, long count) {
+    of(topic).forEach(queue -> queue.lost(count));
+  }
+
+  void count(Cause cause, long messages) {
+    missed.merge(cause, messages, Long::sum);
+  }
+
+  void log(String topic, TopicEvent.Missed<?> gap) {
+    if (throttle.take()) {
+      LOG.log(
+          Level.WARNING,
+          "a subscriber of the topic {0} has missed messages ({1}): {2}",
+          topic,
+          gap.count(),
+          gap.detail());
+    }
+  }
+
+  /** Waits until the published messages have left for the healthy links. */
+  public void awaitSent(Duration timeout) {
+    pace.awaitAtMost(0, timeout.toNanos());
+  }
+
+  /** Returns the number of open subscriptions. */
+  public synchronized long subscriptions() {
+    return subscriptions;
+  }
+
+  /** Adds the counters of topics, by metric name. */
+  public void addCounters(Map<String, Long> counters) {
+    counters.put("topic_published", published.sum());
+    counters.put("topic_undelivered", undelivered.sum());
+    counters.put("topic_received", received.sum());
+    for (Cause cause : Cause.values()) {
+      counters.put(
+          "topic_missed_" + cause.name().toLowerCase(Locale.ROOT), missed.getOrDefault(cause, 0L));
+    }
+    counters.merge("handlers_failed", failures.count(), Long::sum);
+  }
+}

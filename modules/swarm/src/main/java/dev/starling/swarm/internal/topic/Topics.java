@@ -1,0 +1,259 @@
+package dev.starling.swarm.internal.topic;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Codec;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueMemory;
+import dev.starling.core.message.LabelKind;
+import dev.starling.core.message.LabelRecord;
+import dev.starling.core.port.Now;
+import dev.starling.core.topic.Publication;
+import dev.starling.core.topic.TopicManager;
+import dev.starling.swarm.Receipt;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.Topic;
+import dev.starling.swarm.TopicEvent;
+import dev.starling.swarm.TopicException;
+import dev.starling.swarm.TopicException.Reason;
+import dev.starling.swarm.TopicSubscription;
+import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.PendingCalls;
+import java.lang.System.Logger.Level;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** Implements {@link Topic} for one group of users. */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
+public final class Topics {
+  private final CoreAccess loop;
+  private final TopicHub hub;
+  private final Executor executor;
+  private final PendingCalls calls;
+  private final Consumer<CompletableFuture<?>> waiter;
+
+  /**
+   * Creates the topics of the core that {@code loop} runs.
+   *
+   * @param executor runs the subscribers; never on the calling thread
+   * @param waiter waits until a future is done, if the calling thread can: {@link #await}
+   */
+  public Topics(
+      CoreAccess loop,
+      TopicHub hub,
+      Executor executor,
+      PendingCalls calls,
+      Consumer<CompletableFuture<?>> waiter) {
+    this.loop = loop;
+    this.hub = hub;
+    this.executor = executor;
+    this.calls = calls;
+    this.waiter = waiter;
+  }
+
+  /** Waits in real time for an announcement. An interrupt ends the waiting, but not the call. */
+  public static void await(CompletableFuture<?> announced) {
+    try {
+      announced.get(2 * TopicManager.ANNOUNCE_NANOS, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      // The node is closed or stalled. Like a listener, the subscriber is then not called.
+    }
+  }
+
+  /** See {@link dev.starling.swarm.Swarm#topic(String, Codec)}. */
+  public <T> Topic<T> topic(String name, Codec<T> codec) {
+    SharedKey.checkName(name);
+    return new Named<>(name, Objects.requireNonNull(codec));
+  }
+
+  /** See {@link dev.starling.swarm.Swarm#topics}. */
+  public SortedMap<String, SortedSet<String>> list() {
+    SortedMap<String, SortedSet<String>> topics = new TreeMap<>();
+    for (LabelRecord record : hub.labels.snapshot().all()) {
+      for (String topic : record.of(LabelKind.TOPIC).keySet()) {
+        topics.computeIfAbsent(topic, none -> new TreeSet<>()).add(record.node());
+      }
+    }
+    return topics;
+  }
+
+  private CompletionStage<Receipt> publish(String topic, Value value, Priority priority) {
+    try {
+      TopicManager.LIMITS.checkValue(value);
+    } catch (OverlayException e) {
+      boolean tooLarge = e.reason() == OverlayException.Reason.TOO_LARGE;
+      throw new TopicException(
+          tooLarge ? Reason.TOO_LARGE : Reason.BAD_VALUE, "topic " + topic + ": " + e.getMessage());
+    }
+    CompletableFuture<Receipt> receipt = calls.open();
+    if (receipt.isDone()) {
+      return receipt; // The node is closing.
+    }
+    long bytes = ValueMemory.bytes(value);
+    Runnable left = hub.pace.enter(bytes, loop.backlog().mayWait());
+    loop.backlog().enter(bytes);
+    Publication message =
+        new Publication(topic, value, priority, left, outcomes -> complete(receipt, outcomes));
+    boolean accepted =
+        loop.input(
+            (core, now) -> {
+              loop.backlog().leave(bytes);
+              if (core.sessions().ownRights().contains(Right.SEND)) {
+                hub.published.increment();
+                core.topics().publish(now, message);
+              } else {
+                left.run();
+                loop.afterInput(() -> refuse(topic, receipt));
+              }
+            });
+    if (!accepted) {
+      loop.backlog().leave(bytes);
+      left.run();
+      calls.fail(receipt);
+    }
+    return receipt;
+  }
+
+  private void complete(CompletableFuture<Receipt> receipt, SortedMap<String, SendOutcome> all) {
+    for (SendOutcome outcome : all.values()) {
+      if (outcome.reason() != null) {
+        hub.undelivered.increment();
+      }
+    }
+    loop.afterInput(() -> receipt.complete(new Receipt(all)));
+  }
+
+  private void refuse(String topic, CompletableFuture<Receipt> receipt) {
+    TopicException refusal =
+        new TopicException(
+            Reason.NOT_ALLOWED,
+            "topic " + topic + ": this node may not publish, because it lacks the right \"send\"");
+    hub.refusals.record("a message was not published", refusal);
+    receipt.completeExceptionally(refusal);
+  }
+
+  private Opened open(SubscriberQueue<?> queue) {
+    hub.add(queue);
+    CompletableFuture<Void> announced = calls.open();
+    if (!loop.input((core, now) -> announce(core, now, queue.topic, announced))) {
+      calls.fail(announced);
+    }
+    return new Opened(announced, () -> hub.remove(queue));
+  }
+
+  private void announce(SwarmCore core, Now now, String topic, CompletableFuture<Void> announced) {
+    // The input of the labels themselves may come later, if another thread has changed one.
+    core.labels().announce(now, hub.labels.snapshot().own());
+    core.topics()
+        .awaitKnown(
+            now,
+            missing -> {
+              warn(topic, missing);
+              loop.afterInput(() -> announced.complete(null));
+            });
+  }
+
+  private static void warn(String topic, Set<String> unconfirmed) {
+    if (!unconfirmed.isEmpty()) {
+      TopicHub.LOG.log(
+          Level.WARNING,
+          "{0} did not confirm the subscription to the topic {1}; until they learn of it, their"
+              + " messages do not reach this node",
+          unconfirmed,
+          topic);
+    }
+  }
+
+  private record Opened(CompletableFuture<Void> announced, Runnable end)
+      implements TopicSubscription {
+    @Override
+    public void close() {
+      end.run();
+    }
+  }
+
+  private final class Named<T> implements Topic<T> {
+    private final String name;
+    private final Codec<T> codec;
+
+    Named(String name, Codec<T> codec) {
+      this.name = name;
+      this.codec = codec;
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public CompletionStage<Receipt> publish(T value, Priority priority) {
+      Objects.requireNonNull(value, "a topic has no null values");
+      Objects.requireNonNull(priority, "the priority is null");
+      return Topics.this.publish(name, codec.encodeOver(null, value), priority);
+    }
+
+    @Override
+    public Subscription subscribe(
+        Consumer<? super T> handler, Consumer<? super TopicEvent.Missed<T>> missed) {
+      Objects.requireNonNull(handler, "the handler is null");
+      Objects.requireNonNull(missed, "the handler for missed messages is null");
+      Consumer<TopicEvent<T>> listener =
+          event -> {
+            if (event instanceof TopicEvent.Message<T> message) {
+              handler.accept(message.value());
+            } else if (event instanceof TopicEvent.Missed<T> gap) {
+              missed.accept(gap);
+            }
+          };
+      Opened subscription = open(new SubscriberQueue<>(name, codec, listener, executor, hub));
+      waiter.accept(subscription.announced());
+      return subscription;
+    }
+
+    @Override
+    public TopicSubscription listen(Consumer<? super TopicEvent<T>> listener) {
+      return listen(listener, Runnable::run);
+    }
+
+    @Override
+    public TopicSubscription listen(Consumer<? super TopicEvent<T>> listener, Executor own) {
+      Objects.requireNonNull(listener, "the listener is null");
+      Objects.requireNonNull(own, "the executor is null");
+      // Not on the event loop, since the executor of a user may block or run the task itself.
+      Executor handOver = task -> executor.execute(() -> submit(own, task));
+      return open(new SubscriberQueue<>(name, codec, listener, handOver, hub));
+    }
+
+    private void submit(Executor own, Runnable task) {
+      try {
+        own.execute(task);
+      } catch (RuntimeException e) {
+        hub.failures.record("an executor rejected a subscriber of " + name + "; it runs here", e);
+        task.run();
+      }
+    }
+
+    @Override
+    public SortedSet<String> subscribers() {
+      return new TreeSet<>(hub.labels.snapshot().holders(LabelKind.TOPIC, name).keySet());
+    }
+  }
+}
