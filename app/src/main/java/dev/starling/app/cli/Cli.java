@@ -1,6 +1,7 @@
 package dev.starling.app.cli;
 
 import dev.starling.app.cli.text.TerminalWriter;
+import dev.starling.erldist.input.TypedValues;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import picocli.CommandLine.ExecutionException;
 import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
 
 /** Configures picocli for all commands. */
 public final class Cli {
@@ -44,7 +46,10 @@ public final class Cli {
             // Variables are expanded in help texts, but not in values.
             setInterpolateVariables(false);
             try {
-              return super.parseArgs(options.read(this, given));
+              ParseResult parsed = super.parseArgs(options.read(this, given));
+              List<CommandLine> commands = parsed.asCommandLineList();
+              options.warnOfDoubts(commands.get(commands.size() - 1));
+              return parsed;
             } finally {
               setInterpolateVariables(true);
             }
@@ -54,6 +59,8 @@ public final class Cli {
       commandLine.addSubcommand(command);
     }
     commandLine.setErr(commandLine.getErr());
+    commandLine.registerConverter(int.class, text -> (int) whole(text, Integer.MAX_VALUE));
+    commandLine.registerConverter(long.class, text -> whole(text, Long.MAX_VALUE));
     // By default, picocli would change or misinterpret some values.
     commandLine.setExpandAtFiles(false);
     commandLine.setSplitQuotedStrings(true);
@@ -67,6 +74,12 @@ public final class Cli {
     sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, new OptionSections());
     commandLine.setHelpSectionMap(sections);
     return commandLine;
+  }
+
+  private static long whole(String text, long max) {
+    return TypedValues.whole(text)
+        .filter(number -> number >= -max - 1 && number <= max)
+        .orElseThrow(() -> new TypeConversionException("a whole number up to " + max));
   }
 
   /**

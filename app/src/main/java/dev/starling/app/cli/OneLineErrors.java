@@ -23,6 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints errors in one line, and maps them to exit codes. */
 final class OneLineErrors implements IParameterExceptionHandler, IExecutionExceptionHandler {
+  private static final int MAX_SHOWN_CHARACTERS = 300;
   private static final Pattern OPTION = Pattern.compile("(?:--)?([a-z][a-z-]*)");
   private static final Pattern SECRET = Pattern.compile("(?<=secret=).+|(?<=://)[^/@\\s]*(?=@)");
 
@@ -69,7 +70,9 @@ final class OneLineErrors implements IParameterExceptionHandler, IExecutionExcep
     if (error.getArgSpec() instanceof OptionSpec option
         && error.getCause() instanceof TypeConversionException accepted) {
       String value =
-          options.containsSecret(option) ? "the value" : "'" + masked(error.getValue()) + "'";
+          options.containsSecret(option)
+              ? "the value"
+              : "'" + shortened(masked(error.getValue())) + "'";
       return withOrigin(
           "%s: %s is not usable; accepted: %s"
               .formatted(option.longestName(), value, masked(accepted.getMessage())));
@@ -81,6 +84,12 @@ final class OneLineErrors implements IParameterExceptionHandler, IExecutionExcep
     }
     boolean ours = error.getCause() != null;
     return withOrigin(masked(error.getMessage()) + (ours ? "" : suggestion(error)));
+  }
+
+  private static String shortened(String value) {
+    return value.length() > MAX_SHOWN_CHARACTERS
+        ? value.substring(0, MAX_SHOWN_CHARACTERS) + "…"
+        : value;
   }
 
   /** Appends the origin of the option that the message starts with, such as a variable. */

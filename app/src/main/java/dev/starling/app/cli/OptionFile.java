@@ -1,11 +1,8 @@
 package dev.starling.app.cli;
 
 import dev.starling.app.cli.OptionReader.Setting;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.input.TextFile;
 import java.io.IOException;
-import java.nio.charset.MalformedInputException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +19,8 @@ import picocli.CommandLine.Model.OptionSpec;
  * with {@code #} are comments.
  */
 final class OptionFile {
+  private static final int MAX_LINE_CHARACTERS = 1 << 16;
+  private static final Pattern INDENT = Pattern.compile("[\\s\\h]+");
   private static final Pattern NAME = Pattern.compile("[^\\s=]+");
   private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
 
@@ -43,23 +42,18 @@ final class OptionFile {
    *     file and line
    */
   static List<Setting> read(String file, CommandLine command) throws IOException {
-    List<String> lines;
+    List<TextFile.Line> lines;
     try {
-      lines = Files.readAllLines(Path.of(file));
-    } catch (NoSuchFileException e) {
-      throw new IOException("@" + file + ": there is no such file", e);
-    } catch (MalformedInputException e) {
-      throw new IOException("@" + file + ": an option file must be UTF-8 text", e);
+      lines = TextFile.read(Path.of(file), TextFile.MAX_BYTES).lines();
     } catch (IOException e) {
-      throw new IOException("@" + file + ": cannot be read: " + Causes.describe(e), e);
+      throw new IOException("@" + e.getMessage(), e);
     }
     OptionFile options = new OptionFile(command);
-    for (int i = 0; i < lines.size(); i++) {
-      String line = lines.get(i);
-      // Some editors start files with a byte order mark.
-      options.add(
-          i == 0 && line.startsWith("\uFEFF") ? line.substring(1) : line,
-          file + ", line " + (i + 1));
+    for (TextFile.Line line : lines) {
+      if (line.text().length() > MAX_LINE_CHARACTERS) {
+        throw line.problem("has more than " + MAX_LINE_CHARACTERS + " characters");
+      }
+      options.add(line.text(), line.origin());
     }
     if (options.open != null) {
       throw new IllegalArgumentException(
@@ -74,12 +68,15 @@ final class OptionFile {
       open = null;
       return;
     }
-    String rest = line.stripLeading();
-    if (!rest.startsWith("#")) {
-      while (!rest.isEmpty()) {
-        rest = addFirst(rest, origin).stripLeading();
-      }
+    String rest = withoutIndent(line);
+    while (!rest.isEmpty() && !rest.startsWith("#")) {
+      rest = withoutIndent(addFirst(rest, origin));
     }
+  }
+
+  private static String withoutIndent(String text) {
+    Matcher indent = INDENT.matcher(text);
+    return indent.lookingAt() ? text.substring(indent.end()) : text;
   }
 
   /** Adds the option at the start of {@code text}, and returns what follows its value. */

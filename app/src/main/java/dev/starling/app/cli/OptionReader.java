@@ -6,6 +6,7 @@ import dev.starling.app.cli.log.LogOptions;
 import dev.starling.app.cli.options.Secret;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.input.TypedValues;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -95,7 +96,7 @@ final class OptionReader {
       moveTo(called);
     }
     addAbsent(given, fromEnvironment(command));
-    for (String warning : UnknownVariables.warnings(root, environment)) {
+    for (String warning : UnknownVariables.warnings(command, environment)) {
       warn(command, warning);
     }
     for (String warning : ExposedSecrets.warnings(command, given)) {
@@ -115,9 +116,14 @@ final class OptionReader {
         });
   }
 
+  /** Warns of options that picocli has parsed, and that hardly do what the user meant. */
+  void warnOfDoubts(CommandLine command) {
+    DoubtfulOptions.warnings(command, given).forEach(warning -> warn(command, warning));
+  }
+
   private void warn(CommandLine command, String warning) {
     PrintWriter err = command.getErr();
-    String line = "starling: " + warning;
+    String line = "starling: " + Printable.of(warning);
     err.print(logsJson(command) ? JsonLine.of(Level.WARNING, line, null) : line + "\n");
     err.flush();
   }
@@ -129,7 +135,7 @@ final class OptionReader {
         && Stream.concat(given.stream(), fromEnvironment(command).stream())
             .filter(setting -> setting.option().equals(format))
             .findFirst()
-            .filter(setting -> Secret.withoutLineEnd(setting.value()).equals("json"))
+            .filter(setting -> TypedValues.isName("json", setting.value()))
             .isPresent();
   }
 
@@ -217,7 +223,7 @@ final class OptionReader {
   private List<Setting> fromEnvironment(CommandLine command) {
     List<Setting> settings = new ArrayList<>();
     for (OptionSpec option : command.getCommandSpec().options()) {
-      String variable = variableOf(option);
+      String variable = UnknownVariables.spelling(variableOf(option), environment);
       String value = environment.get(variable);
       boolean isSetting = !option.usageHelp() && !option.versionHelp();
       if (isSetting
@@ -263,13 +269,18 @@ final class OptionReader {
             option.longestName() + ": " + Printable.NOT_DECODED,
             new CharConversionException());
       }
-      // Templates of Ansible and Helm write True.
-      if (isFlag(option) && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
-        throw invalidValue(command, option, value, "true or false");
+      if (isFlag(option)) {
+        value = flag(command, option, value);
       }
       ofOption.add(option.longestName() + "=" + requireNotEmpty(command, option, value));
     }
     return tokens.values().stream().flatMap(List::stream).toList();
+  }
+
+  private static String flag(CommandLine command, OptionSpec option, String value) {
+    return TypedValues.flag(value)
+        .orElseThrow(() -> invalidValue(command, option, value, "true or false"))
+        .toString();
   }
 
   /** Rejects empty values, which come from unset shell variables: {@code --data-dir=$DATA}. */

@@ -1,6 +1,7 @@
 package dev.starling.app.cli;
 
 import dev.starling.app.cli.lock.LockCommand;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,33 +29,57 @@ final class UnknownVariables {
   }
 
   /**
+   * Returns the name under which a variable is set. As in Spring, {@code STARLING_DATADIR} stands
+   * for {@code STARLING_DATA_DIR} unless that has a value.
+   */
+  static String spelling(String variable, Map<String, String> environment) {
+    return !environment.getOrDefault(variable, "").isEmpty()
+        ? variable
+        : environment.keySet().stream()
+            .filter(name -> name.startsWith(PREFIX) && !name.equals(variable))
+            .filter(name -> letters(name).equalsIgnoreCase(letters(variable)))
+            .min(Comparator.naturalOrder())
+            .orElse(variable);
+  }
+
+  /**
    * Returns a warning for each variable that belongs to no option.
    *
-   * @param root the command line, which may lack commands that were not called
+   * @param called the command that runs; the others are loaded only for a variable that it lacks
    */
-  static List<String> warnings(CommandLine root, Map<String, String> environment) {
+  static List<String> warnings(CommandLine called, Map<String, String> environment) {
     List<String> candidates =
         environment.entrySet().stream()
-            .filter(variable -> variable.getKey().startsWith(PREFIX))
+            .filter(variable -> variable.getKey().matches("(?i)starling[_.-].*"))
             .filter(variable -> !isOfService(variable.getKey(), variable.getValue()))
             .map(Map.Entry::getKey)
             .filter(name -> !name.equals(LockCommand.TOKEN_VARIABLE))
             .sorted()
             .toList();
-    if (candidates.stream().allMatch(name -> isKnown(root, name))) {
+    if (candidates.stream().allMatch(name -> isRead(called, name, environment))) {
       return List.of();
     }
     CommandLine all = Cli.commandLine(Map.of());
     return candidates.stream()
-        .filter(name -> !isKnown(all, name))
+        .filter(name -> !isRead(all, name, environment))
         .map(name -> name + " is not the variable of any option" + suggestion(all, name))
         .toList();
   }
 
-  private static boolean isKnown(CommandLine command, String variable) {
-    OptionSpec option = command.getCommandSpec().optionsMap().get(optionOf(variable));
-    return (option != null && OptionReader.variableOf(option).equals(variable))
-        || command.getSubcommands().values().stream().anyMatch(each -> isKnown(each, variable));
+  private static boolean isRead(CommandLine command, String name, Map<String, String> environment) {
+    String letters = letters(optionOf(name));
+    for (OptionSpec option : command.getCommandSpec().options()) {
+      if (letters(option.longestName()).equals(letters)) {
+        String variable = OptionReader.variableOf(option);
+        return name.equals(variable) || name.equals(spelling(variable, environment));
+      }
+    }
+    return command.getSubcommands().values().stream()
+        .anyMatch(each -> isRead(each, name, environment));
+  }
+
+  private static String letters(String name) {
+    return name.replace("_", "").replace("-", "");
   }
 
   private static String optionOf(String variable) {
@@ -62,6 +87,11 @@ final class UnknownVariables {
   }
 
   private static String suggestion(CommandLine root, String variable) {
+    OptionSpec meant =
+        root.getSubcommands().get("node").getCommandSpec().findOption(optionOf(variable));
+    if (meant != null) {
+      return "; did you mean " + OptionReader.variableOf(meant) + "?";
+    }
     List<String> similar =
         new UnmatchedArgumentException(
                 root.getSubcommands().get("node"), List.of(optionOf(variable)))

@@ -262,7 +262,7 @@ class OptionSourcesTest {
     Path file = Files.write(directory.resolve("secret"), new byte[] {'a', (byte) 0xff});
 
     assertTrue(
-        Run.of("node", "--gossip-secret-file=" + file).err().contains("a file with UTF-8 text"));
+        Run.of("node", "--gossip-secret-file=" + file).err().contains("line 1: is not text"));
   }
 
   @Test
@@ -283,8 +283,7 @@ class OptionSourcesTest {
             + ", line 1: \"--naem\" is not an option of starling node; each line is"
             + " --option=VALUE\n",
         Run.of("node", "@" + file).err());
-    assertEquals(
-        "starling node: @/no/such: there is no such file\n", Run.of("node", "@/no/such").err());
+    assertEquals("starling node: @/no/such does not exist\n", Run.of("node", "@/no/such").err());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.Discovery;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,8 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Invalid command lines lead to a one-line error and exit code 2. */
 class UsageErrorsTest {
-  private static final String DURATION =
-      "a duration above zero with its unit ms, s, m or h, such as 500ms, 5s or 1m";
+  private static final String DURATION = TypedValues.DURATIONS;
   private static final String ADDRESS =
       "HOST:PORT such as 127.0.0.1:4040 or [::1]:4040, port 0 for any that is free, or off";
 
@@ -33,11 +33,11 @@ class UsageErrorsTest {
         "--name          | a@b@c     | 'app@host, or app alone'",
         "--name          | ''        | 'app@host, or app alone'",
         "--epmd          | maybe     | auto, external, none",
-        "--forget-after  | 1d        | " + DURATION,
+        "--forget-after  | 1y        | " + DURATION,
         "--ping-interval | 5         | " + DURATION,
         "--ping-interval | 0s        | " + DURATION,
         "--suspect-after | -1s       | " + DURATION,
-        "--down-after    | 1.5s      | " + DURATION,
+        "--down-after    | 1,5s      | " + DURATION,
         "--sync-interval | 0ms       | " + DURATION,
         "--anti-entropy-interval | x | " + DURATION,
         "--preset        | wan       | lan",
@@ -196,11 +196,10 @@ class UsageErrorsTest {
 
   @Test
   void readsOptionsFromAFile(@TempDir Path directory) throws Exception {
-    Path file =
-        Files.writeString(directory.resolve("options"), "--preset lan\n--down-after 1h1m\n");
+    Path file = Files.writeString(directory.resolve("options"), "--preset lan\n--down-after 1h1\n");
 
     assertUsageError(
-        "starling node: --down-after: '1h1m' is not usable; accepted: %s (from %s, line 2)"
+        "starling node: --down-after: '1h1' is not usable; accepted: %s (from %s, line 2)"
             .formatted(DURATION, file),
         Run.of("node", "@" + file));
   }

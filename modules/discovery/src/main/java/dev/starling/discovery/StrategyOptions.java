@@ -1,11 +1,10 @@
 package dev.starling.discovery;
 
+import dev.starling.erldist.input.TypedValues;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * with the option, the value and the accepted values.
  */
 public final class StrategyOptions {
-  private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
-
   private final Map<String, String> options;
 
   public StrategyOptions(Map<String, String> options) {
@@ -51,16 +48,21 @@ public final class StrategyOptions {
         : Stream.of(value.split(",", -1)).map(String::strip).filter(s -> !s.isEmpty()).toList();
   }
 
-  /** Returns the value of a {@code true} or {@code false} option; false if it is absent. */
+  /**
+   * As {@link #list}, for values without blanks. Also accepts {@code a b}, {@code [a, b]} and
+   * quotes.
+   */
+  public List<String> words(String option) {
+    return TypedValues.list(options.getOrDefault(option, ""));
+  }
+
+  /**
+   * Returns the value of an option that is {@code true}, {@code yes}, {@code on}, {@code 1} or an
+   * opposite; false if it is absent.
+   */
   public boolean flag(String option) {
-    String value = options.get(option);
-    if (value == null || value.equals("false")) {
-      return false;
-    }
-    if (value.equals("true")) {
-      return true;
-    }
-    throw invalidValue(option, value, "true or false");
+    String value = options.getOrDefault(option, "false");
+    return TypedValues.flag(value).orElseThrow(() -> invalidValue(option, value, "true or false"));
   }
 
   /** Returns the poll interval; {@link Poller.Timing#DEFAULT_INTERVAL} if the option is absent. */
@@ -74,8 +76,8 @@ public final class StrategyOptions {
   }
 
   /**
-   * Returns a duration above zero, written as {@code 500ms}, {@code 5s}, {@code 1m} or {@code 1h};
-   * {@code otherwise} if the option is absent.
+   * Returns a duration above zero, such as {@code 500ms}, {@code 1h30m} or {@code PT5S}; {@code
+   * otherwise} if the option is absent.
    */
   public Duration duration(String option, Duration otherwise) {
     return duration(option, otherwise, "a duration above zero such as 500ms, 5s, 1m or 1h");
@@ -86,16 +88,7 @@ public final class StrategyOptions {
     if (value == null) {
       return otherwise;
     }
-    Matcher form = DURATION.matcher(value);
-    if (!form.matches() || Long.parseLong(form.group(1)) == 0) {
-      throw invalidValue(option, value, accepted);
-    }
-    long amount = Long.parseLong(form.group(1));
-    return switch (form.group(2)) {
-      case "ms" -> Duration.ofMillis(amount);
-      case "s" -> Duration.ofSeconds(amount);
-      case "m" -> Duration.ofMinutes(amount);
-      default -> Duration.ofHours(amount);
-    };
+    return TypedValues.positiveDuration(value)
+        .orElseThrow(() -> invalidValue(option, value, accepted));
   }
 }

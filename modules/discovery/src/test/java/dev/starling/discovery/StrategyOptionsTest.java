@@ -23,7 +23,7 @@ class StrategyOptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"5", "0s", "-1s", "99ms", "25h", "5 s", "", "9999999999s"})
+  @ValueSource(strings = {"5", "0s", "-1s", "99ms", "25h", "5 x", "", "9999999999s"})
   void rejectsInvalidDurations(String text) {
     StrategyOptions options = new StrategyOptions(Map.of("poll-interval", text));
     IllegalArgumentException e =
@@ -35,7 +35,7 @@ class StrategyOptionsTest {
   @Test
   void parsesListsAndFlags() {
     StrategyOptions options =
-        new StrategyOptions(Map.of("list", " a, b ,,c", "yes", "true", "no", "false", "odd", "1"));
+        new StrategyOptions(Map.of("list", " a, b ,,c", "yes", "true", "no", "false", "odd", "2"));
     assertEquals(List.of("a", "b", "c"), options.list("list"));
     assertEquals(List.of(), options.list("absent"));
     assertTrue(options.flag("yes"));

@@ -8,15 +8,15 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /** Lets an application without a node run its jobs as if it were the only instance. */
 @AutoConfiguration
-@ConditionalOnBooleanProperty(name = "starling.enabled", havingValue = false)
+@Conditional(NodeEnabled.Not.class)
 class DisabledAutoConfiguration {
   @Bean
   static CommanderOnlyPostProcessor commanderOnlyPostProcessor(

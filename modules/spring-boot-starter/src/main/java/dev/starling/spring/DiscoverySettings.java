@@ -1,5 +1,6 @@
 package dev.starling.spring;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import java.util.List;
@@ -34,8 +35,8 @@ final class DiscoverySettings {
       read(property(option), environment).ifPresent(value -> values.put(option, value));
     }
     strategies =
-        properties.strategies().stream()
-            .filter(name -> !name.isEmpty() && !name.equalsIgnoreCase("none"))
+        TypedValues.list(String.join(",", properties.strategies())).stream()
+            .filter(name -> !name.equalsIgnoreCase("none"))
             .map(this::strategyNamed)
             .toList();
   }

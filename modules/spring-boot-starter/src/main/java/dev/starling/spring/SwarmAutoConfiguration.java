@@ -4,17 +4,18 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Starts a node, publishes its events, and runs {@link CommanderOnly} methods. */
 @AutoConfiguration
-@ConditionalOnBooleanProperty(name = "starling.enabled", matchIfMissing = true)
+@Conditional(NodeEnabled.class)
 @EnableConfigurationProperties({
   SwarmProperties.class,
   NodeProperties.class,
@@ -47,6 +48,11 @@ public class SwarmAutoConfiguration {
     discovery.applyTo(builder);
     customizers.orderedStream().forEach(each -> each.customize(builder));
     return builder.start();
+  }
+
+  @Bean
+  static ConfigurationPropertiesBindHandlerAdvisor swarmPropertyForms() {
+    return parent -> new TypedProperties(parent, SwarmAutoConfiguration::warn);
   }
 
   private static void warn(String text) {

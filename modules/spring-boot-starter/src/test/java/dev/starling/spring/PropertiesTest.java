@@ -11,6 +11,7 @@ import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.server.SwarmServerBuilder;
+import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.io.IOException;
@@ -22,6 +23,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,15 +34,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
+import org.springframework.util.unit.DataSize;
 
 /** How properties reach the node, and what the log says about those that do not. */
 class PropertiesTest {
@@ -128,6 +136,75 @@ class PropertiesTest {
             "starling.discovery.options.hosts has no effect unless starling.discovery.strategies"
                 + " has epmd"),
         check(environment).ineffective());
+  }
+
+  @Test
+  void eachTypedPropertyHasTheFormsOfTheCommandLine() {
+    Map<Class<?>, List<String>> forms =
+        Map.of(
+            Duration.class, List.of("90m", "1h30m", "1.5h", "90 m", "PT90M", "\"90m\"", "${same}"),
+            DataSize.class, List.of("1536MB", "1536Mi", "1536m", "1.5g", "1536 MiB # heap"),
+            Integer.class, List.of("1000", "1_000", "1e3", "'1000'"),
+            int.class, List.of("1000", "1_000"),
+            Boolean.class, List.of("true", "yes", "Y", "\"on\""),
+            boolean.class, List.of("false", "n"),
+            Mesh.class, List.of("full", "FULL ", "'full'"));
+    List<String> warnings = new ArrayList<>();
+    for (Class<?> type : List.of(SwarmProperties.class, NodeProperties.class)) {
+      for (RecordComponent property : type.getRecordComponents()) {
+        Set<Object> bound = new HashSet<>();
+        for (String form : forms.getOrDefault(property.getType(), List.of())) {
+          bound.add(bind(type, Map.of("starling." + property.getName(), form), warnings));
+          assertEquals(1, bound.size(), property.getName() + "=" + form);
+        }
+      }
+    }
+    assertEquals(List.of(), warnings);
+    assertThrows(
+        BindException.class,
+        () -> bind(NodeProperties.class, Map.of("starling.down-after", "soon"), warnings));
+  }
+
+  private static <T> T bind(Class<T> type, Map<String, Object> values, List<String> warnings) {
+    StandardEnvironment environment = new StandardEnvironment();
+    environment.getPropertySources().addFirst(new MapPropertySource("given", values));
+    environment
+        .getPropertySources()
+        .addLast(new MapPropertySource("more", Map.of("same", "1h30m")));
+    return Binder.get(environment)
+        .bindOrCreate(
+            "starling", Bindable.of(type), new TypedProperties(BindHandler.DEFAULT, warnings::add));
+  }
+
+  @Test
+  void aDoubtfulValueKeepsItsMeaningWithAWarning() {
+    List<String> warnings = new ArrayList<>();
+    Map<String, Object> given =
+        Map.of(
+            "starling.cookie", "hush ", "starling.data-directory", "\"/d\"", "starling.lease", 5);
+    SwarmProperties bound = bind(SwarmProperties.class, given, warnings);
+    assertEquals("hush ", bound.cookie());
+    assertEquals(
+        List.of(
+            "starling.cookie: the value ends with a blank; that is taken as a part of it",
+            "starling.data-directory: the value is in quotes; that is taken as a part of it",
+            "starling.lease has no unit, so it is 5 milliseconds"),
+        warnings);
+  }
+
+  @Test
+  void aContextTakesTheseForms() {
+    NodeProperties bound =
+        contexts
+            .start(
+                "forms",
+                "starling.enabled=yes",
+                "starling.store-memory=64Mi",
+                "starling.discovery.strategies=[none]")
+            .getBean(NodeProperties.class);
+    assertEquals(DataSize.ofMegabytes(64), bound.storeMemory());
+    assertEquals(
+        Map.of(), contexts.start("off", "starling.enabled=off").getBeansOfType(Swarm.class));
   }
 
   @Test

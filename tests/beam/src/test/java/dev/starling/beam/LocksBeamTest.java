@@ -97,6 +97,7 @@ class LocksBeamTest {
           "{lock, <<>>}",
           "{lock, a, #{wiat => 1}}",
           "{lock, a, #{wait => -1}}",
+          "{lock, a, [{wiat, 1}]}",
           "{lock, a, #{at_least => 2, at_most => 1}}",
           "{ack, all, {lock, a}}"
         }) {
@@ -109,7 +110,7 @@ class LocksBeamTest {
     erl.eval("{lock_lost, <<\"short\">>, _} = Reason(Hold(short, #{at_most => 2000}))");
     erl.eval("Trapped = process_flag(trap_exit, true), Call({lock, t, #{at_most => 2000}})");
     erl.eval("receive {'EXIT', _, {lock_lost, <<\"t\">>, _}} -> ok end");
-    erl.eval("{ok, _} = Call({lock, t, #{wait => 40000}}), ok = Call({unlock, t})");
+    erl.eval("{ok, _} = Call({lock, t, [{wait, <<\"40s\">>}]}), ok = Call({unlock, t})");
     assertEquals("none", erl.eval("receive {'EXIT', _, _} = Exit -> Exit after 0 -> none end"));
     erl.eval("process_flag(trap_exit, Trapped)");
   }

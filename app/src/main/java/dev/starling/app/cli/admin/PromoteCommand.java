@@ -7,6 +7,7 @@ import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.server.json.JsonValueWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -42,7 +43,7 @@ public final class PromoteCommand extends AppCommand {
     @Override
     public Role convert(String text) {
       try {
-        return Role.of(text.toLowerCase(Locale.ROOT));
+        return Role.of(TypedValues.word(text).toLowerCase(Locale.ROOT));
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException("commander, wingmate, observer, relay or auto");
       }

@@ -11,6 +11,7 @@ import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.input.TextFile;
 import dev.starling.server.backup.BackupException;
 import dev.starling.server.backup.BackupReader;
 import java.io.IOException;
@@ -73,7 +74,7 @@ public final class RestoreCommand extends AppCommand {
       throw new ParameterException(
           commandLine(), "--values-only excludes --overwrite and --keep-removals");
     }
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = TextFile.open(file)) {
       return restore(in) ? ExitCode.DONE : ExitCode.FAILED;
     } catch (BackupException e) {
       complain(file + " " + e.getMessage());

@@ -1,7 +1,9 @@
 package dev.starling.app.cli.log;
 
 import dev.starling.app.cli.options.EnumNames;
+import dev.starling.erldist.input.TypedValues;
 import java.util.logging.Level;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Options for the log. */
@@ -54,6 +56,15 @@ public final class LogOptions {
   static final class LevelConverter extends EnumNames<Verbosity> {
     LevelConverter() {
       super(Verbosity.class);
+    }
+
+    /** Also accepts the names that the log shows. */
+    @Override
+    public Verbosity convert(String text) {
+      return Stream.of(Verbosity.values())
+          .filter(verbosity -> TypedValues.isName(verbosity.level, text))
+          .findFirst()
+          .orElseGet(() -> super.convert(text));
     }
   }
 

@@ -2,15 +2,21 @@ package dev.starling.app.cli.node;
 
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.Secret;
+import dev.starling.app.cli.options.Word;
+import dev.starling.app.cli.options.WordList;
+import dev.starling.erldist.input.Doubts;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.Discovery;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.discovery.DiscoveryProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -27,6 +33,7 @@ public final class DiscoveryOptions {
       paramLabel = "STRATEGY",
       converter = StrategyName.class,
       split = ",",
+      preprocessor = WordList.class,
       description =
           "How to find other nodes. gossip: by UDP multicast, compatible with libcluster; epmd: the"
               + " nodes in --hosts; local-epmd: the nodes on this host; dns: the addresses that"
@@ -48,24 +55,28 @@ public final class DiscoveryOptions {
 
   @Option(
       names = "--gossip-port",
+      converter = Word.class,
       paramLabel = "PORT",
       description = "gossip: UDP port (default: 45892).")
   private @Nullable String gossipPort;
 
   @Option(
       names = "--multicast-addr",
+      converter = Word.class,
       paramLabel = "IPv4",
       description = "gossip: multicast group (default: 233.252.1.32).")
   private @Nullable String multicastAddr;
 
   @Option(
       names = "--multicast-if",
+      converter = Word.class,
       paramLabel = "NAME|IPv4",
       description = "gossip: network interface (default: the interface of the listen address).")
   private @Nullable String multicastIf;
 
   @Option(
       names = "--multicast-ttl",
+      converter = Word.class,
       paramLabel = "HOPS",
       description = "gossip: time to live of multicast packets (default: 1).")
   private @Nullable String multicastTtl;
@@ -89,7 +100,7 @@ public final class DiscoveryOptions {
   @Option(
       names = "--gossip-secret-file",
       paramLabel = "FILE",
-      converter = Secret.TextFile.class,
+      converter = Secret.InFile.class,
       description = "gossip: file with the encryption secret.")
   private @Nullable String gossipSecretInFile;
 
@@ -97,6 +108,7 @@ public final class DiscoveryOptions {
       names = "--hosts",
       paramLabel = "NODE",
       split = ",",
+      preprocessor = WordList.class,
       description = "epmd: full names of nodes, such as a@h1,b@h2. May include this node.")
   private List<String> hosts = List.of();
 
@@ -104,6 +116,7 @@ public final class DiscoveryOptions {
       names = "--query",
       paramLabel = "NAME",
       split = ",",
+      preprocessor = WordList.class,
       description =
           "dns: NAME for IPv4 and IPv6 addresses, a:NAME or aaaa:NAME for only one of them,"
               + " srv:NAME for the targets of SRV records. kubernetes: the same, or, from the"
@@ -121,6 +134,7 @@ public final class DiscoveryOptions {
 
   @Option(
       names = "--resolver",
+      converter = Word.class,
       paramLabel = "HOST:PORT",
       description = "dns, kubernetes: name server (default: the name servers in /etc/resolv.conf).")
   private @Nullable String resolver;
@@ -129,6 +143,7 @@ public final class DiscoveryOptions {
       names = "--tag-filter",
       paramLabel = "TAG",
       split = ",",
+      preprocessor = WordList.class,
       description =
           "tailscale: only machines with at least one of these tags (default: all machines).")
   private List<String> tagFilter = List.of();
@@ -152,6 +167,7 @@ public final class DiscoveryOptions {
 
   @Option(
       names = "--poll-interval",
+      converter = Word.class,
       paramLabel = "DURATION",
       description =
           "local-epmd, dns, kubernetes, tailscale: time between two lookups, 100ms to 24h"
@@ -183,11 +199,10 @@ public final class DiscoveryOptions {
     public String convert(String text) {
       Set<String> available = new TreeSet<>(Discovery.strategies());
       available.add(NONE);
-      String name = text.strip().toLowerCase(Locale.ROOT);
-      if (!available.contains(name)) {
-        throw new TypeConversionException(String.join(", ", available));
-      }
-      return name;
+      return available.stream()
+          .filter(name -> TypedValues.isName(name, text))
+          .findFirst()
+          .orElseThrow(() -> new TypeConversionException(String.join(", ", available)));
     }
   }
 
@@ -208,12 +223,47 @@ public final class DiscoveryOptions {
       throw new IllegalArgumentException(
           "--strategy: 'none' is not usable beside others; accepted: either none or strategies");
     }
-    for (String strategy : strategies.isEmpty() ? defaultStrategies() : strategies) {
+    for (String strategy : chosen()) {
       builder.discovery(strategy, given());
     }
   }
 
-  private List<String> defaultStrategies() {
+  /** Returns a warning for each option that its strategies do not read, or that is doubtful. */
+  public List<String> warnings() {
+    Map<String, Set<String>> readers = new TreeMap<>();
+    if (!given().isEmpty() || !rawTopologies.isEmpty()) {
+      for (DiscoveryProvider provider : ServiceLoader.load(DiscoveryProvider.class)) {
+        for (String option : provider.options()) {
+          readers.computeIfAbsent(option, key -> new TreeSet<>()).add(provider.name());
+        }
+      }
+    }
+    List<String> warnings = new ArrayList<>();
+    readers.forEach(
+        (option, names) -> {
+          if (given().containsKey(option) && chosen().stream().noneMatch(names::contains)) {
+            warnings.add(
+                "--%s has no effect without --strategy %s"
+                    .formatted(option, String.join(" or ", names)));
+          }
+          for (RawTopology raw : rawTopologies) {
+            if (raw.options().containsKey(option) && !names.contains(raw.strategy())) {
+              warnings.add(
+                  "--raw-topology: %s has no effect on %s".formatted(option, raw.strategy()));
+            }
+          }
+        });
+    for (RawTopology raw : rawTopologies) {
+      Doubts.about(raw.options().getOrDefault("gossip-secret", ""))
+          .ifPresent(doubt -> warnings.add(Doubts.warning("--raw-topology: the secret", doubt)));
+    }
+    return warnings;
+  }
+
+  private List<String> chosen() {
+    if (!strategies.isEmpty()) {
+      return strategies;
+    }
     List<String> implied = new ArrayList<>();
     if (rawTopologies.isEmpty()) {
       implied.add(DEFAULT);

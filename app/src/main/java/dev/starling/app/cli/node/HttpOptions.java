@@ -1,6 +1,7 @@
 package dev.starling.app.cli.node;
 
 import dev.starling.app.cli.options.Secret;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.server.HttpAddress;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.SwarmServerBuilder;
@@ -74,8 +75,10 @@ final class HttpOptions {
   static final class Address implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
+      String word = TypedValues.word(text);
       try {
-        return text.equals(OFF) ? OFF : HttpAddress.parse(text).toString();
+        // YAML reads off as false.
+        return word.matches("(?i)off|false|no|none") ? OFF : HttpAddress.parse(word).toString();
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage() + ", or " + OFF);
       }

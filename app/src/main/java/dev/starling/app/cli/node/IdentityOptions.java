@@ -3,6 +3,8 @@ package dev.starling.app.cli.node;
 import dev.starling.app.cli.options.EnumNames;
 import dev.starling.app.cli.options.PortNumber;
 import dev.starling.app.cli.options.Secret;
+import dev.starling.app.cli.options.Word;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.SwarmBuilder;
@@ -92,6 +94,7 @@ public final class IdentityOptions {
 
   @Option(
       names = "--listen",
+      converter = Word.class,
       paramLabel = "ADDRESS",
       description =
           "Address to listen on for other nodes (default: the address in --name; all addresses if"
@@ -119,10 +122,12 @@ public final class IdentityOptions {
   static final class NodeNameText implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
-      if (!text.matches("[^@\\s]+(@[^@\\s]+)?")) {
+      // Quotes may belong to a name, but not to a host.
+      String name = text.matches("[^@\\s]+") ? text : TypedValues.word(text);
+      if (!name.matches("[^@\\s]+(@[^@\\s]+)?")) {
         throw new TypeConversionException("app@host, or app alone");
       }
-      return text;
+      return name;
     }
   }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
         "Runs a node until stopped. On SIGTERM and Ctrl-C the node hands over its command, vote and data, and exits with 4 if that is incomplete.",
     footer = {
       "",
-      "Durations are written as 500ms, 5s, 1m or 1h. Each option can also be set by an environment"
+      "Durations are written as 500ms, 5s, 1h30m or PT5S. Each option can also be set by an environment"
           + " variable, such as STARLING_PING_INTERVAL for --ping-interval. @FILE reads options"
           + " from FILE, one --option=VALUE per line. The command line takes precedence over the"
           + " file, and the file over the environment. Variables in values are not expanded. Empty"

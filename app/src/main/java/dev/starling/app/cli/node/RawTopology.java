@@ -1,5 +1,6 @@
 package dev.starling.app.cli.node;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.Discovery;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,16 +23,23 @@ public record RawTopology(String strategy, Map<String, String> options) {
   static final class Text implements ITypeConverter<RawTopology> {
     @Override
     public RawTopology convert(String text) {
-      List<String> tokens = List.of(text.strip().split("\\s+"));
+      List<String> tokens = List.of(TypedValues.unquote(text.strip()).strip().split("\\s+"));
       Set<String> available = Discovery.strategies();
-      if (!available.contains(tokens.get(0))) {
-        throw new TypeConversionException(
-            "first one of "
-                + String.join(", ", available)
-                + ", then OPTION=VALUE as often as wanted");
-      }
+      String strategy =
+          available.stream()
+              .filter(name -> TypedValues.isName(name, tokens.get(0)))
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new TypeConversionException(
+                          "first one of "
+                              + String.join(", ", available)
+                              + ", then OPTION=VALUE as often as wanted"));
       Map<String, String> options = new LinkedHashMap<>();
       for (String token : tokens.subList(1, tokens.size())) {
+        if (token.equals("#")) {
+          break;
+        }
         int equals = token.indexOf('=');
         if (equals < 1) {
           throw new TypeConversionException(
@@ -40,7 +48,7 @@ public record RawTopology(String strategy, Map<String, String> options) {
         String option = token.substring(0, equals).replaceFirst("^--", "");
         options.merge(option, token.substring(equals + 1), (one, other) -> one + "," + other);
       }
-      return new RawTopology(tokens.get(0), options);
+      return new RawTopology(strategy, options);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.app.cli.node;
 
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.options.WordList;
 import dev.starling.testkit.Fault;
 import dev.starling.testkit.Simulation;
 import java.io.PrintWriter;
@@ -42,6 +43,7 @@ public final class SimCommand extends AppCommand {
       names = "--faults",
       paramLabel = "FAULT,...",
       defaultValue = "all",
+      preprocessor = WordList.class,
       description =
           "Faults to inject: loss, partition, flapping, connection, crash, disk, storage, leave,"
               + " pause, slow, clock; or all, or none (default: all).")

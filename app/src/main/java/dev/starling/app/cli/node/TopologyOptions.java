@@ -2,10 +2,12 @@ package dev.starling.app.cli.node;
 
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.EnumNames;
+import dev.starling.app.cli.options.Word;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.discovery.kubernetes.KubernetesLeases;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
@@ -40,6 +42,7 @@ public final class TopologyOptions {
 
   @Option(
       names = "--lease-name",
+      converter = Word.class,
       paramLabel = "NAME",
       description =
           "Name of the Lease object, which no other swarm in the namespace may use (default: the"
@@ -97,15 +100,8 @@ public final class TopologyOptions {
   static final class QuorumSize implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
-      try {
-        int size = Integer.parseInt(text);
-        if (size >= 1) {
-          return size;
-        }
-      } catch (NumberFormatException e) {
-        // Rejected below, like a number that is too small.
-      }
-      throw new TypeConversionException("a number of voters, 1 or more");
+      return TypedValues.whole(text, 1, Integer.MAX_VALUE)
+          .orElseThrow(() -> new TypeConversionException("a number of voters, 1 or more"));
     }
   }
 
@@ -113,7 +109,9 @@ public final class TopologyOptions {
     @Override
     public Role convert(String text) {
       try {
-        return TopologyConfig.DEFAULT.withRole(Role.of(text.toLowerCase(Locale.ROOT))).role();
+        return TopologyConfig.DEFAULT
+            .withRole(Role.of(TypedValues.word(text).toLowerCase(Locale.ROOT)))
+            .role();
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException("auto, observer or relay");
       }
@@ -123,11 +121,10 @@ public final class TopologyOptions {
   public static final class VoterCount implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
-      int count = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
-      if (count < 1 || count > Quorum.MAX_SEATS) {
-        throw new TypeConversionException("a number of voters from 1 to " + Quorum.MAX_SEATS);
-      }
-      return count;
+      return TypedValues.whole(text, 1, Quorum.MAX_SEATS)
+          .orElseThrow(
+              () ->
+                  new TypeConversionException("a number of voters from 1 to " + Quorum.MAX_SEATS));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.starling.app.cli.options;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.NodeUrl;
 import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.erldist.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ public final class ClientOptions {
       names = "--token-file",
       paramLabel = "FILE",
       converter = Secret.TokenFile.class,
-      description = "File with the token. If it has several lines, the first one is used.")
+      description = "File with the token. If it has several, the first one is used.")
   private @Nullable String tokenInFile;
 
   @Option(
@@ -53,7 +54,7 @@ public final class ClientOptions {
     @Override
     public NodeUrl convert(String text) {
       try {
-        return NodeUrl.parse(text);
+        return NodeUrl.parse(TypedValues.word(text));
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException("a URL such as http://127.0.0.1:4040");
       }

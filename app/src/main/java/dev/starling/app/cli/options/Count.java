@@ -1,5 +1,6 @@
 package dev.starling.app.cli.options;
 
+import dev.starling.erldist.input.TypedValues;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -7,10 +8,7 @@ import picocli.CommandLine.TypeConversionException;
 final class Count implements ITypeConverter<Integer> {
   @Override
   public Integer convert(String text) {
-    int count = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
-    if (count < 1) {
-      throw new TypeConversionException("a whole number, 1 or more");
-    }
-    return count;
+    return TypedValues.whole(text, 1, 999_999_999)
+        .orElseThrow(() -> new TypeConversionException("a whole number, 1 or more"));
   }
 }

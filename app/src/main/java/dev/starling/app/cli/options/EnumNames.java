@@ -1,5 +1,6 @@
 package dev.starling.app.cli.options;
 
+import dev.starling.erldist.input.TypedValues;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -17,7 +18,7 @@ public abstract class EnumNames<E extends Enum<E>> implements ITypeConverter<E> 
   @Override
   public E convert(String text) {
     for (E constant : constants) {
-      if (constant.name().equalsIgnoreCase(text)) {
+      if (TypedValues.isName(constant.name(), text)) {
         return constant;
       }
     }

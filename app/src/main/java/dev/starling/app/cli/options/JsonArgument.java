@@ -3,6 +3,7 @@ package dev.starling.app.cli.options;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.input.Encodings;
 import dev.starling.server.json.JsonValueReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +46,7 @@ public final class JsonArgument {
     byte[] json;
     if (text.equals(STANDARD_INPUT)) {
       try {
-        json = System.in.readNBytes(reader.maxBytes() + 1);
+        json = Encodings.toUtf8(System.in).readNBytes(reader.maxBytes() + 1);
       } catch (IOException e) {
         throw new IllegalArgumentException("standard input: " + Causes.describe(e), e);
       }

@@ -1,5 +1,6 @@
 package dev.starling.app.cli.options;
 
+import dev.starling.erldist.input.TypedValues;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -9,12 +10,7 @@ public final class PortNumber implements ITypeConverter<Integer> {
 
   @Override
   public Integer convert(String text) {
-    if (text.matches("\\d{1,5}")) {
-      int port = Integer.parseInt(text);
-      if (port >= 1 && port <= MAX) {
-        return port;
-      }
-    }
-    throw new TypeConversionException("a port, 1 to " + MAX);
+    return TypedValues.whole(text, 1, MAX)
+        .orElseThrow(() -> new TypeConversionException("a port, 1 to " + MAX));
   }
 }

@@ -1,10 +1,11 @@
 package dev.starling.app.cli.options;
 
+import dev.starling.erldist.input.TextFile;
+import dev.starling.server.http.transport.Tokens;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
@@ -14,9 +15,6 @@ import picocli.CommandLine.TypeConversionException;
  * Converter for secrets. Error messages never contain the value of an option with this converter.
  */
 public class Secret implements ITypeConverter<String> {
-  /** Far above the size of any secret. Bounds the memory if the user names a wrong file. */
-  private static final int MAX_BYTES = 1 << 16;
-
   @Override
   public String convert(String text) {
     if (text.isEmpty()) {
@@ -45,46 +43,43 @@ public class Secret implements ITypeConverter<String> {
    * Converter for files that contain a secret, as orchestrators mount them. Ignores line breaks at
    * the end.
    */
-  abstract static class InFile implements ITypeConverter<String> {
-    private final Secret secret;
-
-    InFile(Secret secret) {
-      this.secret = secret;
-    }
-
+  public static final class InFile implements ITypeConverter<String> {
     @Override
     public String convert(String file) {
-      try (var in = Files.newInputStream(Path.of(file))) {
-        ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(MAX_BYTES));
-        String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-        return secret.convert(withoutLineEnd(text));
-      } catch (CharacterCodingException e) {
-        throw new TypeConversionException("a file with UTF-8 text");
+      try {
+        String text =
+            withoutLineEnd(decode(file, TextFile.bytes(Path.of(file), TextFile.MAX_SECRET_BYTES)));
+        if (text.isEmpty()) {
+          throw new IOException(file + " is empty");
+        }
+        return text;
       } catch (IOException e) {
-        throw new TypeConversionException("a file that can be read");
-      } catch (TypeConversionException e) {
-        throw new TypeConversionException("a file with " + e.getMessage());
+        throw new TypeConversionException("a file with the secret, but " + e.getMessage());
+      }
+    }
+
+    /**
+     * Valid UTF-8 is the secret as it is, even with a byte order mark: running nodes have read the
+     * same file that way, and would not hear this one otherwise.
+     */
+    private static String decode(String file, byte[] content) throws IOException {
+      try {
+        return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
+      } catch (CharacterCodingException e) {
+        return TextFile.of(file, content).text();
       }
     }
   }
 
-  public static final class TextFile extends InFile {
-    TextFile() {
-      super(new Secret());
-    }
-  }
-
   /** A file with tokens of a node, of which a client uses the first. */
-  static final class TokenFile extends InFile {
-    TokenFile() {
-      super(new FirstToken());
-    }
-  }
-
-  private static final class FirstToken extends Token {
+  static final class TokenFile implements ITypeConverter<String> {
     @Override
-    public String convert(String text) {
-      return super.convert(text.lines().findFirst().orElse(""));
+    public String convert(String file) {
+      try {
+        return Tokens.first(Path.of(file));
+      } catch (IOException e) {
+        throw new TypeConversionException("a file with a token, but " + e.getMessage());
+      }
     }
   }
 

@@ -6,6 +6,8 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -28,6 +30,14 @@ public final class Rights {
   public static final Rights ALL = NONE.grant("*@*", Right.values());
 
   private static final String ALL_RIGHTS = "all";
+  private static final int MAX_GRANTS = 10_000;
+  private static final int MAX_LINE_CHARACTERS = 1_000;
+  private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\h)#.*");
+
+  /** A host ends at a separator, but the name before it may contain one. */
+  private static final Pattern NODES = Pattern.compile("[^\\s\\h@]*+@[^\\s\\h,;=]*|[^\\s\\h]+");
+
+  private static final Pattern WORD = Pattern.compile("[^\\s\\h,;=\\[\\]\"']+");
 
   private final List<Grant> grants;
 
@@ -51,35 +61,48 @@ public final class Rights {
   }
 
   /**
-   * Reads one grant from each line: a pattern, and the names of rights or {@code all}, separated by
-   * blanks. Ignores empty lines, and what follows a {@code #}.
+   * Reads one grant from each line: a pattern, and the names of rights or {@code all} in any case,
+   * separated by blanks or commas. Ignores empty lines, and what follows a {@code #}.
    *
-   * @throws IllegalArgumentException if a line has another form; the message says which one
+   * @throws IllegalArgumentException if a line has another form or more than 1,000 characters
+   *     before its comment, or if there are more than 10,000 grants; the message names the line
    */
   public static Rights parse(String text) {
-    Rights parsed = NONE;
+    List<Grant> grants = new ArrayList<>();
     int number = 0;
-    for (String line : text.lines().toList()) {
+    for (String line : text.replace("\uFEFF", "").lines().toList()) {
       number++;
-      String[] words = line.replaceFirst("(^|\\s)#.*", "").strip().split("\\s+");
-      if (!words[0].isEmpty()) {
-        try {
-          parsed = parsed.grant(words[0], read(words));
-        } catch (IllegalArgumentException e) {
-          throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
+      String content = COMMENT.matcher(line).replaceFirst("");
+      Matcher nodes = NODES.matcher(content);
+      if (!nodes.find()) {
+        continue;
+      }
+      try {
+        if (content.length() > MAX_LINE_CHARACTERS || grants.size() == MAX_GRANTS) {
+          throw new IllegalArgumentException(
+              "too much text; accepted: %d grants of %d characters"
+                  .formatted(MAX_GRANTS, MAX_LINE_CHARACTERS));
         }
+        grants.add(Grant.of(pattern(nodes.group()), read(content.substring(nodes.end()))));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
       }
     }
-    return parsed;
+    return grants.isEmpty() ? NONE : new Rights(List.copyOf(grants));
   }
 
-  private static Right[] read(String[] words) {
+  /** Removes quotes and a colon at the end, which would keep a pattern from matching any host. */
+  private static String pattern(String word) {
+    return word.replaceFirst("(@[^:]+):$", "$1").replaceFirst("^([\"'])(.*)\\1$", "$2");
+  }
+
+  private static Set<Right> read(String list) {
     Set<Right> rights = EnumSet.noneOf(Right.class);
-    for (int i = 1; i < words.length; i++) {
-      String word = words[i];
+    for (String word : WORD.matcher(list).results().map(MatchResult::group).toList()) {
       List<Right> named =
           Arrays.stream(Right.values())
-              .filter(right -> word.equals(right.text()) || word.equals(ALL_RIGHTS))
+              .filter(
+                  right -> word.equalsIgnoreCase(right.text()) || word.equalsIgnoreCase(ALL_RIGHTS))
               .toList();
       if (named.isEmpty()) {
         throw new IllegalArgumentException(
@@ -87,7 +110,7 @@ public final class Rights {
       }
       rights.addAll(named);
     }
-    return rights.toArray(Right[]::new);
+    return Collections.unmodifiableSet(rights);
   }
 
   private static String names() {

@@ -26,7 +26,7 @@ public final class DnsProvider implements DiscoveryProvider {
   public Dns create(Map<String, String> options) {
     StrategyOptions given = new StrategyOptions(options);
     Dns.Builder builder = Dns.builder().pollInterval(given.pollInterval());
-    given.list(DnsQuery.OPTION).forEach(builder::query);
+    given.words(DnsQuery.OPTION).forEach(builder::query);
     given.ifPresent(Basename.OPTION, builder::nodeBasename);
     given.ifPresent(NameServers.OPTION, builder::resolver);
     return builder.build();

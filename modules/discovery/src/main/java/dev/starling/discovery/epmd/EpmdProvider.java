@@ -22,6 +22,6 @@ public final class EpmdProvider implements DiscoveryProvider {
 
   @Override
   public Epmd create(Map<String, String> options) {
-    return Epmd.hosts(new StrategyOptions(options).list(Epmd.HOSTS));
+    return Epmd.hosts(new StrategyOptions(options).words(Epmd.HOSTS));
   }
 }

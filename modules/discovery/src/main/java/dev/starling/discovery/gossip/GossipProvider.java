@@ -1,6 +1,7 @@
 package dev.starling.discovery.gossip;
 
 import dev.starling.discovery.StrategyOptions;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import java.util.Map;
 import java.util.Set;
@@ -43,9 +44,7 @@ public final class GossipProvider implements DiscoveryProvider {
   }
 
   private static int number(String option, String value, String accepted) {
-    if (!value.matches("[0-9]{1,9}")) {
-      throw StrategyOptions.invalidValue(option, value, accepted);
-    }
-    return Integer.parseInt(value);
+    return TypedValues.whole(value, 0, Integer.MAX_VALUE)
+        .orElseThrow(() -> StrategyOptions.invalidValue(option, value, accepted));
   }
 }

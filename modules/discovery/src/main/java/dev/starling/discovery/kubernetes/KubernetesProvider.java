@@ -41,7 +41,7 @@ public final class KubernetesProvider implements DiscoveryProvider {
   public Kubernetes create(Map<String, String> given) {
     StrategyOptions options = new StrategyOptions(given);
     Kubernetes.Builder builder = Kubernetes.builder();
-    options.list(PodQuery.OPTION).forEach(builder::query);
+    options.words(PodQuery.OPTION).forEach(builder::query);
     options.ifPresent(Basename.OPTION, builder::nodeBasename);
     options.ifPresent(RESOLVER, builder::resolver);
     options.ifPresent(NAMESPACE, builder::namespace);

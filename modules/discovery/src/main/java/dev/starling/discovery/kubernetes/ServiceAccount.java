@@ -1,9 +1,9 @@
 package dev.starling.discovery.kubernetes;
 
+import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.tls.PemFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -15,7 +15,6 @@ import javax.net.ssl.SSLContext;
 record ServiceAccount(Path directory) {
   static final Path DEFAULT_DIRECTORY = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
-  private static final int MAX_BYTES = 1 << 20;
   private static final Pattern TOKEN = Pattern.compile("[!-~]+");
   private static final Pattern NAMESPACE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
@@ -45,7 +44,7 @@ record ServiceAccount(Path directory) {
 
   /** Reads and checks a file. Errors do not include its content, which may be secret. */
   private String text(String file, Pattern form) throws IOException {
-    String text = new String(bytes(file), StandardCharsets.UTF_8).strip();
+    String text = TextFile.of(file, bytes(file)).lenientText().strip();
     if (!form.matcher(text).matches()) {
       throw new IOException(directory.resolve(file) + " holds no " + file);
     }
@@ -54,9 +53,9 @@ record ServiceAccount(Path directory) {
 
   private byte[] bytes(String file) throws IOException {
     Path path = directory.resolve(file);
-    try (var in = Files.newInputStream(path)) {
-      return in.readNBytes(MAX_BYTES);
-    } catch (IOException e) {
+    try {
+      return TextFile.bytes(path, TextFile.MAX_BYTES);
+    } catch (NoSuchFileException e) {
       throw new IOException(
           "cannot read " + path + ": is automountServiceAccountToken off, or is this no pod?", e);
     }

@@ -35,7 +35,7 @@ public final class TailscaleProvider implements DiscoveryProvider {
     StrategyOptions options = new StrategyOptions(given);
     Tailscale.Builder builder = Tailscale.builder();
     options.ifPresent(CLI, builder::cli);
-    options.list(TAGS).forEach(builder::tagFilter);
+    options.words(TAGS).forEach(builder::tagFilter);
     options.ifPresent(Basename.OPTION, builder::nodeBasename);
     options.ifPresent(SOCKET, path -> builder.socket(Path.of(path)));
     return builder

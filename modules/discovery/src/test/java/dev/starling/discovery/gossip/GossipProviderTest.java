@@ -72,7 +72,7 @@ class GossipProviderTest {
     "multicast-addr, ff02::1, an IPv4 address from 224.0.0.0 to 239.255.255.255",
     "multicast-addr, localhost, an IPv4 address from 224.0.0.0 to 239.255.255.255",
     "multicast-if, ' ', the name or an address of a network interface",
-    "broadcast-only, yes, true or false",
+    "broadcast-only, maybe, true or false",
     "gossip-secret, '', at least one character",
   })
   void rejectsInvalidValues(String option, String value, String accepted) {

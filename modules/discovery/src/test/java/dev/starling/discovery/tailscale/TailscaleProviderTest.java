@@ -63,8 +63,8 @@ class TailscaleProviderTest {
       value = {
         "tailscale-cli | ' ' | the path of the executable tailscale",
         "tag-filter | tag: | a tag such as tag:starling, or several with commas between them",
-        "tag-filter | a b | a tag such as tag:starling, or several with commas between them",
-        "use-dns-names | yes | true or false",
+        "tag-filter | a@b | a tag such as tag:starling, or several with commas between them",
+        "use-dns-names | maybe | true or false",
         "node-basename | a@b | the part of a node name before the @",
         "poll-interval | 5 | a duration from 100ms to 24h, such as 5s,",
       })

@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.input.Doubts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The secret that all nodes of a cluster share. Its value is never printed. */
@@ -79,6 +81,14 @@ public final class Cookie {
    */
   public static Path fileOfUser() throws IOException {
     return CookieFile.ofUser(System.getenv(), Path.of(System.getProperty("user.home")));
+  }
+
+  /**
+   * Returns what may have slipped into this cookie by mistake, such as "ends with a blank". The
+   * text reveals nothing else.
+   */
+  public Optional<String> doubt() {
+    return Doubts.about(new String(bytes, StandardCharsets.ISO_8859_1));
   }
 
   /**

@@ -1,16 +1,17 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.input.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class CookieFile {
   private static final String NAME = ".erlang.cookie";
   private static final int RANDOM_LETTERS = 20;
-
-  /** Enough for a cookie and its line breaks. A larger file is not a cookie file. */
-  private static final int MAX_BYTES = 1_024;
 
   private static final Set<PosixFilePermission> OWNER_MAY_READ =
       EnumSet.of(PosixFilePermission.OWNER_READ);
@@ -49,41 +47,33 @@ final class CookieFile {
 
   static Cookie read(Path file) throws IOException {
     checkAccess(file);
-    byte[] content;
-    try (var in = Files.newInputStream(file)) {
-      content = in.readNBytes(MAX_BYTES + 1);
-    } catch (IOException e) {
-      throw new IOException("cookie file " + file + " cannot be read: " + Causes.describe(e), e);
-    }
-    if (content.length > MAX_BYTES) {
-      throw new IOException(
-          "cookie file "
-              + file
-              + " has more than "
-              + MAX_BYTES
-              + " bytes: it is not a cookie file");
-    }
-    int end = 0;
-    while (end < content.length && content[end] >= ' ' && content[end] <= '~') {
-      end++;
-    }
-    for (int i = end; i < content.length; i++) {
-      if (content[i] != '\n' && content[i] != '\r' && content[i] != ' ') {
-        throw new IOException(
-            "cookie file "
-                + file
-                + " has byte "
-                + (content[i] & 0xff)
-                + " at offset "
-                + i
-                + ": a cookie is one line of printable ASCII");
-      }
+    TextFile.Line line = onlyLine(file);
+    if (!line.text().chars().allMatch(c -> c >= ' ' && c <= '~')) {
+      throw line.problem("a cookie is printable ASCII, without tabs or invisible characters");
     }
     try {
-      return Cookie.of(new String(content, 0, end, StandardCharsets.US_ASCII));
+      return Cookie.of(line.text());
     } catch (IllegalArgumentException e) {
-      throw new IOException("cookie file " + file + ": " + e.getMessage(), e);
+      throw line.problem(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** As for Erlang, blanks belong to the cookie, and a single line is never a comment. */
+  private static TextFile.Line onlyLine(Path file) throws IOException {
+    List<TextFile.Line> all = TextFile.read(file, TextFile.MAX_SECRET_BYTES).lines();
+    List<TextFile.Line> lines = all.stream().filter(line -> !line.text().isBlank()).toList();
+    if (lines.size() > 1) {
+      lines = lines.stream().filter(line -> !line.text().strip().startsWith("#")).toList();
+    } else if (lines.isEmpty() && !all.isEmpty()) {
+      lines = all.subList(0, 1);
+    }
+    if (lines.isEmpty()) {
+      throw new IOException(file + " contains no cookie");
+    }
+    if (lines.size() > 1) {
+      throw lines.get(1).problem("a cookie file has only one line besides comments");
+    }
+    return lines.get(0);
   }
 
   private static Path directory(@Nullable String fromEnvironment, Path otherwise) {
@@ -93,11 +83,8 @@ final class CookieFile {
   }
 
   private static void checkAccess(Path file) throws IOException {
-    if (Files.notExists(file)) {
-      throw new NoSuchFileException("cookie file " + file + " does not exist");
-    }
     // Orchestrators mount secrets with other modes. Erlang checks only its own file.
-    if (!file.endsWith(NAME) || !isPosix(file)) {
+    if (!file.endsWith(NAME) || Files.notExists(file) || !isPosix(file)) {
       return;
     }
     Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);

@@ -1,5 +1,6 @@
 package dev.starling.erldist.input;
 
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -38,7 +39,8 @@ public final class Encodings {
 
   /**
    * Returns a text of any length in UTF-8, without a byte order mark. Blocks until its first bytes
-   * have arrived. Bytes in UTF-8 pass unchecked.
+   * have arrived. Bytes in UTF-8 pass unchecked; for other invalid bytes, reading throws a {@link
+   * CharConversionException}.
    */
   public static InputStream toUtf8(InputStream text) throws IOException {
     PushbackInputStream in = new PushbackInputStream(text, START_BYTES);
@@ -96,8 +98,8 @@ public final class Encodings {
         pending = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(characters, 0, count));
         return true;
       } catch (CharacterCodingException e) {
-        throw new IOException(
-            "the text starts in " + charset + ", but is cut or continues otherwise", e);
+        throw new CharConversionException(
+            "it starts in " + charset + ", but is cut or continues otherwise");
       }
     }
 

@@ -34,8 +34,6 @@ public final class TextFile {
   /** Files that were concatenated have a mark at the start of each part. */
   private static final Pattern MARKS = Pattern.compile("(?m)^\uFEFF+");
 
-  private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\h)#.*");
-
   private final String name;
   private final String text;
 
@@ -115,7 +113,7 @@ public final class TextFile {
     } catch (NoSuchFileException e) {
       String hint =
           Doubts.aboutPath(file.toString()).map(doubt -> "; its name " + doubt).orElse("");
-      throw new NoSuchFileException(file + " does not exist" + hint);
+      throw new NoSuchFileException(null, null, file + " does not exist" + hint);
     } catch (AccessDeniedException e) {
       throw new IOException(file + " cannot be read: permission denied", e);
     } catch (FileSystemException e) {
@@ -175,10 +173,7 @@ public final class TextFile {
   }
 
   private static Line withoutComment(Line line) {
-    return new Line(
-        line.file(),
-        line.number(),
-        TypedValues.strip(COMMENT.matcher(line.text()).replaceFirst("")));
+    return new Line(line.file(), line.number(), TypedValues.withoutComment(" " + line.text()));
   }
 
   private static boolean isText(String text) {

@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses values in the forms of Spring, Kubernetes and Go. Case, and blanks and quotes around a
- * value, do not matter. The result is empty for a text that is invalid or ambiguous, such as a
- * duration without a unit; the caller names the setting and what it accepts.
+ * Parses values in the forms of Spring, Kubernetes and Go. Case, and blanks, quotes and a comment
+ * around a value, do not matter. The result is empty for a text that is invalid or ambiguous, such
+ * as a duration without a unit; the caller names the setting and what it accepts.
  */
 public final class TypedValues {
   /** What {@link #positiveDuration} accepts, for messages. */
@@ -39,6 +39,7 @@ public final class TypedValues {
   /** In many countries, 1.000 is a thousand. */
   private static final Pattern THOUSANDS = Pattern.compile("[1-9]\\d{0,2}\\.000");
 
+  private static final Pattern COMMENT = Pattern.compile("\\h#[^\\r\\n]*");
   private static final String QUOTES = "\"\"''“”‘’„“";
 
   private TypedValues() {}
@@ -174,7 +175,7 @@ public final class TypedValues {
    * a;b}, {@code [a b]} or {@code ["a", "b"]}. Keeps their case.
    */
   public static List<String> list(String text) {
-    String value = strip(text);
+    String value = withoutComment(text);
     String inner = unquote(value);
     if (inner.chars().noneMatch(c -> QUOTES.indexOf(c) >= 0)) {
       value = strip(inner);
@@ -219,8 +220,20 @@ public final class TypedValues {
     return text;
   }
 
+  /**
+   * Removes a comment, and surrounding blanks and quotes, from a value that cannot contain them.
+   */
+  public static String word(String text) {
+    return strip(unquote(withoutComment(text)));
+  }
+
+  /** Removes surrounding blanks, and a comment that starts with a blank and {@code #}. */
+  static String withoutComment(String text) {
+    return strip(COMMENT.matcher(text).replaceAll(""));
+  }
+
   private static String normal(String text) {
-    String value = strip(unquote(strip(text)));
+    String value = word(text);
     if (value.length() > MAX_CHARACTERS) {
       return "";
     }

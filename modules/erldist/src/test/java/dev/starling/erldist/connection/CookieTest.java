@@ -82,9 +82,11 @@ class CookieTest {
 
   @Test
   void tooLargeFileIsRefused() throws IOException {
-    Path file = file("A".repeat(1_025), "r--------");
+    Path file = file("A".repeat(65_537), "r--------");
     assertTrue(
-        assertThrows(IOException.class, () -> Cookie.fromFile(file)).getMessage().contains("1024"));
+        assertThrows(IOException.class, () -> Cookie.fromFile(file))
+            .getMessage()
+            .contains("64 KiB"));
   }
 
   @ParameterizedTest

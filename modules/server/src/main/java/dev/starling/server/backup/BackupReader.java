@@ -119,7 +119,7 @@ public final class BackupReader {
 
   private static BackupException noBackup() {
     return new BackupException(
-        "is no backup: its first line is not {\"backup\":…} in UTF-8; unpack it if it is compressed");
+        "is no backup: its first line is not {\"backup\":…}; unpack it if it is compressed");
   }
 
   /** Returns the format: 1 has only values, 2 also their causal history. */

@@ -1,20 +1,19 @@
 package dev.starling.server.backup;
 
+import dev.starling.erldist.input.Encodings;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
  * Passes text on, at most one line in each read, so that its position is that of the parser. Keeps
- * a checksum of all bytes except line ends and a byte order mark, which editors and transfers
- * change.
+ * a checksum of all bytes in UTF-8 except line ends and a byte order mark, which editors and
+ * transfers change.
  */
 final class CheckedLines extends InputStream {
   /** The JSON of a value is at most seven times as long as its 64 KiB on the wire. */
   static final int MAX_RECORD_BYTES = 1 << 20;
-
-  private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
   private final InputStream in;
   private final byte[] buffer = new byte[1 << 16];
@@ -27,11 +26,15 @@ final class CheckedLines extends InputStream {
   private int recordBytes;
 
   CheckedLines(InputStream in) throws IOException {
-    this.in = in;
-    end = in.readNBytes(buffer, 0, BYTE_ORDER_MARK.length);
-    if (Arrays.equals(buffer, 0, end, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length)) {
-      position = end;
+    try {
+      this.in = Encodings.toUtf8(in);
+    } catch (CharConversionException e) {
+      throw notText(e);
     }
+  }
+
+  private static BackupException notText(CharConversionException e) {
+    return new BackupException("is damaged: " + e.getMessage());
   }
 
   /** Returns the number of the current line, counted from 1. */
@@ -64,7 +67,11 @@ final class CheckedLines extends InputStream {
   public int read(byte[] into, int offset, int length) throws IOException {
     if (position == end) {
       position = 0;
-      end = Math.max(0, in.read(buffer));
+      try {
+        end = Math.max(0, in.read(buffer));
+      } catch (CharConversionException e) {
+        throw notText(e);
+      }
       if (end == 0) {
         return -1;
       }

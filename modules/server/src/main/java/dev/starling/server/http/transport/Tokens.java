@@ -2,15 +2,16 @@ package dev.starling.server.http.transport;
 
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.input.Doubts;
+import dev.starling.erldist.input.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tokens {
   private static final System.Logger LOG = System.getLogger(Tokens.class.getName());
-  private static final int MAX_FILE_BYTES = 1 << 16;
+  private static final Pattern TOKEN = Pattern.compile("[!-~]+");
+  private static final int MAX_WARNINGS = 10;
 
   private final @Nullable Path file;
   private volatile List<String> valid;
@@ -42,22 +44,57 @@ public final class Tokens {
    * @throws IOException if it contains none; the message names the file and the reason
    */
   public static Tokens inFile(Path file) throws IOException {
-    return new Tokens(file, read(file));
+    Content content = read(file);
+    content.warn();
+    return new Tokens(file, content.tokens());
   }
 
-  private static List<String> read(Path file) throws IOException {
-    String text;
-    try (InputStream in = Files.newInputStream(file)) {
-      text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new IOException(file + " cannot be read: " + Causes.describe(e), e);
+  /**
+   * Returns the token of a file that a client uses.
+   *
+   * @throws IOException as for {@link #inFile}
+   */
+  public static String first(Path file) throws IOException {
+    return read(file).tokens().get(0);
+  }
+
+  private record Content(List<String> tokens, List<String> warnings) {
+    void warn() {
+      warnings.stream().limit(MAX_WARNINGS).forEach(warning -> LOG.log(Level.WARNING, warning));
     }
-    List<String> tokens = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-    if (tokens.isEmpty() || !tokens.stream().allMatch(token -> token.matches("[\\x21-\\x7e]+"))) {
-      throw new IOException(
-          file + " is not usable; accepted: one token per line, in visible ASCII characters");
+  }
+
+  private static Content read(Path file) throws IOException {
+    TextFile text = TextFile.read(file, TextFile.MAX_SECRET_BYTES);
+    List<TextFile.Line> lines =
+        text.lines().stream().filter(line -> !line.text().isBlank()).toList();
+    List<String> tokens = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
+    for (TextFile.Line line : text.entries()) {
+      if (!TOKEN.matcher(line.text()).matches()) {
+        throw line.problem(
+            "is no token; accepted: one token per line, in visible ASCII characters");
+      }
+      tokens.add(line.text());
+      Doubts.about(line.text())
+          .ifPresent(doubt -> warnings.add(Doubts.warning(line.origin() + ": the token", doubt)));
     }
-    return tokens;
+    // A generated token may start with #.
+    for (TextFile.Line line : lines) {
+      String word = line.text().strip();
+      if (word.startsWith("#") && word.length() > 1 && TOKEN.matcher(word).matches()) {
+        if (lines.size() == 1) {
+          tokens.add(word);
+          warnings.add(Doubts.warning(line.origin() + ": the only token", "starts with #"));
+        } else {
+          warnings.add(line.origin() + " starts with #, so it is a comment and no valid token");
+        }
+      }
+    }
+    if (tokens.isEmpty()) {
+      throw new IOException(file + " contains no token; accepted: one token per line");
+    }
+    return new Content(List.copyOf(tokens), warnings);
   }
 
   /** Compares in constant time. */
@@ -76,10 +113,11 @@ public final class Tokens {
       return;
     }
     try {
-      List<String> read = read(file);
+      Content read = read(file);
       problems.succeeded();
-      if (!read.equals(valid)) {
-        valid = read;
+      if (!read.tokens().equals(valid)) {
+        valid = read.tokens();
+        read.warn();
         LOG.log(Level.INFO, "the tokens in {0} have changed and are in use", file);
       }
     } catch (IOException e) {

@@ -53,7 +53,7 @@ record CollectionRequests(SharedData shared, Executor reads) {
   }
 
   private static Duration lifeTime(RequestArguments args) {
-    return Duration.ofMillis(Terms.integer(args.term(2)));
+    return RequestArguments.duration(args.term(2));
   }
 
   private static CompletionStage<Term> ok(CompletionStage<?> written) {

@@ -77,14 +77,29 @@ public final class LockRequests {
   }
 
   private static MapTerm options(RequestArguments args) {
-    if (args.term(1) instanceof MapTerm map && OPTIONS.containsAll(map.entries().keySet())) {
+    if (asMap(args.term(1)) instanceof MapTerm map && OPTIONS.containsAll(map.entries().keySet())) {
       return map;
     }
     throw args.wrong(1, "a map with some of the keys wait, at_least, at_most and owner");
   }
 
+  /** Converts a keyword list, in which the first value of a key counts. Returns other terms. */
+  private static Term asMap(Term options) {
+    if (!(options instanceof ListTerm list)) {
+      return options;
+    }
+    Map<Term, Term> entries = new HashMap<>();
+    for (Term element : list.elements()) {
+      if (!(element instanceof TupleTerm pair) || pair.arity() != 2) {
+        return options;
+      }
+      entries.putIfAbsent(pair.get(0), pair.get(1));
+    }
+    return new MapTerm(entries);
+  }
+
   private static Duration millis(@Nullable Term option) {
-    return option == null ? Duration.ZERO : Duration.ofMillis(Terms.integer(option));
+    return option == null ? Duration.ZERO : RequestArguments.duration(option);
   }
 
   private CompletionStage<Term> lock(Key key, MapTerm options) {

@@ -53,7 +53,7 @@ record MapRequests(SharedData shared) {
 
   /** The last argument is the life time of the entry, in milliseconds. */
   CompletionStage<Void> putWithLifeTime(RequestArguments args) {
-    Duration ttl = Duration.ofMillis(Terms.integer(args.term(3)));
+    Duration ttl = RequestArguments.duration(args.term(3));
     return map(args).put(args.name(1), args.value(2), ttl);
   }
 

@@ -2,8 +2,11 @@ package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
@@ -12,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -71,12 +75,34 @@ public record RequestArguments(
     throw wrong(index, "a map");
   }
 
-  /** Returns the constant of an enum that is written as an atom in lower case. */
+  /** Returns a duration that is given in milliseconds, or as text such as {@code "5s"}. */
+  static Duration duration(Term term) {
+    if (term instanceof IntegerTerm) {
+      return Duration.ofMillis(Terms.integer(term));
+    }
+    boolean isText =
+        term instanceof BinaryTerm || (term instanceof ListTerm list && list.isBytes());
+    return TypedValues.duration(isText ? Terms.text(term) : "")
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "expected milliseconds as an integer, or text such as \"5s\", got "
+                        + Terms.toErlang(term, 100)));
+  }
+
+  /** Returns the constant of an enum that is written as an atom or text, in any case. */
   public <E extends Enum<E>> E constant(int index, Class<E> type) {
     for (E constant : type.getEnumConstants()) {
       if (lowerCase(constant).equals(term(index))) {
         return constant;
       }
+    }
+    boolean isName =
+        term(index) instanceof Atom
+            || (term(index) instanceof BinaryTerm binary && binary.text() != null);
+    Optional<E> named = TypedValues.constant(type, isName ? name(index) : "");
+    if (named.isPresent()) {
+      return named.get();
     }
     throw wrong(
         index,

@@ -127,7 +127,7 @@ public final class Requests {
     Ack ack = args.constant(0, Ack.class);
     int last = args.terms().size() - 1;
     Duration timeout =
-        last == 1 ? RequestArguments.ACK_TIMEOUT : Duration.ofMillis(Terms.integer(args.term(1)));
+        last == 1 ? RequestArguments.ACK_TIMEOUT : RequestArguments.duration(args.term(1));
     Entry write = entryOf(args.term(last));
     if (write == null || write.right != Right.WRITE) {
       throw args.wrong(last, "a request that writes shared data");

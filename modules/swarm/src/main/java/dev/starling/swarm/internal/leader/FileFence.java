@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.leader;
 
 import dev.starling.core.api.Token;
 import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.input.TextFile;
 import dev.starling.swarm.Fence;
 import dev.starling.swarm.StaleTokenException;
 import dev.starling.swarm.SwarmException;
@@ -11,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -121,10 +123,13 @@ public final class FileFence implements Fence {
     if (channel.read(content, 0) <= 0) {
       return null;
     }
-    String text = new String(content.array(), 0, content.position(), StandardCharsets.UTF_8);
-    int end = text.indexOf('\n');
+    byte[] bytes = Arrays.copyOf(content.array(), content.position());
+    String text = TextFile.of(file.toString(), bytes).lenientText();
+    if (text.isBlank()) {
+      return null; // Created by hand, as with "echo >".
+    }
     try {
-      return Token.parse(end < 0 ? text : text.substring(0, end));
+      return Token.parse(text.lines().findFirst().orElseThrow().strip());
     } catch (IllegalArgumentException e) {
       throw new SwarmException(
           "the file " + file + " is no fence: its first line is no fencing token", e);

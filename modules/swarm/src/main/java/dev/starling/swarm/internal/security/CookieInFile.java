@@ -5,6 +5,7 @@ import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.input.Doubts;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -46,11 +47,19 @@ public final class CookieInFile implements Supplier<List<Cookie>> {
     this.file = file;
     this.nanoClock = nanoClock;
     this.valid = List.of(Cookie.fromFile(file));
+    warnOfDoubt();
     PosixFileAttributeView posix = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     if (posix != null
         && posix.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
       LOG.log(Level.WARNING, "all users of this machine can read the cookie in {0}", file);
     }
+  }
+
+  private void warnOfDoubt() {
+    valid
+        .get(0)
+        .doubt()
+        .ifPresent(doubt -> LOG.log(Level.WARNING, Doubts.warning("the cookie in " + file, doubt)));
   }
 
   /** Returns the valid cookies, the one in the file first. */
@@ -70,6 +79,7 @@ public final class CookieInFile implements Supplier<List<Cookie>> {
       problems.succeeded();
       if (!read.equals(current)) {
         valid = List.of(read, current);
+        warnOfDoubt();
         changedNanos = nanoClock.getAsLong();
         LOG.log(
             Level.INFO,

@@ -4,13 +4,13 @@ import dev.starling.core.api.Rights;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.input.TextFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The rights in a file that may change. */
 public final class RightsInFile {
@@ -28,10 +28,13 @@ public final class RightsInFile {
   public RightsInFile(Path file) {
     this.file = file;
     try {
-      this.text = Files.readString(file);
+      this.text =
+          TextFile.read(file, TextFile.MAX_BYTES).lines().stream()
+              .map(TextFile.Line::text)
+              .collect(Collectors.joining("\n"));
       Rights.parse(text);
     } catch (IOException e) {
-      throw new IllegalArgumentException(file + " cannot be read: " + Causes.describe(e), e);
+      throw new IllegalArgumentException(e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ", " + e.getMessage(), e);
     }
