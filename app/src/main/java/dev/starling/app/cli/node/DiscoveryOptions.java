@@ -64,7 +64,7 @@ public final class DiscoveryOptions {
       names = "--multicast-addr",
       converter = Word.class,
       paramLabel = "IPv4",
-      description = "gossip: multicast group (default: 233.252.1.32).")
+      description = "gossip: multicast group or broadcast address (default: 233.252.1.32).")
   private @Nullable String multicastAddr;
 
   @Option(

@@ -30,9 +30,9 @@ public final class Dns implements DiscoveryStrategy {
   /** Timeout of one question to one server. */
   private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Enough to query all servers in turn, with some reserve. */
+  /** Enough to wait for all servers twice, for a search domain and for the name, with a reserve. */
   private static final Duration POLL_TIMEOUT =
-      QUESTION_TIMEOUT.multipliedBy(NameServers.MAX_SERVERS + 1L);
+      QUESTION_TIMEOUT.multipliedBy(2L * NameServers.MAX_SERVERS + 1);
 
   private final List<DnsQuery> queries;
   private final @Nullable String nodeBasename;
@@ -70,7 +70,14 @@ public final class Dns implements DiscoveryStrategy {
   @Override
   public Running start(DiscoveryContext context) {
     String basename = Basename.orDefault(nodeBasename, context.localNode());
-    DnsPoll poll = new DnsPoll(basename, servers, queries, QUESTION_TIMEOUT, System::nanoTime);
+    DnsPoll poll =
+        new DnsPoll(
+            basename,
+            servers,
+            SystemFiles.ofThisMachine(),
+            queries,
+            QUESTION_TIMEOUT,
+            System::nanoTime);
     return Poller.start(NAME, Poller.Timing.of(pollInterval, POLL_TIMEOUT), context, poll);
   }
 
@@ -91,8 +98,9 @@ public final class Dns implements DiscoveryStrategy {
     /**
      * Adds a name to look up: {@code NAME} for its IPv4 and IPv6 addresses, {@code a:NAME} for IPv4
      * only, {@code aaaa:NAME} for IPv6 only, or {@code srv:NAME} for SRV records. The prefix {@code
-     * srv:} is optional if the name starts with an underscore. Names must be fully qualified:
-     * search domains are not used.
+     * srv:} is optional if the name starts with an underscore. Unless the name ends with a dot, the
+     * search domains of {@code /etc/resolv.conf} apply, and its addresses in {@code /etc/hosts} are
+     * added.
      */
     public Builder query(String query) {
       queries.add(DnsQuery.parse(query));
@@ -108,7 +116,8 @@ public final class Dns implements DiscoveryStrategy {
     /**
      * The name server to query, {@code HOST} or {@code HOST:PORT}, with an IPv6 address in
      * brackets. The default port is 53. Default: the servers of {@code /etc/resolv.conf}, tried in
-     * order.
+     * order. With a name server of its own, the strategy ignores {@code /etc/hosts}, and tries
+     * search domains last.
      */
     public Builder resolver(String hostAndPort) {
       this.servers = NameServers.parse(hostAndPort);

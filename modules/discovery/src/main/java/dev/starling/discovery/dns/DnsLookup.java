@@ -41,7 +41,6 @@ final class DnsLookup implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("starling-dns-io", true), NioIoHandler.newFactory());
 
-  private final DnsNameResolver resolver;
   private final long timeoutMillis;
 
   /** Asks for the records of one type that a name has. */
@@ -56,9 +55,17 @@ final class DnsLookup implements AutoCloseable {
      * There is no usable response.
      *
      * @param detail one line with the question and the cause
-     * @param isFinal whether other servers would give the same result
      */
-    record Failed(String detail, boolean isFinal) implements Outcome {}
+    record Failed(String detail, Reason reason) implements Outcome {}
+  }
+
+  /** Why a question has failed. */
+  enum Reason {
+    /** NXDOMAIN. Other servers would say the same. */
+    NO_SUCH_NAME,
+    /** Another error response, such as SERVFAIL or REFUSED. */
+    ERROR,
+    NO_RESPONSE
   }
 
   /**
@@ -66,29 +73,37 @@ final class DnsLookup implements AutoCloseable {
    */
   DnsLookup(Duration timeout) {
     timeoutMillis = timeout.toMillis();
-    resolver =
-        new DnsNameResolverBuilder(loop.next())
-            .datagramChannelType(NioDatagramChannel.class)
-            .socketChannelType(NioSocketChannel.class)
-            .datagramChannelStrategy(DnsNameResolverChannelStrategy.ChannelPerResolution)
-            .maxPayloadSize(MAX_UDP_BYTES)
-            .queryTimeoutMillis(timeoutMillis)
-            // Never used, since each query names its server. Without it, Netty reads the system's
-            // settings.
-            .nameServerProvider(
-                new SingletonDnsServerAddressStreamProvider(
-                    new InetSocketAddress(NetUtil.LOCALHOST, NameServers.PORT)))
-            .searchDomains(List.of())
-            .ndots(1)
-            .build();
   }
 
-  /** Sends all questions to the first server, and those without a final result to the next ones. */
+  /** For one server: a resolver of Netty confuses servers at different loopback addresses. */
+  private DnsNameResolver resolverFor(InetSocketAddress server) {
+    return new DnsNameResolverBuilder(loop.next())
+        .datagramChannelType(NioDatagramChannel.class)
+        .socketChannelType(NioSocketChannel.class)
+        .datagramChannelStrategy(DnsNameResolverChannelStrategy.ChannelPerResolution)
+        .maxPayloadSize(MAX_UDP_BYTES)
+        .queryTimeoutMillis(timeoutMillis)
+        // Without these three, Netty reads the system's settings.
+        .nameServerProvider(new SingletonDnsServerAddressStreamProvider(server))
+        .searchDomains(List.of())
+        .ndots(1)
+        .build();
+  }
+
+  /**
+   * Sends all questions to the first server, and those without a final result to the next ones.
+   *
+   * @param servers a server that does not respond is moved to the end, for further calls
+   */
   Map<Question, Outcome> query(List<InetSocketAddress> servers, List<Question> questions)
       throws InterruptedException {
     Map<Question, Outcome> outcomes = new LinkedHashMap<>();
     List<Question> open = questions;
-    for (InetSocketAddress server : servers) {
+    for (InetSocketAddress server : List.copyOf(servers)) {
+      if (open.isEmpty()) {
+        break;
+      }
+      DnsNameResolver resolver = resolverFor(server);
       Map<Question, Future<AddressedEnvelope<DnsResponse, InetSocketAddress>>> answers =
           new LinkedHashMap<>();
       for (Question question : open) {
@@ -102,12 +117,16 @@ final class DnsLookup implements AutoCloseable {
           var asked = each.next();
           Outcome outcome = await(asked.getKey(), server, asked.getValue());
           outcomes.put(asked.getKey(), outcome);
-          if (outcome instanceof Outcome.Failed failed && !failed.isFinal) {
+          if (outcome instanceof Outcome.Failed failed && failed.reason != Reason.NO_SUCH_NAME) {
             open.add(asked.getKey());
+            if (failed.reason == Reason.NO_RESPONSE && servers.remove(server)) {
+              servers.add(server);
+            }
           }
         }
       } finally {
         answers.values().forEach(DnsLookup::releaseOnArrival);
+        resolver.close();
       }
     }
     return outcomes;
@@ -137,19 +156,20 @@ final class DnsLookup implements AutoCloseable {
           asked.cause() instanceof DnsNameResolverTimeoutException
               ? "no answer" + from + " within " + timeoutMillis + " ms"
               : "no answer" + from + ": " + Causes.describe(asked.cause());
-      return new Outcome.Failed(what + why, false);
+      return new Outcome.Failed(what + why, Reason.NO_RESPONSE);
     }
     try (Envelope envelope = new Envelope(asked.getNow())) {
       DnsResponse response = envelope.response();
       if (response.code().equals(DnsResponseCode.NXDOMAIN)) {
-        return new Outcome.Failed(question.name + ": NXDOMAIN, no such name," + from, true);
+        return new Outcome.Failed(
+            question.name + ": NXDOMAIN, no such name," + from, Reason.NO_SUCH_NAME);
       }
       if (!response.code().equals(DnsResponseCode.NOERROR)) {
-        return new Outcome.Failed(what + nameOf(response.code()) + from, false);
+        return new Outcome.Failed(what + nameOf(response.code()) + from, Reason.ERROR);
       }
       if (response.isTruncated()) {
         return new Outcome.Failed(
-            what + "truncated over UDP, and not available over TCP," + from, false);
+            what + "truncated over UDP, and not available over TCP," + from, Reason.ERROR);
       }
       return new Outcome.Answered(DnsAnswer.of(response, question.type));
     }
@@ -163,7 +183,6 @@ final class DnsLookup implements AutoCloseable {
 
   @Override
   public void close() {
-    resolver.close();
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
   }
 

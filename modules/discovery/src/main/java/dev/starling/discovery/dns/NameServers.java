@@ -5,10 +5,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,14 +17,14 @@ sealed interface NameServers {
   /** Same limit as in resolv.conf(5). */
   int MAX_SERVERS = 3;
 
-  NameServers SYSTEM = new SystemServers(Path.of("/etc/resolv.conf"));
+  NameServers SYSTEM = new SystemServers();
 
   /**
-   * Returns the current servers in the order in which to query them.
+   * Returns the settings to use, given those of the system.
    *
    * @throws IOException if the servers cannot be determined
    */
-  List<InetSocketAddress> current() throws IOException;
+  ResolvConf applyTo(ResolvConf system) throws IOException;
 
   /** Parses {@code HOST}, {@code HOST:PORT}, an IPv6 address, or {@code [IPV6]:PORT}. */
   static NameServers parse(String text) {
@@ -54,54 +50,30 @@ sealed interface NameServers {
         OPTION, text, "HOST:PORT such as 10.0.0.2:53, or [fd00::2]:53,");
   }
 
-  /** A configured server. */
+  /** A configured server. It may not know the search domains, so they are tried last. */
   record ConfiguredServer(String host, int port) implements NameServers {
     private static final Pattern FORM =
         Pattern.compile(
-            "(?<bare>[0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*)"
-                + "|(\\[(?<bracketed>[0-9A-Fa-f:.]+)]|(?<host>[A-Za-z0-9._-]+))(:(?<port>\\d{1,5}))?");
+            "(?<bare>[0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(%[\\w.-]+)?)"
+                + "|(\\[(?<bracketed>[0-9A-Fa-f:.]+(%[\\w.-]+)?)]"
+                + "|(?<host>[A-Za-z0-9._-]+))(:(?<port>\\d{1,5}))?");
 
     @Override
-    public List<InetSocketAddress> current() throws IOException {
+    public ResolvConf applyTo(ResolvConf system) throws IOException {
       try {
-        return List.of(new InetSocketAddress(InetAddress.getByName(host), port));
+        InetSocketAddress server = new InetSocketAddress(InetAddress.getByName(host), port);
+        return new ResolvConf(List.of(server), system.search(), 0, "");
       } catch (UnknownHostException e) {
         throw new IOException("resolver " + host + " has no address", e);
       }
     }
   }
 
-  /** The servers in {@code resolv.conf}, read each time because the network may have changed. */
-  record SystemServers(Path file) implements NameServers {
-    private static final Pattern LINE = Pattern.compile("\\s*nameserver\\s+(\\S+).*");
-
+  /** The servers in {@code resolv.conf}. */
+  record SystemServers() implements NameServers {
     @Override
-    public List<InetSocketAddress> current() throws IOException {
-      List<InetSocketAddress> servers = new ArrayList<>();
-      for (String line : lines()) {
-        Matcher server = LINE.matcher(line);
-        if (server.matches() && servers.size() < MAX_SERVERS) {
-          servers.add(new InetSocketAddress(InetAddress.getByName(server.group(1)), PORT));
-        }
-      }
-      // The default according to resolv.conf(5).
-      return servers.isEmpty()
-          ? List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT))
-          : servers;
-    }
-
-    private List<String> lines() throws IOException {
-      try {
-        return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-      } catch (IOException e) {
-        throw new IOException(
-            "cannot read "
-                + file
-                + ", which lists the name servers; --"
-                + OPTION
-                + " sets another one",
-            e);
-      }
+    public ResolvConf applyTo(ResolvConf system) {
+      return system;
     }
   }
 }

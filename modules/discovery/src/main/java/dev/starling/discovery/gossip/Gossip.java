@@ -29,6 +29,8 @@ public final class Gossip implements DiscoveryStrategy {
 
   static final String NAME = "gossip";
 
+  private static final String LIMITED_BROADCAST = "255.255.255.255";
+
   /** Datagrams to groups of this scope are sent from addresses that are valid on all links. */
   private static final byte IPV6_SITE_LOCAL_TRANSIENT = 0x15;
 
@@ -37,15 +39,24 @@ public final class Gossip implements DiscoveryStrategy {
   private final int multicastTtl;
   private final @Nullable String networkInterface;
   private final boolean broadcastOnly;
+  private final @Nullable InetAddress broadcastAddress;
   private final @Nullable String secret;
   private final OptionalLong seed;
 
   private Gossip(Builder builder) {
     this.port = builder.port;
-    this.multicastAddress = builder.multicastAddress;
+    InetAddress address = builder.multicastAddress;
+    boolean isGroup = address.isMulticastAddress();
+    boolean isEverybody = address.getHostAddress().equals(LIMITED_BROADCAST);
+    if (!isGroup && !isEverybody && !builder.broadcastOnly) {
+      throw Builder.invalidAddress(address.getHostAddress());
+    }
+    this.multicastAddress = isGroup ? address : Builder.address(DEFAULT_MULTICAST_ADDRESS);
+    // The system would send to 255.255.255.255 only on the interface of the default route.
+    this.broadcastAddress = isGroup || isEverybody ? null : address;
     this.multicastTtl = builder.multicastTtl;
     this.networkInterface = builder.networkInterface;
-    this.broadcastOnly = builder.broadcastOnly;
+    this.broadcastOnly = builder.broadcastOnly || isEverybody;
     this.secret = builder.secret;
     this.seed = builder.seed;
   }
@@ -115,6 +126,11 @@ public final class Gossip implements DiscoveryStrategy {
     return broadcastOnly;
   }
 
+  /** Returns where broadcasts go; null for the broadcast address of each interface. */
+  @Nullable InetAddress broadcastAddress() {
+    return broadcastAddress;
+  }
+
   @Nullable String secret() {
     return secret;
   }
@@ -146,7 +162,11 @@ public final class Gossip implements DiscoveryStrategy {
       return this;
     }
 
-    /** The IPv4 multicast group. Default: {@value Gossip#DEFAULT_MULTICAST_ADDRESS}. */
+    /**
+     * The IPv4 multicast group. As in libcluster, {@code 255.255.255.255} selects broadcast, and
+     * with {@link #broadcastOnly} it can be the broadcast address of one network. Default: {@value
+     * Gossip#DEFAULT_MULTICAST_ADDRESS}.
+     */
     public Builder multicastAddress(String address) {
       this.multicastAddress = address(address);
       return this;
@@ -201,18 +221,29 @@ public final class Gossip implements DiscoveryStrategy {
       return this;
     }
 
-    /** Returns the strategy. */
+    /**
+     * Returns the strategy.
+     *
+     * @throws IllegalArgumentException if the address is that of one network, but {@link
+     *     #broadcastOnly} is off
+     */
     public Gossip build() {
       return new Gossip(this);
     }
 
     private static InetAddress address(String text) {
       InetAddress address = LiteralAddress.parse(text);
-      if (address instanceof Inet4Address && address.isMulticastAddress()) {
+      if (address instanceof Inet4Address && !address.isAnyLocalAddress()) {
         return address;
       }
-      throw StrategyOptions.invalidValue(
-          "multicast-addr", text, "an IPv4 address from 224.0.0.0 to 239.255.255.255");
+      throw invalidAddress(text);
+    }
+
+    private static IllegalArgumentException invalidAddress(String text) {
+      return StrategyOptions.invalidValue(
+          "multicast-addr",
+          text,
+          "an IPv4 address from 224.0.0.0 to 239.255.255.255, or a broadcast address with broadcast-only,");
     }
 
     private static void check(boolean fits, String option, Object value, String accepted) {

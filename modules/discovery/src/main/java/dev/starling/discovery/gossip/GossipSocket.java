@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ProtocolFamily;
-import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -20,6 +19,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GossipSocket implements Closeable {
   private static final Logger LOG = System.getLogger(GossipSocket.class.getName());
+  private static final boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
 
   private final Gossip gossip;
   private final List<DatagramChannel> channels = new ArrayList<>();
@@ -111,13 +112,10 @@ final class GossipSocket implements Closeable {
     DatagramChannel channel = channel(family);
     channel.setOption(StandardSocketOptions.IP_MULTICAST_TTL, gossip.multicastTtl());
     channel.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, true);
-    try {
-      // A socket bound to the group address receives no unicast datagrams.
-      channel.bind(new InetSocketAddress(group, gossip.port()));
-    } catch (SocketException e) {
-      // Windows cannot bind to a multicast address.
-      channel.bind(new InetSocketAddress(gossip.port()));
-    }
+    // A socket bound to the group address receives no unicast datagrams. Only Linux is known to
+    // send
+    // from such a socket, and Windows cannot even bind it.
+    channel.bind(new InetSocketAddress(IS_LINUX ? group : null, gossip.port()));
     return channel;
   }
 
@@ -136,7 +134,7 @@ final class GossipSocket implements Closeable {
         if (!gossip.broadcastOnly()) {
           ipv4.join(group, each);
         }
-        addTarget(each, ipv4, gossip.broadcastOnly() ? Interfaces.broadcastOf(each) : group);
+        addTarget(each, ipv4, gossip.broadcastOnly() ? broadcastOf(each) : group);
       } catch (IOException | RuntimeException e) {
         refused = refused(each, e);
       }
@@ -146,6 +144,12 @@ final class GossipSocket implements Closeable {
     if (targets.isEmpty() && refused != null) {
       throw refused;
     }
+  }
+
+  /** A node on the loopback interface sends nothing to other hosts, whatever the address is. */
+  private InetAddress broadcastOf(NetworkInterface on) throws IOException {
+    InetAddress given = gossip.broadcastAddress();
+    return given == null || on.isLoopback() ? Interfaces.broadcastOf(on) : given;
   }
 
   /** Returns why an interface without an IPv4 address cannot be used; null if all can. */
@@ -224,10 +228,13 @@ final class GossipSocket implements Closeable {
   void send(byte[] datagram) throws IOException {
     IOException failure = null;
     boolean sentToOthers = false;
+    Set<InetSocketAddress> broadcasts = new HashSet<>();
     for (Target target : targets) {
       try {
         if (target.destination.getAddress().isMulticastAddress()) {
           target.channel.setOption(StandardSocketOptions.IP_MULTICAST_IF, target.networkInterface);
+        } else if (!broadcasts.add(target.destination)) {
+          continue;
         }
         target.channel.send(ByteBuffer.wrap(datagram), target.destination);
         sentToOthers |= !target.isLoopback;

@@ -107,6 +107,11 @@ public final class JsonReader {
         : absent;
   }
 
+  /** Returns whether the value is an integer of any size other than 0. */
+  public boolean isNonZero() {
+    return parser.currentToken() == JsonToken.VALUE_NUMBER_INT && integer(1) != 0;
+  }
+
   /** Returns a boolean, or {@code absent} if the value has another type. */
   public boolean bool(boolean absent) {
     return switch (parser.currentToken()) {

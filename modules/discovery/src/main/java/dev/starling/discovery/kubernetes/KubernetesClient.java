@@ -30,12 +30,24 @@ final class KubernetesClient {
   static final int MAX_PAGES = 40;
   static final int MAX_PAGE_BYTES = 16 << 20;
 
+  /** As in the Go client of Kubernetes. */
+  static final int MAX_RETRIES = 10;
+
+  /** So that one wrong header does not end all requests for days. */
+  private static final long MAX_RETRY_AFTER_SECONDS = 60;
+
   private static final int OK = 200;
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final int SERVER_ERRORS = 500;
 
   private final URI server;
   private final ServiceAccount account;
   private byte[] authorities = {};
   private @Nullable HttpClient client;
+  private volatile @Nullable Pause pause;
+
+  /** A response with {@code Retry-After}, and the time before which no request is sent. */
+  private record Pause(HttpResponse<byte[]> response, long untilNanos) {}
 
   KubernetesClient(URI server, ServiceAccount account) {
     this.server = server;
@@ -48,20 +60,24 @@ final class KubernetesClient {
    * @param labelSelector {@code key=value}, or several separated by commas
    * @param item called for each object, to read it
    * @param limit the timeout for all pages together
+   * @return the number of objects
    * @throws IOException if a request fails or a response is not a list; objects read before remain
    *     valid
    */
-  void list(String path, String labelSelector, Consumer<JsonReader> item, Duration limit)
+  int list(String path, String labelSelector, Consumer<JsonReader> item, Duration limit)
       throws IOException, InterruptedException {
     long deadlineNanos = System.nanoTime() + limit.toNanos();
     String uri = path + "?labelSelector=" + encode(labelSelector) + "&limit=" + PAGE_OBJECTS;
     String next = "";
+    int count = 0;
     for (int page = 0; page < MAX_PAGES; page++) {
       String from = next.isEmpty() ? "" : "&continue=" + encode(next);
       byte[] answer = get(server.resolve(uri + from), deadlineNanos, limit);
-      next = readPage(answer, item);
+      Page read = readPage(answer, item);
+      count += read.objects;
+      next = read.next;
       if (next.isEmpty()) {
-        return;
+        return count;
       }
     }
     throw new IOException(
@@ -72,16 +88,23 @@ final class KubernetesClient {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
-  /** Returns the token for the next page; empty if this is the last one. */
-  private static String readPage(byte[] answer, Consumer<JsonReader> item) throws IOException {
+  /** The number of objects on a page, and the token for the next one; empty on the last page. */
+  private record Page(int objects, String next) {}
+
+  private static Page readPage(byte[] answer, Consumer<JsonReader> item) throws IOException {
     String[] next = {""};
     boolean[] list = {false};
+    int[] objects = {0};
     JsonReader.readObject(
         new ByteArrayInputStream(answer),
         (json, name) -> {
           if (name.equals("items")) {
             list[0] = true;
-            json.array(() -> item.accept(json));
+            json.array(
+                () -> {
+                  objects[0]++;
+                  item.accept(json);
+                });
           } else if (name.equals("metadata")) {
             json.object(
                 field -> {
@@ -93,7 +116,7 @@ final class KubernetesClient {
     if (!list[0]) {
       throw new IOException("the answer of the API server has no items");
     }
-    return next[0];
+    return new Page(objects[0], next[0]);
   }
 
   private byte[] get(URI uri, long deadlineNanos, Duration limit)
@@ -108,7 +131,9 @@ final class KubernetesClient {
   }
 
   /**
-   * Sends a request with the present token, and returns the response whatever its status is.
+   * Sends a request with the present token, and returns the response whatever its status is. If the
+   * server asks for a pause, repeats the request after it. If the pause lasts beyond the deadline,
+   * sends nothing and returns the response that asked for it.
    *
    * @param limit the timeout from which the deadline was computed, for the error message
    * @throws IOException if there is no complete response of at most {@code maxBytes} in time
@@ -116,9 +141,44 @@ final class KubernetesClient {
   HttpResponse<byte[]> send(
       HttpRequest.Builder request, int maxBytes, long deadlineNanos, Duration limit)
       throws IOException, InterruptedException {
+    for (int retries = 0; ; retries++) {
+      Pause asked = pause;
+      if (asked != null) {
+        if (asked.untilNanos - deadlineNanos >= 0) {
+          return asked.response;
+        }
+        TimeUnit.NANOSECONDS.sleep(asked.untilNanos - System.nanoTime());
+      }
+      HttpResponse<byte[]> response = sendOnce(request, maxBytes, deadlineNanos, limit);
+      Pause next = pauseIn(response);
+      pause = next;
+      // After a server error a write may have happened, and its repetition would look like a
+      // conflict.
+      boolean isRepeatable =
+          response.statusCode() == TOO_MANY_REQUESTS || response.request().method().equals("GET");
+      if (next == null || !isRepeatable || retries == MAX_RETRIES) {
+        return response;
+      }
+    }
+  }
+
+  private static @Nullable Pause pauseIn(HttpResponse<byte[]> response) {
+    String seconds = response.headers().firstValue("Retry-After").orElse("");
+    if ((response.statusCode() != TOO_MANY_REQUESTS && response.statusCode() < SERVER_ERRORS)
+        || !seconds.matches("[0-9]{1,18}")) {
+      return null;
+    }
+    long nanos =
+        TimeUnit.SECONDS.toNanos(Math.min(Long.parseLong(seconds), MAX_RETRY_AFTER_SECONDS));
+    return new Pause(response, System.nanoTime() + nanos);
+  }
+
+  private HttpResponse<byte[]> sendOnce(
+      HttpRequest.Builder request, int maxBytes, long deadlineNanos, Duration limit)
+      throws IOException, InterruptedException {
     request
-        .header("Authorization", "Bearer " + account.token())
-        .header("Accept", "application/json");
+        .setHeader("Authorization", "Bearer " + account.token())
+        .setHeader("Accept", "application/json");
     CompletableFuture<HttpResponse<byte[]>> answer =
         client().sendAsync(request.build(), response -> new BoundedBody(maxBytes));
     try {

@@ -50,25 +50,38 @@ final class PodPoll implements Poller.Source {
     if (query instanceof PodQuery.Service service) {
       EndpointSlices slices = new EndpointSlices(service.name());
       try {
-        api.list(
-            "/apis/discovery.k8s.io/v1/namespaces/" + namespace + "/endpointslices",
-            "kubernetes.io/service-name=" + service.name(),
-            slices::readItem,
-            limit);
+        int count =
+            api.list(
+                "/apis/discovery.k8s.io/v1/namespaces/" + namespace + "/endpointslices",
+                "kubernetes.io/service-name=" + service.name(),
+                slices::readItem,
+                limit);
+        // Kubernetes keeps an empty slice for a service without pods.
+        requireAny(count, "service " + service.name() + " with a selector", namespace);
       } finally {
         report(slices.pods(), namespace, found);
       }
     } else if (query instanceof PodQuery.Pods labeled) {
       List<Pod> pods = new ArrayList<>();
       try {
-        api.list(
-            "/api/v1/namespaces/" + namespace + "/pods",
-            labeled.labelSelector(),
-            json -> PodList.readItem(json, pods::add),
-            limit);
+        int count =
+            api.list(
+                "/api/v1/namespaces/" + namespace + "/pods",
+                labeled.labelSelector(),
+                json -> PodList.readItem(json, pods::add),
+                limit);
+        requireAny(count, "pod with the labels " + labeled.labelSelector(), namespace);
       } finally {
         report(pods, namespace, found);
       }
+    }
+  }
+
+  /** The API answers with an empty list also if a name or the namespace is mistyped. */
+  private static void requireAny(int count, String what, String namespace) throws IOException {
+    if (count == 0) {
+      throw new IOException(
+          "the namespace " + namespace + " has no " + what + ", or does not exist");
     }
   }
 

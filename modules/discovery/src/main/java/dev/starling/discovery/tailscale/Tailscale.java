@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds nodes on the machines of a Tailscale network that are online. The node on each machine is
- * named {@code basename@address}. Reads the list of machines from the Unix socket of {@code
- * tailscaled}, or from the command {@code tailscale} if there is no such socket. Immutable; can be
- * started any number of times.
+ * Finds nodes on the machines of a Tailscale network that are online, except machines that are
+ * shared from other networks. The node on each machine is named {@code basename@address}. Reads the
+ * list of machines from the Unix socket of {@code tailscaled}, or from the command {@code
+ * tailscale} if there is no such socket. Immutable; can be started any number of times.
  *
  * <pre>{@code
  * Swarm.builder()

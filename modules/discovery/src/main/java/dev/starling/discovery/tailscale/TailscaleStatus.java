@@ -30,8 +30,8 @@ record TailscaleStatus(@Nullable String backendState, List<Peer> peers) {
    * @param tags each in the form {@code tag:name}
    * @param online whether the machine is connected; true if absent
    * @param expired whether its key has expired
-   * @param foreign whether it belongs to another user and is listed only because a machine of this
-   *     network is shared with that user
+   * @param foreign whether it belongs to another network: its owner shares it with this one, or a
+   *     machine of this one is shared with its owner
    */
   record Peer(
       String dnsName,
@@ -50,19 +50,31 @@ record TailscaleStatus(@Nullable String backendState, List<Peer> peers) {
   static TailscaleStatus read(InputStream in) throws IOException {
     Reading reading = new Reading();
     JsonReader.readObject(new BoundedInput(in, MAX_BYTES), reading::field);
-    return new TailscaleStatus(reading.backendState, reading.peers);
+    List<Peer> peers = reading.peers.stream().map(peer -> peer.toPeer(reading.suffix)).toList();
+    return new TailscaleStatus(reading.backendState, peers);
   }
 
   private static final class Reading {
-    private final List<Peer> peers = new ArrayList<>();
+    private final List<PeerReading> peers = new ArrayList<>();
+    private String suffix = "";
     private @Nullable String backendState;
 
     void field(JsonReader json, String name) {
       switch (name) {
         case "BackendState" -> backendState = json.text();
+        // Old releases have only the first, which is deprecated.
+        case "MagicDNSSuffix" -> readSuffix(json, name);
+        case "CurrentTailnet" -> json.object(inner -> readSuffix(json, inner));
         // The keys are public keys, which the peers also contain.
         case "Peer" -> json.object(key -> peers.add(new PeerReading().read(json)));
         default -> {}
+      }
+    }
+
+    private void readSuffix(JsonReader json, String name) {
+      String text = json.text();
+      if (name.equals("MagicDNSSuffix") && text != null && !text.isEmpty()) {
+        suffix = text;
       }
     }
   }
@@ -76,7 +88,7 @@ record TailscaleStatus(@Nullable String backendState, List<Peer> peers) {
     private boolean expired;
     private boolean foreign;
 
-    Peer read(JsonReader json) {
+    PeerReading read(JsonReader json) {
       json.object(
           name -> {
             switch (name) {
@@ -91,12 +103,25 @@ record TailscaleStatus(@Nullable String backendState, List<Peer> peers) {
               case "Tags" -> tags = json.texts();
               case "Online" -> online = json.bool(true);
               case "Expired" -> expired = json.bool(false);
-              case "ShareeNode" -> foreign = json.bool(false);
+              case "ShareeNode" -> foreign |= json.bool(false);
+              case "AltSharerUserID" -> foreign |= json.isNonZero();
               default -> {}
             }
           });
+      return this;
+    }
+
+    /**
+     * A machine that its own owner shares has no mark, but keeps the DNS name of its network. That
+     * holds only for the domains of Tailscale: Headscale can give each user of a network a suffix.
+     */
+    Peer toPeer(String suffix) {
+      boolean isShared =
+          !suffix.isEmpty()
+              && (dnsName.endsWith(".ts.net.") || dnsName.endsWith(".tailscale.net."))
+              && !dnsName.endsWith("." + suffix + ".");
       List<String> best = addresses.isEmpty() ? otherAddresses : addresses;
-      return new Peer(dnsName, List.copyOf(best), tags, online, expired, foreign);
+      return new Peer(dnsName, List.copyOf(best), tags, online, expired, foreign || isShared);
     }
 
     /** Adds an address, which may end in /32 or /128. Ignores larger networks, which are routes. */

@@ -6,20 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import io.netty.handler.codec.dns.DnsRecordType;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class DnsOptionsTest {
   private final DnsProvider provider = new DnsProvider();
@@ -102,36 +97,14 @@ class DnsOptionsTest {
     "::1, 0:0:0:0:0:0:0:1, 53",
     "[fd00::2], fd00:0:0:0:0:0:0:2, 53",
     "[fd00::2]:54, fd00:0:0:0:0:0:0:2, 54",
+    "fe80::2%1, fe80:0:0:0:0:0:0:2%1, 53",
+    "[fe80::2%1]:54, fe80:0:0:0:0:0:0:2%1, 54",
     "localhost:55, 127.0.0.1, 55"
   })
   void parsesAResolver(String text, String address, int port) throws Exception {
-    InetSocketAddress server = NameServers.parse(text).current().get(0);
+    ResolvConf system = new ResolvConf(List.of(), List.of(), 1, "");
+    InetSocketAddress server = NameServers.parse(text).applyTo(system).servers().get(0);
     assertEquals(address, server.getAddress().getHostAddress());
     assertEquals(port, server.getPort());
-  }
-
-  @Test
-  void readsResolvConfEachTime(@TempDir Path directory) throws Exception {
-    Path file = directory.resolve("resolv.conf");
-    NameServers system = new NameServers.SystemServers(file);
-    IOException e = assertThrows(IOException.class, system::current);
-    assertTrue(e.getMessage().contains("--resolver"), e.getMessage());
-    Files.writeString(file, "search internal\n");
-    assertEquals("/127.0.0.1:53", system.current().get(0).toString().replaceFirst("^[^/]*", ""));
-    Files.writeString(
-        file,
-        "# one\nnameserver 10.0.0.1\nnameserver fd00::2 # two\nnameserver 10.0.0.3\n"
-            + "nameserver 10.0.0.4\noptions ndots:5\n");
-    assertEquals(
-        List.of("10.0.0.1", "fd00:0:0:0:0:0:0:2", "10.0.0.3"),
-        system.current().stream().map(each -> each.getAddress().getHostAddress()).toList());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"nameserver not-an-address-of-any-kind.invalid\n"})
-  void rejectsInvalidAddressesInResolvConf(String content, @TempDir Path directory)
-      throws Exception {
-    Path file = Files.writeString(directory.resolve("resolv.conf"), content);
-    assertThrows(IOException.class, () -> new NameServers.SystemServers(file).current());
   }
 }

@@ -16,9 +16,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DnsTest {
   private static final String NAME = "app.internal";
   private static final Duration TIMEOUT = Duration.ofMillis(500);
+  private static final SystemFiles NO_FILES = new SystemFiles(Path.of("absent"), Map.of(), 53);
 
   private final AtomicLong nanos = new AtomicLong();
   private FakeDns server;
@@ -133,7 +137,7 @@ class DnsTest {
       broken.set(NAME, address(NAME, 5, "10.0.0.1"));
       server.set(NAME, address(NAME, 5, "10.0.0.1"));
       // The first server fails, so that the next one is queried.
-      List<InetSocketAddress> both = List.of(broken.address(), server.address());
+      List<InetSocketAddress> both = new ArrayList<>(List.of(broken.address(), server.address()));
       try (DnsLookup lookup = new DnsLookup(TIMEOUT)) {
         var question = new DnsLookup.Question(NAME, DnsRecordType.A);
         var outcome = lookup.query(both, List.of(question)).get(question);
@@ -142,7 +146,7 @@ class DnsTest {
         assertTrue(
             lookup.query(both, List.of(question)).get(question)
                     instanceof DnsLookup.Outcome.Failed failed
-                && failed.isFinal());
+                && failed.reason() == DnsLookup.Reason.NO_SUCH_NAME);
       }
     }
   }
@@ -217,6 +221,7 @@ class DnsTest {
           new DnsPoll(
               "n",
               NameServers.parse(six.text()),
+              NO_FILES,
               List.of(DnsQuery.parse(NAME)),
               TIMEOUT,
               nanos::get)) {
@@ -265,6 +270,7 @@ class DnsTest {
     return new DnsPoll(
         basename,
         NameServers.parse(server.text()),
+        NO_FILES,
         Stream.of(queries).map(DnsQuery::parse).toList(),
         timeout,
         nanos::get);

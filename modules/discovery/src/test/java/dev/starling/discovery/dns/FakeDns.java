@@ -36,7 +36,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A configurable name server for tests, on one port for UDP and TCP. */
@@ -61,17 +63,30 @@ final class FakeDns implements AutoCloseable {
   volatile Manner manner = Manner.ANSWER;
   volatile DnsResponseCode code = DnsResponseCode.NOERROR;
 
+  /** Replaces {@link #code} for these names. */
+  final Map<String, DnsResponseCode> codes = new ConcurrentHashMap<>();
+
+  /** Names for which there is no response. */
+  final Set<String> ignored = ConcurrentHashMap.newKeySet();
+
+  /** The name in each query over UDP. */
+  final List<String> asked = new CopyOnWriteArrayList<>();
+
   FakeDns() throws Exception {
     this(InetAddress.getLoopbackAddress());
   }
 
   FakeDns(InetAddress at) throws Exception {
+    this(at, 0);
+  }
+
+  FakeDns(InetAddress at, int port) throws Exception {
     Channel udp =
         new Bootstrap()
             .group(loop)
             .channel(NioDatagramChannel.class)
             .handler(new Udp())
-            .bind(at, 0)
+            .bind(at, port)
             .sync()
             .channel();
     address = (InetSocketAddress) udp.localAddress();
@@ -124,17 +139,20 @@ final class FakeDns implements AutoCloseable {
     return bytes;
   }
 
+  private static String nameIn(DnsQuery query) {
+    return query.recordAt(DnsSection.QUESTION).name().replaceFirst("\\.$", "");
+  }
+
   private void fill(DnsQuery query, DnsResponse response, boolean cutOff) {
     DnsQuestion question = query.recordAt(DnsSection.QUESTION);
-    response.setCode(code);
+    response.setCode(codes.getOrDefault(nameIn(query), code));
     response.setTruncated(cutOff);
     response.addRecord(
         DnsSection.QUESTION, new DefaultDnsQuestion(question.name(), question.type()));
     if (cutOff) {
       return;
     }
-    String name = question.name().replaceFirst("\\.$", "");
-    List<Entry> answers = new ArrayList<>(entries.getOrDefault(name, List.of()));
+    List<Entry> answers = new ArrayList<>(entries.getOrDefault(nameIn(query), List.of()));
     answers.removeIf(
         entry -> !entry.type.equals(question.type()) && !entry.type.equals(DnsRecordType.CNAME));
     for (Entry entry : answers) {
@@ -157,7 +175,8 @@ final class FakeDns implements AutoCloseable {
                 @Override
                 protected void channelRead0(ChannelHandlerContext context, DatagramDnsQuery query) {
                   overUdp.incrementAndGet();
-                  switch (manner) {
+                  asked.add(nameIn(query));
+                  switch (ignored.contains(nameIn(query)) ? Manner.SILENT : manner) {
                     case SILENT -> {}
                     case GARBAGE ->
                         context.writeAndFlush(

@@ -12,6 +12,7 @@ import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GossipProviderTest {
   private final GossipProvider provider = new GossipProvider();
@@ -58,6 +59,24 @@ class GossipProviderTest {
     assertEquals("s3cret", gossip.secret());
   }
 
+  @Test
+  void acceptsTheBroadcastAddressesOfLibcluster() {
+    Gossip everybody = provider.create(Map.of("multicast-addr", "255.255.255.255"));
+    assertTrue(everybody.broadcastOnly());
+    assertEquals(Gossip.defaults().multicastAddressIpv6(), everybody.multicastAddressIpv6());
+    Gossip one = provider.create(Map.of("multicast-addr", "10.0.0.255", "broadcast-only", "true"));
+    assertEquals("/10.0.0.255", String.valueOf(one.broadcastAddress()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10.0.0.255", "0.0.0.0", "239.1.2", "ff02::1", "localhost"})
+  void rejectsOtherAddresses(String address) {
+    rejectsInvalidValues(
+        "multicast-addr",
+        address,
+        "an IPv4 address from 224.0.0.0 to 239.255.255.255, or a broadcast address with broadcast-only,");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "gossip-port, 0, a port from 1 to 65535",
@@ -67,10 +86,6 @@ class GossipProviderTest {
     "gossip-port, '', a port from 1 to 65535",
     "multicast-ttl, 256, a number from 0 to 255",
     "multicast-ttl, -1, a number from 0 to 255",
-    "multicast-addr, 10.0.0.1, an IPv4 address from 224.0.0.0 to 239.255.255.255",
-    "multicast-addr, 239.1.2, an IPv4 address from 224.0.0.0 to 239.255.255.255",
-    "multicast-addr, ff02::1, an IPv4 address from 224.0.0.0 to 239.255.255.255",
-    "multicast-addr, localhost, an IPv4 address from 224.0.0.0 to 239.255.255.255",
     "multicast-if, ' ', the name or an address of a network interface",
     "broadcast-only, maybe, true or false",
     "gossip-secret, '', at least one character",

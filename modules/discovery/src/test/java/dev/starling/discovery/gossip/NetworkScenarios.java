@@ -40,6 +40,9 @@ final class NetworkScenarios {
     addInterface("net0", "10.77.0.1/24");
     meet("127.0.0.1", Gossip.builder().broadcastOnly(true));
     meet("10.77.0.1", Gossip.builder().broadcastOnly(true).secret("s3cret"));
+    meet("10.77.0.1", Gossip.builder().multicastAddress("255.255.255.255"));
+    meet("10.77.0.1", Gossip.builder().multicastAddress("10.77.0.255").broadcastOnly(true));
+    meet("127.0.0.1", Gossip.builder().multicastAddress("10.77.0.255").broadcastOnly(true));
 
     ip("route add default dev net0");
     GossipRecorder node = new GossipRecorder("node@10.77.0.1", InetAddress.getByName("10.77.0.1"));

@@ -36,6 +36,7 @@ public final class FakeApiServer implements AutoCloseable {
   private volatile String token = "token-1";
   private volatile Answer answer = new Answer(200, KubernetesJson.list("PodList"));
   private volatile boolean stalled;
+  private volatile String retryAfter = "";
 
   private record Answer(int status, String body) {}
 
@@ -67,6 +68,11 @@ public final class FakeApiServer implements AutoCloseable {
   public void answers(int status, String body) {
     answer = new Answer(status, body);
     stalled = false;
+  }
+
+  /** Adds this header to all responses. */
+  void retryAfter(String seconds) {
+    retryAfter = seconds;
   }
 
   /** Sets the response for the page with this continue token. */
@@ -115,6 +121,9 @@ public final class FakeApiServer implements AutoCloseable {
           continued < 0 ? current.body : pages.getOrDefault(request.substring(continued + 10), "");
       byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().set("Content-Type", "application/json");
+      if (!retryAfter.isEmpty()) {
+        exchange.getResponseHeaders().set("Retry-After", retryAfter);
+      }
       exchange.sendResponseHeaders(current.status, bytes.length == 0 ? -1 : bytes.length);
       exchange.getResponseBody().write(bytes);
     }

@@ -45,6 +45,9 @@ final class FakeLeaseApi implements AutoCloseable {
   private String token = "token-1";
   private @Nullable Answer fixed;
   private boolean stalled;
+  private int refusals;
+  private int refusalStatus;
+  private String retryAfter = "";
 
   private record Answer(int status, String body) {}
 
@@ -96,6 +99,13 @@ final class FakeLeaseApi implements AutoCloseable {
     fixed = new Answer(status, body);
   }
 
+  /** Answers the next requests with this status and {@code Retry-After}. */
+  synchronized void refuses(int requests, int status, String retryAfter) {
+    this.refusals = requests;
+    this.refusalStatus = status;
+    this.retryAfter = retryAfter;
+  }
+
   /** Leaves further requests without an answer. */
   synchronized void stalls() {
     stalled = true;
@@ -127,6 +137,11 @@ final class FakeLeaseApi implements AutoCloseable {
   }
 
   private Answer answer(HttpExchange exchange, String body) {
+    if (refusals > 0) {
+      refusals--;
+      exchange.getResponseHeaders().set("Retry-After", retryAfter);
+      return failure(refusalStatus, "later");
+    }
     if (!("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
       return failure(401, "Unauthorized");
     }

@@ -172,6 +172,29 @@ class KubernetesLeasesTest {
   }
 
   @Test
+  void repeatsARequestAfterThePauseThatTheServerAsksFor() throws IOException {
+    api.refuses(1, 429, "1");
+    long startNanos = System.nanoTime();
+    StoredLease written = write("", "a");
+    assertTrue(System.nanoTime() - startNanos >= ofSeconds(1).toNanos());
+    api.refuses(1, 503, "0");
+    assertEquals(written, store.read(TIMEOUT));
+    assertEquals(List.of("POST", "POST", "GET", "GET"), api.methods());
+  }
+
+  @Test
+  void limitsRepetitions() {
+    api.refuses(1, 504, "0");
+    assertFails(IOException.class, "504: later", () -> write("", "a"));
+    assertEquals(List.of("POST"), api.methods(), "the write may have happened");
+    api.refuses(1, 429, "soon");
+    assertReadFails("429: later");
+    api.refuses(100, 429, "0");
+    assertReadFails("429: later");
+    assertEquals(3 + KubernetesClient.MAX_RETRIES, api.methods().size());
+  }
+
+  @Test
   void refusesAnswersThatAreNoLeaseOrTooLong() {
     api.answers(200, "<html>");
     assertReadFails("the answer is not JSON");

@@ -175,6 +175,31 @@ class KubernetesTest {
   }
 
   @Test
+  void reportsAQueryThatMatchesNothing() throws Exception {
+    Kubernetes service = api.strategy().service("starlnig").build();
+    assertFails(
+        service, "the namespace fleet has no service starlnig with a selector, or does not exist");
+    assertFails(
+        api.strategy().pods("app=x").namespace("flet").build(),
+        "the namespace flet has no pod with the labels app=x, or does not exist");
+
+    api.answers(200, list("EndpointSliceList", slice("IPv4")));
+    assertEquals(List.of(), poll(service, SELF), "a service without pods");
+  }
+
+  @Test
+  void sendsNoPollBeforeRetryAfter() {
+    api.answers(429, status(429, "Too many requests"));
+    api.retryAfter("86400");
+    PodPoll poll = new PodPoll(api.strategy().pods("app=x").build(), api.uri(), SELF);
+    for (int i = 0; i < 2; i++) {
+      IOException e = assertThrows(IOException.class, () -> poll.poll(name -> {}));
+      assertEquals("the API server answers 429: Too many requests", e.getMessage());
+    }
+    assertEquals(1, api.requestCount());
+  }
+
+  @Test
   void readsTheTokenForEachRequest() throws Exception {
     api.answers(200, list("PodList", pod("starling-1", "10.1.0.2")));
     Kubernetes pods = api.strategy().pods("app=starling").build();

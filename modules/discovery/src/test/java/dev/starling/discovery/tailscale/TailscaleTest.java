@@ -91,12 +91,16 @@ class TailscaleTest {
         .machine("offline", "\"Online\": false", "100.64.0.2")
         .machine("expired", ONLINE + ", \"Expired\": true", "100.64.0.3")
         .machine("sharee", ONLINE + ", \"ShareeNode\": true", "100.64.0.4")
+        .machine("shared", ONLINE + ", \"DNSName\": \"db.other-tail0123.ts.net.\"", "100.64.0.8")
+        .machine("passed-on", ONLINE + ", \"AltSharerUserID\": 8815162342", "100.64.0.9")
+        .machine("headscale", ONLINE + ", \"DNSName\": \"a.user.example.com.\"", "100.64.0.10")
         .machine("exit", ONLINE + ", \"DNSName\": \"de-fra-1.mullvad.ts.net.\"", "100.64.0.5")
         .machine("unsaid", "\"Tags\": null", "100.64.0.6")
         .machine("fine", ONLINE + ", \"Expired\": false", "100.64.0.7");
 
     assertEquals(
-        List.of("app@100.64.0.6", "app@100.64.0.7"), names(Tailscale.defaults(), "app@100.64.0.1"));
+        List.of("app@100.64.0.10", "app@100.64.0.6", "app@100.64.0.7"),
+        names(Tailscale.defaults(), "app@100.64.0.1"));
   }
 
   @Test
