@@ -127,6 +127,10 @@ class BackupCommandTest {
       Files.writeString(file, "something else\n");
       Run other = Run.of("restore", file.toString(), "--url", a.url().toString());
       assertTrue(other.err().contains("is no backup"), other.err());
+      if (Files.exists(Path.of("/dev/zero"))) {
+        Run endless = Run.of("restore", "/dev/zero", "--url", a.url().toString());
+        assertTrue(endless.err().contains("is no backup"), endless.err());
+      }
     }
     Path missing = folder.resolve("saved-later");
     assertEquals(3, Run.of("backup", missing.toString(), "--url", "http://127.0.0.1:1").exitCode());

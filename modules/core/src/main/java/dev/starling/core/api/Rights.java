@@ -35,9 +35,9 @@ public final class Rights {
   private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\h)#.*");
 
   /** A host ends at a separator, but the name before it may contain one. */
-  private static final Pattern NODES = Pattern.compile("[^\\s\\h@]*+@[^\\s\\h,;=]*|[^\\s\\h]+");
+  private static final Pattern NODES = Pattern.compile("[^\\s\\h@]*+@[^\\s\\h,=]*|[^\\s\\h]+");
 
-  private static final Pattern WORD = Pattern.compile("[^\\s\\h,;=\\[\\]\"']+");
+  private static final Pattern WORD = Pattern.compile("[^\\s\\h,=\\[\\]\"']+");
 
   private final List<Grant> grants;
 

@@ -29,6 +29,7 @@ import java.util.concurrent.Semaphore;
  */
 final class RestoreEndpoint implements Endpoint {
   private static final Duration BODY_TIMEOUT = Duration.ofHours(1);
+  private static final int MAX_DISCARDED_BYTES = 16 << 20;
 
   private final NodeHandle node;
 
@@ -80,9 +81,17 @@ final class RestoreEndpoint implements Endpoint {
         running.release();
       }
     } catch (ApiError e) {
-      // Many clients read the response only after they have sent the body.
-      body.transferTo(OutputStream.nullOutputStream());
+      discard(body);
       throw e;
+    }
+  }
+
+  /** Many clients read the response only after they have sent the body, which may be endless. */
+  private static void discard(InputStream body) throws IOException {
+    byte[] piece = new byte[1 << 16];
+    long left = MAX_DISCARDED_BYTES;
+    while (left > 0 && body.readNBytes(piece, 0, piece.length) == piece.length) {
+      left -= piece.length;
     }
   }
 
