@@ -20,6 +20,7 @@ import dev.starling.app.cli.data.RecoverCommand;
 import dev.starling.app.cli.data.RestoreCommand;
 import dev.starling.app.cli.data.SendCommand;
 import dev.starling.app.cli.data.SetCommand;
+import dev.starling.app.cli.data.TopicCommand;
 import dev.starling.app.cli.data.WaypointCommand;
 import dev.starling.app.cli.lock.LockCommand;
 import dev.starling.app.cli.lock.LocksCommand;
@@ -73,6 +74,7 @@ final class StarlingCommand extends CommandGroup {
           RestoreCommand.class,
           LinksCommand.class,
           SendCommand.class,
+          TopicCommand.class,
           EventsCommand.class,
           TopCommand.class,
           SimCommand.class,

@@ -185,13 +185,19 @@ public final class ApiClient {
    */
   public EventStream events(@Nullable String lastEventId)
       throws NotReachableException, ApiException {
+    return stream("/api/v1/events", lastEventId);
+  }
+
+  /** Same as {@link #events}, for the stream at {@code path}. */
+  public EventStream stream(String path, @Nullable String lastEventId)
+      throws NotReachableException, ApiException {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("Accept", "text/event-stream");
     if (lastEventId != null) {
       headers.put("Last-Event-ID", lastEventId);
     }
     try {
-      return new EventStream(call("GET", "/api/v1/events", headers, NO_BODY), lastEventId);
+      return new EventStream(call("GET", path, headers, NO_BODY), lastEventId);
     } catch (IOException e) {
       throw notReachable(e);
     }

@@ -10,9 +10,10 @@ import java.util.TreeSet;
 /**
  * The result of {@link Topic#publish}.
  *
- * @param outcomes the final outcome for each node that subscribed; empty if none did. Only a
- *     critical message is ever {@link SendOutcome#DELIVERED}, which means that it has entered the
- *     queue of every subscriber on that node. Others are at best {@link SendOutcome#SENT}
+ * @param outcomes the outcome for each node that subscribed; empty if none did. {@link
+ *     SendOutcome#QUEUED} if it was not final at the timeout. Only a critical message is ever
+ *     {@link SendOutcome#DELIVERED}, which means that it has entered the queue of every subscriber
+ *     on that node. Others are at best {@link SendOutcome#SENT}
  */
 public record Receipt(SortedMap<String, SendOutcome> outcomes) {
   /** Copies the outcomes. */
@@ -27,12 +28,16 @@ public record Receipt(SortedMap<String, SendOutcome> outcomes) {
     return nodes;
   }
 
-  /** Returns the nodes for which the message was dropped or rejected, each with the reason. */
+  /**
+   * Returns the nodes that may lack the message, each with the reason. That is {@code EXPIRED} if
+   * the outcome was not final at the timeout.
+   */
   public SortedMap<String, SendOutcome.Reason> failed() {
     SortedMap<String, SendOutcome.Reason> failed = new TreeMap<>();
     outcomes.forEach(
         (node, outcome) -> {
-          SendOutcome.Reason reason = outcome.reason();
+          SendOutcome.Reason reason =
+              outcome.equals(SendOutcome.QUEUED) ? SendOutcome.Reason.EXPIRED : outcome.reason();
           if (reason != null) {
             failed.put(node, reason);
           }

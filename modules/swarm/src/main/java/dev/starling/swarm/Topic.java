@@ -1,6 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Priority;
+import java.time.Duration;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -43,6 +44,14 @@ public interface Topic<T> {
    * @throws dev.starling.core.api.ValueException if the value cannot be converted
    */
   CompletionStage<Receipt> publish(T value, Priority priority);
+
+  /**
+   * Same as {@link #publish(Object, Priority)}, but completes at the latest when {@code timeout}
+   * has passed since the message was sent. Without it, a node that does not answer delays the
+   * receipt of a critical message until {@link SwarmBuilder#criticalDeadline}. The message is not
+   * withdrawn, and may still reach that node.
+   */
+  CompletionStage<Receipt> publish(T value, Priority priority, Duration timeout);
 
   /**
    * Same as {@link #subscribe(Consumer, Consumer)}, and only logs and counts the missed messages.

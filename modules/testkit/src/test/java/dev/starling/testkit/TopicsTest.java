@@ -181,6 +181,19 @@ class TopicsTest {
   }
 
   @Test
+  void aTimeoutTellsWhoHasConfirmedSoFar() {
+    start("a", "b", "c");
+    subscribe("b");
+    subscribe("c");
+    swarm.stop("c");
+    Receipt receipt = await(news("a").publish("one", CRITICAL, ofSeconds(1)));
+    assertEquals(Set.of("b"), receipt.delivered());
+    assertEquals(Map.of("c", Reason.EXPIRED), receipt.failed());
+    swarm.resume("c");
+    assertSeen(1, "b one", "c one");
+  }
+
+  @Test
   void aCriticalMessageIsNotForTheNextProcessOfThatName() {
     start("a", "b");
     subscribe("b");

@@ -139,7 +139,15 @@ final class TopicChecker {
     process
         .core()
         .topics()
-        .publish(now, new Publication(topic, index, priority, () -> {}, all -> done(message, all)));
+        .publish(
+            now,
+            new Publication(
+                topic,
+                index,
+                priority,
+                Publication.NO_TIMEOUT,
+                () -> {},
+                all -> done(message, all)));
   }
 
   private void done(Sent message, Map<String, SendOutcome> outcomes) {

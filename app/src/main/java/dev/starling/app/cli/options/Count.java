@@ -5,7 +5,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a whole number of at least 1. */
-final class Count implements ITypeConverter<Integer> {
+public final class Count implements ITypeConverter<Integer> {
   @Override
   public Integer convert(String text) {
     return TypedValues.whole(text, 1, 999_999_999)

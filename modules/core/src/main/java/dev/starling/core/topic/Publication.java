@@ -10,9 +10,13 @@ import java.util.function.Consumer;
 
 /** One published value. Collects the outcomes of its copies. */
 public final class Publication {
+  /** Waits for all outcomes. */
+  public static final long NO_TIMEOUT = -1;
+
   final String topic;
   final Value value;
   final Priority priority;
+  final long timeoutNanos;
   private final Runnable left;
   private final Consumer<SortedMap<String, SendOutcome>> done;
   private final SortedMap<String, SendOutcome> outcomes = new TreeMap<>();
@@ -20,28 +24,34 @@ public final class Publication {
   // Each counts one more until all copies are made.
   private int open = 1;
   private int openOnHealthyLinks = 1;
+  private boolean reported;
+  private Runnable stopTimer = () -> {};
 
   /**
    * Describes a value to publish. Each callback is called once, within an input.
    *
+   * @param timeoutNanos after this time, outcomes that are not final are reported as queued
    * @param left called when no copy waits for a link that was healthy
-   * @param done called with the final outcome for each node
+   * @param done called with the outcome for each node
    */
   public Publication(
       String topic,
       Value value,
       Priority priority,
+      long timeoutNanos,
       Runnable left,
       Consumer<SortedMap<String, SendOutcome>> done) {
     this.topic = topic;
     this.value = value;
     this.priority = priority;
+    this.timeoutNanos = timeoutNanos;
     this.left = left;
     this.done = done;
   }
 
   /** Adds a copy, and returns the callback for its outcome. */
   Completion copyFor(String node, boolean healthyLink) {
+    outcomes.put(node, SendOutcome.QUEUED);
     open++;
     openOnHealthyLinks += healthyLink ? 1 : 0;
     return outcome -> {
@@ -59,7 +69,20 @@ public final class Publication {
       left.run();
     }
     if (--open == 0) {
-      done.accept(outcomes);
+      report();
+    }
+  }
+
+  void whenReported(Runnable action) {
+    stopTimer = action;
+  }
+
+  /** Reports the outcomes so far, unless that was done before. */
+  void report() {
+    if (!reported) {
+      reported = true;
+      stopTimer.run();
+      done.accept(open == 0 ? outcomes : new TreeMap<>(outcomes));
     }
   }
 }

@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -58,7 +60,14 @@ public final class TopicManager implements Timed {
   /** Wait for the subscriptions of newcomers. */
   private final Queue<Publication> held = new ArrayDeque<>(0);
 
+  private final NavigableSet<Timeout> timeouts =
+      new TreeSet<>(
+          (a, b) -> Long.signum(a.endNanos == b.endNanos ? a.id - b.id : a.endNanos - b.endNanos));
+
+  private long timers;
   private Subscribers subscribers = new Subscribers() {};
+
+  private record Timeout(long endNanos, long id, Publication message) {}
 
   private record Received(String from, long to, long stream) {}
 
@@ -146,7 +155,16 @@ public final class TopicManager implements Timed {
           .copyFor(self, false)
           .complete(message.priority == Priority.CRITICAL ? ifCritical : SendOutcome.SENT);
     }
+    if (message.timeoutNanos != Publication.NO_TIMEOUT) {
+      startTimer(now, message);
+    }
     message.allCopiesMade();
+  }
+
+  private void startTimer(Now now, Publication message) {
+    Timeout timeout = new Timeout(now.nanos() + message.timeoutNanos, ++timers, message);
+    timeouts.add(timeout);
+    message.whenReported(() -> timeouts.remove(timeout));
   }
 
   /**
@@ -195,11 +213,19 @@ public final class TopicManager implements Timed {
   public void advance(Now now) {
     confirmations.advance(now);
     streams.advance(now);
+    while (untilTimeoutNanos(now) <= 0) {
+      timeouts.first().message().report();
+    }
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    return Math.min(confirmations.untilNextNanos(now), streams.untilNextNanos(now));
+    long until = Math.min(confirmations.untilNextNanos(now), streams.untilNextNanos(now));
+    return Math.min(until, untilTimeoutNanos(now));
+  }
+
+  private long untilTimeoutNanos(Now now) {
+    return timeouts.isEmpty() ? Long.MAX_VALUE : timeouts.first().endNanos() - now.nanos();
   }
 
   private final class FromOthers implements TopicChannel.Receiver {

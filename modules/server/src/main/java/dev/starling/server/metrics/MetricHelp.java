@@ -62,6 +62,16 @@ final class MetricHelp {
       case "store_limit_bytes" -> "Memory above which this node refuses writes that need more";
       case "store_memory_refusals" ->
           "Number of changes of other nodes that did not fit into the memory";
+      case "topic_missed_lost" ->
+          "Number of messages that subscribers missed, because they were lost on the way";
+      case "topic_missed_slow" ->
+          "Number of messages that subscribers missed, because their queue was full";
+      case "topic_missed_unreadable" -> "Number of messages that did not fit a subscriber's type";
+      case "topic_published" -> "Number of messages that this node has published to topics";
+      case "topic_received" -> "Number of messages of topics that this node has received";
+      case "topic_subscriptions" -> "Number of subscriptions to topics on this node";
+      case "topic_undelivered" ->
+          "Number of copies of published messages that were dropped, refused or not confirmed";
       case "voters" -> "Number of voters, present or missing; 0 without a set of voters";
       case "voters_present" -> "Number of voters that this node reaches, itself included";
       case "voters_wanted" -> "Number of voters that the swarm tries to keep";

@@ -44,6 +44,9 @@ public final class Endpoints {
             () -> node.swarm().comms().links().stream().map(LinkView::of).toList()));
     endpoints.add(new MessagesEndpoint(node));
     endpoints.add(new SendEndpoint(node));
+    endpoints.add(new JsonEndpoint(PublishEndpoint.TOPICS, () -> node.swarm().topics()));
+    endpoints.add(new PublishEndpoint(node));
+    endpoints.add(new SubscribeEndpoint(node, events));
     endpoints.add(events);
     endpoints.add(new MetricsEndpoint(node, limits));
     endpoints.add(HealthEndpoint.live(node));

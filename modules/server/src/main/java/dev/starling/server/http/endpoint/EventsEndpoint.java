@@ -65,6 +65,16 @@ public final class EventsEndpoint implements Endpoint {
     }
     EventLog log = node.events();
     Start start = start(log, exchange.header("Last-Event-ID"));
+    withPlace(() -> stream(log, start, exchange));
+  }
+
+  /** Writes events until the client or the node ends. */
+  interface Stream {
+    void run() throws IOException, InterruptedException;
+  }
+
+  /** Runs a stream in one of the places that all streams of events share. */
+  void withPlace(Stream stream) throws InterruptedException {
     if (!places.tryAcquire()) {
       limits.increment(Limit.EVENT_STREAMS);
       throw new ApiError(
@@ -73,12 +83,16 @@ public final class EventsEndpoint implements Endpoint {
               .formatted(MAX_READERS));
     }
     try {
-      stream(log, start, exchange);
+      stream.run();
     } catch (IOException e) {
       LOG.log(System.Logger.Level.DEBUG, "an event stream was closed by the client", e);
     } finally {
       places.release();
     }
+  }
+
+  Duration keepAlive() {
+    return keepAlive;
   }
 
   public int readers() {

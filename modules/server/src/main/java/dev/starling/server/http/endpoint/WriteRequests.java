@@ -9,6 +9,7 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.json.JsonValueReader;
 import dev.starling.server.json.ValueJsonException;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.TopicException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,7 +80,12 @@ final class WriteRequests {
    * @throws ApiError if the body is not a valid value
    */
   static Value value(Exchange exchange) {
-    return read(exchange, READER, READER::read);
+    return value(exchange, READER);
+  }
+
+  /** Same as {@link #value(Exchange)}, with the limits of {@code reader}. */
+  static Value value(Exchange exchange, JsonValueReader reader) {
+    return read(exchange, reader, reader::read);
   }
 
   private static <V extends Value> V read(
@@ -187,7 +193,7 @@ final class WriteRequests {
   static <T> T checked(Supplier<T> action) {
     try {
       return action.get();
-    } catch (OverlayException e) {
+    } catch (OverlayException | TopicException e) {
       throw refusal(e);
     } catch (IllegalArgumentException e) {
       throw new ApiError(HttpStatus.UNPROCESSABLE_CONTENT, sentence(e));
@@ -203,6 +209,16 @@ final class WriteRequests {
             case TOO_LARGE -> HttpStatus.CONTENT_TOO_LARGE;
             case NOT_ALLOWED -> HttpStatus.FORBIDDEN;
             case FULL, NOT_KEPT -> HttpStatus.INSUFFICIENT_STORAGE;
+          },
+          sentence(refused));
+    }
+    if (cause instanceof TopicException refused) {
+      return new ApiError(
+          switch (refused.reason()) {
+            case BAD_VALUE -> HttpStatus.UNPROCESSABLE_CONTENT;
+            case TOO_LARGE -> HttpStatus.CONTENT_TOO_LARGE;
+            case NOT_ALLOWED -> HttpStatus.FORBIDDEN;
+            case FULL -> HttpStatus.INSUFFICIENT_STORAGE;
           },
           sentence(refused));
     }

@@ -24,6 +24,7 @@ import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -94,7 +95,8 @@ public final class Topics {
     return topics;
   }
 
-  private CompletionStage<Receipt> publish(String topic, Value value, Priority priority) {
+  private CompletionStage<Receipt> publish(
+      String topic, Value value, Priority priority, long timeoutNanos) {
     try {
       TopicManager.LIMITS.checkValue(value);
     } catch (OverlayException e) {
@@ -110,7 +112,8 @@ public final class Topics {
     Runnable left = hub.pace.enter(bytes, loop.backlog().mayWait());
     loop.backlog().enter(bytes);
     Publication message =
-        new Publication(topic, value, priority, left, outcomes -> complete(receipt, outcomes));
+        new Publication(
+            topic, value, priority, timeoutNanos, left, outcomes -> complete(receipt, outcomes));
     boolean accepted =
         loop.input(
             (core, now) -> {
@@ -133,7 +136,7 @@ public final class Topics {
 
   private void complete(CompletableFuture<Receipt> receipt, SortedMap<String, SendOutcome> all) {
     for (SendOutcome outcome : all.values()) {
-      if (outcome.reason() != null) {
+      if (outcome.reason() != null || outcome.equals(SendOutcome.QUEUED)) {
         hub.undelivered.increment();
       }
     }
@@ -205,9 +208,22 @@ public final class Topics {
 
     @Override
     public CompletionStage<Receipt> publish(T value, Priority priority) {
+      return send(value, priority, Publication.NO_TIMEOUT);
+    }
+
+    @Override
+    public CompletionStage<Receipt> publish(T value, Priority priority, Duration timeout) {
+      if (timeout.isNegative()) {
+        throw new IllegalArgumentException("timeout: " + timeout + " is negative");
+      }
+      boolean endless = timeout.toDays() > 365;
+      return send(value, priority, endless ? Publication.NO_TIMEOUT : timeout.toNanos());
+    }
+
+    private CompletionStage<Receipt> send(T value, Priority priority, long timeoutNanos) {
       Objects.requireNonNull(value, "a topic has no null values");
       Objects.requireNonNull(priority, "the priority is null");
-      return Topics.this.publish(name, codec.encodeOver(null, value), priority);
+      return Topics.this.publish(name, codec.encodeOver(null, value), priority, timeoutNanos);
     }
 
     @Override
