@@ -2,10 +2,11 @@ package dev.starling.benchmarks.jgroups;
 
 import dev.starling.benchmarks.workload.ClusterProcess;
 import dev.starling.benchmarks.workload.ClusterSettings;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jgroups.JChannel;
 import org.jgroups.Receiver;
 import org.jgroups.View;
-import org.jgroups.protocols.TP;
 import org.jgroups.util.NameCache;
 
 /**
@@ -20,14 +21,10 @@ public final class JgroupsCluster {
   }
 
   private static void start(ClusterSettings settings, ClusterProcess.View view) throws Exception {
-    System.setProperty("jgroups.bind_addr", "127.0.0.1");
-    System.setProperty("jgroups.tcp.port_range", "0");
-    String hosts = String.join(",", settings.addresses()).replaceAll(":(\\d+)", "[$1]");
-    System.setProperty("jgroups.tcpping.initial_hosts", hosts);
-    JChannel channel = new JChannel("tcp.xml").name(Integer.toString(settings.node()));
-    TP transport = channel.getProtocolStack().getTransport();
-    transport.setBindPort(settings.ownPort()).setPortRange(0);
-    transport.getDiagnosticsHandler().setEnabled(false);
+    List<Integer> ports =
+        IntStream.range(settings.port(), settings.port() + settings.nodes()).boxed().toList();
+    JChannel channel =
+        LoopbackChannel.create(settings.ownPort(), ports).name(Integer.toString(settings.node()));
     channel.setReceiver(
         new Receiver() {
           @Override

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.starling.benchmarks.workload.Messenger;
 import dev.starling.benchmarks.workload.MessengerProcess;
 import dev.starling.benchmarks.workload.Settings;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -14,7 +15,6 @@ import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
 import org.jgroups.View;
-import org.jgroups.protocols.TP;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,16 +34,8 @@ public final class JgroupsMessenger implements Messenger {
 
   @Override
   public void start(Settings settings, Consumer<byte[]> inbox) throws Exception {
-    System.setProperty("jgroups.bind_addr", "127.0.0.1");
-    System.setProperty("jgroups.tcp.port_range", "0");
-    System.setProperty(
-        "jgroups.tcpping.initial_hosts",
-        "127.0.0.1[%d],127.0.0.1[%d]".formatted(settings.port(), settings.peerPort()));
-    JChannel started = new JChannel("tcp.xml");
-    TP transport = started.getProtocolStack().getTransport();
-    transport.setBindPort(settings.port()).setPortRange(0);
-    // The diagnostics handler would listen on all interfaces.
-    transport.getDiagnosticsHandler().setEnabled(false);
+    JChannel started =
+        LoopbackChannel.create(settings.port(), List.of(settings.port(), settings.peerPort()));
     started.setReceiver(new Inbox(inbox));
     channel = started;
     started.connect("bench");

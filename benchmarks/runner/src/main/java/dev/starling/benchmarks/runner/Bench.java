@@ -63,6 +63,7 @@ final class Bench implements AutoCloseable {
       case HEAP -> heap(row, contender, measurements);
       case REPLICATION -> replication(row, contender, measurements);
       case MAP, MAJORITY -> map(row, contender, measurements);
+      case TOPIC -> topic(row, contender, measurements);
       case STORE -> add(row, contender, measurements, store(row));
       case WRITES -> writes(row, contender, measurements);
       case CLUSTER -> cluster(row, contender, measurements);
@@ -202,20 +203,35 @@ final class Bench implements AutoCloseable {
 
   private void map(Row row, Contender contender, Measurements measurements)
       throws IOException, MeasurementException, InterruptedException {
-    List<Integer> ports = List.of(freePort(), freePort(), freePort());
     boolean majority = row.kind() == Kind.MAJORITY;
+    int writes = effort.messages() / (majority ? 10 : 4);
+    String order = writes + " " + effort.rounds() + " " + (majority ? 0 : 40 * writes);
+    amongThree(row, contender, majority ? "Majority" : "Text", order, measurements);
+  }
+
+  private void topic(Row row, Contender contender, Measurements measurements)
+      throws IOException, MeasurementException, InterruptedException {
+    boolean critical = row == Row.TOPIC_CRITICAL && contender == Contender.STARLING;
+    String order = effort.messages() + " " + effort.rounds();
+    amongThree(row, contender, critical ? "CriticalTopic" : "Topic", order, measurements);
+  }
+
+  /** Starts three processes of a class, and gives the first one an order. */
+  private void amongThree(
+      Row row, Contender contender, String work, String order, Measurements measurements)
+      throws IOException, MeasurementException, InterruptedException {
+    List<Integer> ports = List.of(freePort(), freePort(), freePort());
     List<Child> nodes = new ArrayList<>();
     try {
       for (StateSettings settings : Replication.settings(ports, epmdPort, 0, false)) {
-        List<String> command = commands.shared(contender, majority ? "Majority" : "Text", settings);
+        List<String> command = commands.shared(contender, work, settings);
         nodes.add(start(command, row + "-" + contender + "-" + settings.node()));
       }
       for (Child node : nodes) {
         node.awaitReady(Replication.START_TIMEOUT);
       }
       Child first = nodes.get(0);
-      int writes = effort.messages() / (majority ? 10 : 4);
-      first.writeLine(writes + " " + effort.rounds() + " " + (majority ? 0 : 40 * writes));
+      first.writeLine(order);
       first.awaitResult(MapProcess.DONE, WORK_TIMEOUT);
       for (Metric metric : row.metrics()) {
         double result = Numbers.median(first.results(metric.resultName()));

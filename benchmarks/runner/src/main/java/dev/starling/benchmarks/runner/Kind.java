@@ -25,6 +25,8 @@ enum Kind {
   MAP,
   /** Writes to such a map, and waits for a second process to have each write. */
   MAJORITY,
+  /** Publishes to three subscribing processes. */
+  TOPIC,
   /** Lists, restores, reopens and copies a large store. */
   STORE,
   /** Starts members of a cluster, and kills their leader. */
@@ -43,6 +45,7 @@ enum Kind {
       case STATE, HEAP -> contender == STARLING || contender == PEKKO;
       case MAP -> contender == STARLING || contender == HAZELCAST;
       case MAJORITY -> contender == STARLING || contender == HAZELCAST || contender == PEKKO;
+      case TOPIC -> contender == STARLING || contender == HAZELCAST || contender == JGROUPS;
       case WRITES, NODE, LARGE, STORE -> contender == STARLING;
       case CLUSTER ->
           contender == STARLING

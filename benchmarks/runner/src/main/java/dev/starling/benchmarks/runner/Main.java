@@ -46,6 +46,7 @@ final class Main implements Callable<Integer> {
           Row.MAP_MERGE,
           Row.MAP_ACCESS,
           Row.MAJORITY_WRITE,
+          Row.TOPIC,
           Row.LISTING,
           Row.RESTORE,
           Row.RESTART_AND_JOIN,

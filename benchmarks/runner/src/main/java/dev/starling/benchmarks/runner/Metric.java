@@ -47,6 +47,8 @@ enum Metric {
   MAJORITY_WRITES(
       "writes that 2 of 3 nodes have, 8 threads", "k/s", "writes_per_second", 1e3, true),
   MAJORITY_WRITE_P50("one such write at a time, p50", "µs", "write_p50_us", 1, false),
+  TOPIC("topic with 3 subscribing nodes, messages of 100 B", "k/s", "per_second", 1e3, true),
+  TOPIC_CRITICAL("the same, critical", "k/s", "per_second", 1e3, true),
   SIZE("`size()` of 200k entries", "ns"),
   SIZE_GROWTH("`size()`, 200k against 20k entries", "times"),
   PAGE("page of 100 of 200k entries", "µs"),

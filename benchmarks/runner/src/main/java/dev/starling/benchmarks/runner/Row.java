@@ -29,6 +29,8 @@ enum Row {
   REPLICATION_MANY(Kind.REPLICATION),
   MAP_ACCESS(Kind.MAP),
   MAJORITY_WRITE(Kind.MAJORITY),
+  TOPIC(Kind.TOPIC),
+  TOPIC_CRITICAL(Kind.TOPIC),
   LISTING(Kind.STORE),
   RESTORE(Kind.STORE),
   RESTART_AND_JOIN(Kind.STORE),
@@ -82,6 +84,8 @@ enum Row {
       case MAP_ACCESS ->
           List.of(Metric.MAP_WRITES, Metric.MAP_WRITE_P50, Metric.MAP_READS, Metric.MAP_READS_BARE);
       case MAJORITY_WRITE -> List.of(Metric.MAJORITY_WRITES, Metric.MAJORITY_WRITE_P50);
+      case TOPIC -> List.of(Metric.TOPIC);
+      case TOPIC_CRITICAL -> List.of(Metric.TOPIC_CRITICAL);
       case LISTING -> List.of(Metric.SIZE, Metric.SIZE_GROWTH, Metric.PAGE, Metric.PAGE_GROWTH);
       case RESTORE -> List.of(Metric.RESTORE, Metric.RESTORE_SHARE);
       case RESTART_AND_JOIN ->
@@ -161,7 +165,8 @@ enum Row {
           case REPLICATION_MANY, PING_PONG_POLLING -> ours;
           case ONE_WAY_TLS, PING_PONG_TLS -> ours || contender == Contender.BEAM;
           // JGroups acknowledges all messages.
-          case ONE_WAY_CRITICAL, PING_PONG_CRITICAL -> ours || contender == Contender.JGROUPS;
+          case ONE_WAY_CRITICAL, PING_PONG_CRITICAL, TOPIC_CRITICAL ->
+              ours || contender == Contender.JGROUPS;
           default -> true;
         };
   }
