@@ -1,10 +1,12 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.TerminalWriter;
 import dev.starling.erldist.input.TypedValues;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ExecutionException;
 import picocli.CommandLine.IHelpSectionRenderer;
@@ -43,6 +45,9 @@ public final class Cli {
 
           @Override
           public ParseResult parseArgs(String... given) {
+            if (!Stream.of(given).allMatch(Printable::isDecoded)) {
+              throw new CommandLine.ParameterException(this, Printable.NOT_DECODED);
+            }
             // Variables are expanded in help texts, but not in values.
             setInterpolateVariables(false);
             try {

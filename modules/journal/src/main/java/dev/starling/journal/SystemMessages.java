@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -67,8 +66,7 @@ final class SystemMessages {
   private static Map<String, String> read(Map<String, String> environment) {
     Map<String, String> english = new HashMap<>();
     Stream.of("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")
-        .map(environment::get)
-        .filter(Objects::nonNull)
+        .map(variable -> environment.getOrDefault(variable, ""))
         .flatMap(value -> LANGUAGE.matcher(value).results())
         .map(match -> match.group(1))
         .distinct()

@@ -97,6 +97,20 @@ class LanguageTest {
     assertFalse(output.contains("No space") || output.contains("Broken"), output);
   }
 
+  /** Without the launcher, the JVM turns all such characters into the same one. */
+  @Test
+  void anArgumentThatTheLocaleCannotDecodeIsRefused() throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "LC_ALL=C", "sh", "-c", "\"$@\" $(printf 'M\\303\\274nchen') 1", "sh"));
+    command.addAll(JavaCommand.with());
+    String url = "--url=http://127.0.0.1:" + Epmd.freePort();
+    command.addAll(List.of("dev.starling.app.Main", "map", "put", url, "towns"));
+    Command.Result result = Command.result(new ProcessBuilder(command), BOUND);
+    assertEquals(2, result.exitCode(), result.output());
+    assertTrue(result.output().contains("set LC_ALL=C.UTF-8"), result.output());
+  }
+
   /** Writes to a full disk, beyond the limit for files, and to a pipe without a reader. */
   public static final class Failing {
     private Failing() {}

@@ -125,8 +125,6 @@ public final class LockCommand extends AppCommand {
     String fault = null;
     if (name.isEmpty()) {
       fault = "NAME is empty";
-    } else if (!Printable.isDecoded(name + command)) {
-      fault = Printable.NOT_DECODED;
     } else if (ttl.compareTo(SHORTEST_TTL) < 0 || ttl.compareTo(LONGEST) > 0) {
       fault = "ttl must be 1s to 168h";
     } else if (atLeast.compareTo(LONGEST) > 0) {

@@ -1,6 +1,5 @@
 package dev.starling.app.cli.options;
 
-import dev.starling.app.cli.text.Printable;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.input.Encodings;
@@ -51,7 +50,7 @@ public final class JsonArgument {
         throw new IllegalArgumentException("standard input: " + Causes.describe(e), e);
       }
     } else {
-      json = readable(text).getBytes(StandardCharsets.UTF_8);
+      json = text.getBytes(StandardCharsets.UTF_8);
     }
     try {
       check.accept(json);
@@ -61,19 +60,12 @@ public final class JsonArgument {
     }
   }
 
-  private static String readable(String argument) {
-    if (!Printable.isDecoded(argument)) {
-      throw new IllegalArgumentException(Printable.NOT_DECODED);
-    }
-    return argument;
-  }
-
   /** Validates the id of an entity, waypoint or annotation. */
   public static final class Id implements ITypeConverter<String> {
     @Override
     public String convert(String id) {
       try {
-        OverlayLimits.checkId(readable(id));
+        OverlayLimits.checkId(id);
         return id;
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage());
