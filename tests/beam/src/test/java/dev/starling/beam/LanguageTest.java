@@ -38,11 +38,11 @@ class LanguageTest {
   @ParameterizedTest
   @MethodSource("epollInGerman")
   void anotherNodeCommandsAfterAKill(boolean epoll) throws Exception {
-    int epmd = Epmd.freePort();
+    int port = Epmd.freePort();
     int gossip = Epmd.freePort();
-    try (StarlingProcess a = start("a", "de_DE", epoll, epmd, gossip);
-        StarlingProcess b = start("b", "de_DE", epoll, epmd, gossip);
-        StarlingProcess c = start("c", "tr_TR", !epoll, epmd, gossip)) {
+    try (StarlingProcess a = start("a@127.0.0.1", "de_DE", epoll, port, gossip);
+        StarlingProcess b = start("b@127.0.0.2", "de_DE", epoll, port, gossip);
+        StarlingProcess c = start("c@127.0.0.3", "tr_TR", !epoll, port, gossip)) {
       List<StarlingProcess> survivors = List.of(b, c);
       for (StarlingProcess node : survivors) {
         Await.until("a commands", BOUND, () -> commander(node).equals(a.name()));
@@ -71,13 +71,19 @@ class LanguageTest {
     }
   }
 
-  /** The long limit leaves the refused connection as the only cause of a failover. */
+  /** Without EPMD and with a long limit, a refused connection is the only cause of a failover. */
   private static StarlingProcess start(
-      String name, String locale, boolean epoll, int epmd, int gossip) throws IOException {
+      String name, String locale, boolean epoll, int port, int gossip) throws IOException {
     List<String> machine = new ArrayList<>(in(locale));
     machine.add("JAVA_TOOL_OPTIONS=-Dio.netty.transport.noNative=" + !epoll);
-    String[] options = {"--gossip-port=" + gossip, "--ping-interval=200ms", "--down-after=10m"};
-    return StarlingProcess.start(machine, name + "@127.0.0.1", COOKIE, epmd, options);
+    String[] options = {
+      "--epmd=none",
+      "--dist-port=" + port,
+      "--gossip-port=" + gossip,
+      "--ping-interval=200ms",
+      "--down-after=10m"
+    };
+    return StarlingProcess.start(machine, name, COOKIE, Epmd.freePort(), options);
   }
 
   private static String commander(StarlingProcess node) {

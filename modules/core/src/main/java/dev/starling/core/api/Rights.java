@@ -80,7 +80,7 @@ public final class Rights {
       try {
         if (content.length() > MAX_LINE_CHARACTERS || grants.size() == MAX_GRANTS) {
           throw new IllegalArgumentException(
-              "too much text; accepted: %d grants of %d characters"
+              "too much text; accepted: %s grants of %s characters"
                   .formatted(MAX_GRANTS, MAX_LINE_CHARACTERS));
         }
         grants.add(Grant.of(pattern(nodes.group()), read(content.substring(nodes.end()))));

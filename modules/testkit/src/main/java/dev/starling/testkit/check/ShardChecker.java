@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -110,7 +111,12 @@ public final class ShardChecker {
 
     private AssertionError violation(String problem) {
       return new AssertionError(
-          "at %.3f s, %s %s".formatted(process.world().nowNanos() / 1e9, process.host(), problem));
+          String.format(
+              Locale.ROOT,
+              "at %.3f s, %s %s",
+              process.world().nowNanos() / 1e9,
+              process.host(),
+              problem));
     }
   }
 
