@@ -28,6 +28,7 @@ module dev.starling.erldist {
   exports dev.starling.erldist.input to
       dev.starling.discovery,
       dev.starling.server,
+      dev.starling.spring,
       dev.starling.swarm;
   exports dev.starling.erldist.internal to
       dev.starling.server,
