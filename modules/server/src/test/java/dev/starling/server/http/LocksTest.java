@@ -141,11 +141,17 @@ class LocksTest {
             + ("Authorization: Bearer " + TOKEN + "\r\nContent-Length: 0\r\n\r\n");
     List<Socket> waiters = new ArrayList<>();
     try {
-      for (int i = 0; i < 100; i++) {
-        waiters.add(api.connect());
-        waiters.get(i).getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-      }
-      Await.until("requests are refused", () -> requestsForLocks() == 503);
+      // A probe takes a place for a moment, so a waiter may be refused although there is room.
+      Await.until(
+          "requests are refused",
+          () -> {
+            for (int i = waiters.isEmpty() ? 100 : 1; i > 0; i--) {
+              Socket waiter = api.connect();
+              waiters.add(waiter);
+              waiter.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            }
+            return requestsForLocks() == 503;
+          });
       call(200, "PUT", pathOf(held));
       for (Socket waiter : waiters) {
         waiter.shutdownOutput();
