@@ -3,7 +3,6 @@ package dev.starling.app.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.FakeNode;
@@ -26,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -141,8 +141,7 @@ class ProxiesTest {
 
   private static String nextKey(EventStream events, String name) throws Exception {
     while (true) {
-      JsonNode event = events.next();
-      assertNotNull(event, "the stream has ended");
+      JsonNode event = Objects.requireNonNull(events.next(), "the stream has ended");
       if (event.path("name").asString("").equals(name)) {
         return event.path("key").asString();
       }

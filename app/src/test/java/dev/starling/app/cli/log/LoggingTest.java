@@ -26,12 +26,12 @@ class LoggingTest {
 
   @Test
   void doesNotPassControlCharactersToTheTerminal() {
-    LogRecord entry = new LogRecord(Level.INFO, "a\u001b[2J\u009b2J\nb");
+    LogRecord entry = new LogRecord(Level.INFO, "a\u001b[2J\u009b2J\nb\u202e");
     entry.setThrown(new IllegalStateException("c\u001b[2J"));
 
     String line = format.format(entry);
 
-    assertTrue(line.contains("a\\u001b[2J\\u009b2J\\u000ab\n"), line);
+    assertTrue(line.contains("a\\u001b[2J\\u009b2J\\u000ab\\u202e\n"), line);
     assertTrue(line.contains("IllegalStateException: c\\u001b[2J\n\tat "), line);
   }
 

@@ -44,8 +44,9 @@ class BackgroundLoggerTest {
 
   @Test
   void replacesControlCharacters() {
-    new BackgroundLogger(output, Runnable::run).log(System.Logger.Level.INFO, "a\u001b[2J\u009b");
-    assertEquals(List.of("a?[2J?"), lines);
+    new BackgroundLogger(output, Runnable::run)
+        .log(System.Logger.Level.INFO, "a\u001b[2J\u009b\u202e");
+    assertEquals(List.of("a?[2J??"), lines);
   }
 
   @Test
