@@ -36,6 +36,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** A real node behind real nginx and HAProxy, and in front of a real Prometheus. */
@@ -112,8 +113,14 @@ class ProxiesTest {
     }
   }
 
+  static List<Proxy> proxies() {
+    return Boolean.getBoolean("starling.long")
+        ? List.of(Proxy.values())
+        : List.of(Proxy.NGINX_WITH_URI, Proxy.HAPROXY);
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("proxies")
   void keysEventsAndThePagePass(Proxy kind) throws Exception {
     try (Proxy.Running proxy = kind.start(folder, server.port())) {
       ApiClient api = client(proxy.url());
