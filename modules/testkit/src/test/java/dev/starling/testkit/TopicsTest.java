@@ -128,6 +128,24 @@ class TopicsTest {
   }
 
   @Test
+  void aSubscriberThatDoesNotAnswerLeavesRoomForOtherMessages() {
+    start("a", "b");
+    subscribe("b");
+    swarm.stop("b");
+    Topic<String> news = news("a");
+    for (int i = 0; i < 10_000; i++) {
+      news.publish("x", CRITICAL);
+    }
+    assertEquals(Map.of("b", Reason.QUEUE_FULL), await(news.publish("x", CRITICAL)).failed());
+    swarm.node("b").comms().onMessage(message -> seen.add("direct"));
+    swarm.node("a").comms().send("b", Value.of(1), CRITICAL);
+    swarm.resume("b");
+    swarm.advance(ofSeconds(3));
+    assertEquals(10_002, seen.size());
+    assertTrue(seen.containsAll(List.of("direct", "b LOST 1")));
+  }
+
+  @Test
   void messagesTakeARelayAndThoseThatItDoesNotCarryAreReported() {
     start("a", "b", "c");
     swarm.cut("a", "c");

@@ -22,7 +22,7 @@ final class Audience {
    * Another process that subscribes.
    *
    * @param id differs after a restart, and after the process has unsubscribed in between
-   * @param live false while it is down. It gets no messages, but may return and ask for their count
+   * @param live false while it is down. It gets no messages, but learns their number if it returns
    */
   record Subscriber(String node, long id, boolean live) {}
 

@@ -28,6 +28,9 @@ final class Confirmations implements Timed {
   /** Bounds the traffic of a subscription in a large swarm. */
   private static final int MAX_ASKED = 128;
 
+  /** Beyond this, the oldest expires early. Its subscription was closed long ago. */
+  private static final int MAX_REQUESTS = 4_096;
+
   private static final long FIRST_PAUSE_NANOS = 10_000_000;
   private static final long LONGEST_PAUSE_NANOS = 320_000_000;
 
@@ -84,13 +87,21 @@ final class Confirmations implements Timed {
   void request(Now now, List<String> nodes, long nanos, BiConsumer<Now, Set<String>> done) {
     SortedSet<String> missing = new TreeSet<>(nodes);
     missing.removeIf(lacksTopics);
-    missing.forEach(this::ask);
+    missing.stream().filter(silent::contains).forEach(this::ask);
     missing.removeAll(silent);
+    if (missing.isEmpty()) {
+      done.accept(now, missing);
+      return;
+    }
     requests.add(
         new Request(labels.snapshot().own().version(), missing, now.nanos() + nanos, done));
+    // One question covers all requests of a turn.
     pauseNanos = FIRST_PAUSE_NANOS;
-    askNanos = now.nanos() + pauseNanos;
-    finish(now);
+    askNanos = now.nanos();
+    if (requests.size() > MAX_REQUESTS) {
+      Request oldest = requests.remove(0);
+      oldest.done().accept(now, oldest.missing());
+    }
   }
 
   private void ask(String node) {
@@ -155,8 +166,8 @@ final class Confirmations implements Timed {
         missing.addAll(request.missing());
       }
       missing.forEach(this::ask);
-      pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
       askNanos = now.nanos() + pauseNanos;
+      pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
       finish(now);
     }
   }

@@ -94,16 +94,15 @@ final class Streams implements Timed {
     if (subscribers.isEmpty()) {
       return;
     }
-    Stream stream =
-        streams.computeIfAbsent(
-            new Key(message.topic, message.priority), key -> new Stream(random.getAsLong() >>> 1));
+    Key key = new Key(message.topic, message.priority);
+    Stream stream = streams.computeIfAbsent(key, none -> new Stream(random.getAsLong() >>> 1));
     stream.follow(subscribers);
     stream.number++;
     for (Reader reader : stream.readers) {
       if (reader.subscriber.live()) {
         String node = reader.subscriber.node();
         Completion last = message.copyFor(node, channel.isHealthy(node));
-        send(now, new Key(message.topic, message.priority), stream, reader, message.value, last);
+        send(now, key, stream, reader, message.value, last);
       }
     }
     if (!unchecked) {

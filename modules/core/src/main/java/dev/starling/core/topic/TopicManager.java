@@ -14,11 +14,11 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -57,8 +57,7 @@ public final class TopicManager implements Timed {
   /** Members that have connected since the last publication, with the time. */
   private final Map<String, Long> newcomers = new LinkedHashMap<>();
 
-  /** Wait for the subscriptions of newcomers. */
-  private final Queue<Publication> held = new ArrayDeque<>(0);
+  private final Deque<Held> held = new ArrayDeque<>(0);
 
   private final NavigableSet<Timeout> timeouts =
       new TreeSet<>(
@@ -68,6 +67,12 @@ public final class TopicManager implements Timed {
   private Subscribers subscribers = new Subscribers() {};
 
   private record Timeout(long endNanos, long id, Publication message) {}
+
+  /** Publications that wait for the subscriptions of some newcomers. */
+  private static final class Held {
+    final List<Publication> messages = new ArrayList<>();
+    boolean released;
+  }
 
   private record Received(String from, long to, long stream) {}
 
@@ -111,38 +116,43 @@ public final class TopicManager implements Timed {
 
   /** Sends a value that is within the {@link #LIMITS} to all subscribers. */
   public void publish(Now now, Publication message) {
-    if (held.isEmpty() && newcomers.isEmpty()) {
-      send(now, message);
-      return;
-    }
-    held.add(message);
-    if (held.size() == 1) {
+    if (!newcomers.isEmpty()) {
       awaitNewcomers(now);
+    }
+    if (held.isEmpty()) {
+      send(now, message);
+    } else {
+      held.getLast().messages.add(message);
     }
   }
 
   private void awaitNewcomers(Now now) {
-    List<String> recent = new ArrayList<>();
-    newcomers.forEach(
-        (node, nanos) -> {
-          if (now.nanos() - nanos < NEWCOMER_NANOS) {
-            recent.add(node);
-          }
-        });
+    newcomers.values().removeIf(nanos -> now.nanos() - nanos >= NEWCOMER_NANOS);
+    List<String> recent = List.copyOf(newcomers.keySet());
     newcomers.clear();
-    confirmations.request(now, recent, NEWCOMER_NANOS, (then, missing) -> sendHeld(then));
+    Held batch = new Held();
+    held.add(batch);
+    confirmations.request(
+        now,
+        recent,
+        NEWCOMER_NANOS,
+        (then, missing) -> {
+          batch.released = true;
+          sendReleased(then);
+        });
+  }
+
+  private void sendReleased(Now now) {
+    while (!held.isEmpty() && held.element().released) {
+      held.remove().messages.forEach(message -> send(now, message));
+    }
   }
 
   /** This node leaves. Tells the subscribers about the last messages that were dropped. */
   public void handleLeave(Now now) {
-    sendHeld(now);
+    held.forEach(batch -> batch.released = true);
+    sendReleased(now);
     streams.check(now);
-  }
-
-  private void sendHeld(Now now) {
-    for (Publication next = held.poll(); next != null; next = held.poll()) {
-      send(now, next);
-    }
   }
 
   private void send(Now now, Publication message) {
