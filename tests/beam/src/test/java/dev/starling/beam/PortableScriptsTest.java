@@ -126,7 +126,7 @@ class PortableScriptsTest {
     Instant later = Instant.now().plus(Duration.ofDays(1));
     Files.setLastModifiedTime(clone.resolve("app/pom.xml"), FileTime.from(later));
     run("./second");
-    assertEquals(2, log().stream().filter("build"::equals).count());
+    assertEquals(2, log().stream().filter(line -> line.equals("build")).count());
   }
 
   @Test

@@ -83,7 +83,7 @@ final class DnsLookup implements AutoCloseable {
         .datagramChannelStrategy(DnsNameResolverChannelStrategy.ChannelPerResolution)
         .maxPayloadSize(MAX_UDP_BYTES)
         .queryTimeoutMillis(timeoutMillis)
-        // Without these three, Netty reads the system's settings.
+        // Without these three, Netty uses the system's settings.
         .nameServerProvider(new SingletonDnsServerAddressStreamProvider(server))
         .searchDomains(List.of())
         .ndots(1)
