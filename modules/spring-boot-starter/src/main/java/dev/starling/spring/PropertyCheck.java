@@ -59,6 +59,7 @@ final class PropertyCheck {
     }
     known.remove(ConfigurationPropertyName.of("starling.discovery.options"));
     discovery.options().forEach(option -> known.put(DiscoverySettings.property(option), false));
+    known.put(ConfigurationPropertyName.of(TagSettings.PROPERTY), true);
     known.put(ConfigurationPropertyName.of(TestIsolation.PROPERTY), false);
   }
 

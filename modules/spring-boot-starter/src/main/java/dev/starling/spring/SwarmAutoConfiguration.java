@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Starts a node, publishes its events, and runs {@link CommanderOnly} methods. */
+/** Starts a node, publishes its events, and runs the annotated methods. */
 @AutoConfiguration
 @Conditional(NodeEnabled.class)
 @EnableConfigurationProperties({
@@ -44,6 +44,7 @@ public class SwarmAutoConfiguration {
     }
     node.applyTo(builder);
     Settings.apply(properties, environment, builder);
+    TagSettings.read(environment).forEach(builder::tag);
     tls.applyTo(builder, bundles::getObject);
     discovery.applyTo(builder);
     customizers.orderedStream().forEach(each -> each.customize(builder));
@@ -69,6 +70,17 @@ public class SwarmAutoConfiguration {
   CommanderJobs commanderJobs(
       Swarm swarm, CommanderGate gate, ConfigurableApplicationContext context) {
     return new CommanderJobs(swarm, gate, context.getBeanFactory());
+  }
+
+  @Bean
+  TopicListeners starlingTopicListeners(Swarm swarm, ConfigurableApplicationContext context) {
+    return new TopicListeners(context, swarm);
+  }
+
+  @Bean
+  ShardOwners starlingShardOwners(Swarm swarm, ConfigurableApplicationContext context) {
+    return new ShardOwners(
+        context, (name, count, task) -> swarm.shards(name, count).whileOwner(task));
   }
 
   @Bean

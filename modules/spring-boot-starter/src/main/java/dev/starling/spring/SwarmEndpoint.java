@@ -3,9 +3,17 @@ package dev.starling.spring;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.QuorumState;
+import dev.starling.core.api.ShardGroup;
 import dev.starling.swarm.Swarm;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -13,6 +21,8 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 /** The endpoint {@code /actuator/starling}: the swarm as this node sees it. */
 @Endpoint(id = "starling")
 public final class SwarmEndpoint {
+  private static final long SHARDS_SECONDS = 2;
+
   private final Swarm swarm;
 
   SwarmEndpoint(Swarm swarm) {
@@ -26,6 +36,9 @@ public final class SwarmEndpoint {
    * @param commander the full name of the commander; null if there is none
    * @param token the fencing token of the commander; null if there is none
    * @param problems what is wrong, and how to fix it
+   * @param tags the tags of this node
+   * @param topics the subscribing nodes of each topic
+   * @param shards the groups of shards; null if no commander has answered
    */
   public record State(
       String node,
@@ -35,10 +48,34 @@ public final class SwarmEndpoint {
       @Nullable String token,
       QuorumState quorum,
       List<Member> members,
-      List<Problem> problems) {}
+      List<Problem> problems,
+      Map<String, String> tags,
+      Map<String, SortedSet<String>> topics,
+      @Nullable List<ShardGroup> shards) {
+    /** Creates a state without tags, topics and shards. */
+    public State(
+        String node,
+        String version,
+        String role,
+        @Nullable String commander,
+        @Nullable String token,
+        QuorumState quorum,
+        List<Member> members,
+        List<Problem> problems) {
+      this(
+          node, version, role, commander, token, quorum, members, problems, Map.of(), Map.of(),
+          List.of());
+    }
+  }
 
   /** Another node. */
-  public record Member(String node, String kind, String status, boolean connected) {}
+  public record Member(
+      String node, String kind, String status, boolean connected, Map<String, String> tags) {
+    /** Creates a member without tags. */
+    public Member(String node, String kind, String status, boolean connected) {
+      this(node, kind, status, connected, Map.of());
+    }
+  }
 
   /** Returns the state of the swarm. */
   @ReadOperation
@@ -58,8 +95,39 @@ public final class SwarmEndpoint {
                         each.node(),
                         each.kind().name().toLowerCase(Locale.ROOT),
                         each.status().name().toLowerCase(Locale.ROOT),
-                        each.connected()))
+                        each.connected(),
+                        tags(each.node())))
             .toList(),
-        swarm.problems());
+        swarm.problems(),
+        tags(swarm.self().name()),
+        ifSupported(swarm::topics, Map.of()),
+        commander == null ? null : shards());
+  }
+
+  private Map<String, String> tags(String node) {
+    return ifSupported(() -> swarm.monitor().tags(node), Map.of());
+  }
+
+  private @Nullable List<ShardGroup> shards() {
+    try {
+      return ifSupported(
+              swarm::shardGroups, CompletableFuture.completedStage(List.<ShardGroup>of()))
+          .toCompletableFuture()
+          .get(SHARDS_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return null;
+    } catch (ExecutionException | TimeoutException e) {
+      return null;
+    }
+  }
+
+  /** The application may have its own implementation of an earlier {@link Swarm}. */
+  private static <T> T ifSupported(Supplier<? extends T> read, T otherwise) {
+    try {
+      return read.get();
+    } catch (UnsupportedOperationException e) {
+      return otherwise;
+    }
   }
 }

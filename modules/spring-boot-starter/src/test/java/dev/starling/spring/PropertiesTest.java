@@ -104,6 +104,26 @@ class PropertiesTest {
   }
 
   @Test
+  void keysOfTagsStayAsTheyAreWritten() throws IOException {
+    StandardEnvironment environment =
+        environment(
+            Map.of("STARLING_TAGS_RACK_ID", "7", "STARLING_TAGS_GPU", "${gpu:yes}"),
+            """
+            starling.tags:
+              {kubernetes.io/zone: eu-1, Team: A, team: b, "[x y]": z, 日本: 東京, rack-id: 1, old: ""}
+            """,
+            "starling.tags: {old: x, size: 3}");
+    assertEquals(
+        "{Team=A, gpu=yes, kubernetes.io/zone=eu-1, rack-id=7, size=3, team=b, x y=z, 日本=東京}",
+        TagSettings.read(environment).toString());
+    assertEquals(Set.of(), check(environment).unknown());
+    for (String wrong : List.of("starling.tags: a=b", "starling.tags: [a=b]")) {
+      StandardEnvironment refused = environment(Map.of(), wrong);
+      assertThrows(IllegalArgumentException.class, () -> TagSettings.read(refused));
+    }
+  }
+
+  @Test
   void anUnknownPropertyIsReportedWithTheNearestName() throws IOException {
     StandardEnvironment environment =
         environment(
@@ -222,7 +242,7 @@ class PropertiesTest {
         .flatMap(type -> Stream.of(type.getRecordComponents()))
         .map(RecordComponent::getName)
         .forEach(settings::remove);
-    settings.removeAll(Set.of("swarmName", "quorum", "tls")); // These have other names.
+    settings.removeAll(Set.of("swarmName", "quorum", "tls", "tag")); // These have other names.
     assertEquals(Set.of("handOverOnShutdown", "listenerExecutor", "rights"), settings);
   }
 

@@ -36,9 +36,23 @@ public abstract class TypeRef<T> implements Codec<T> {
     this.type = JavaType.of(declared);
   }
 
-  TypeRef(Class<T> declared) {
+  TypeRef(Type declared) {
     this.declared = declared;
     this.type = JavaType.of(declared);
+  }
+
+  /**
+   * Returns the codec for a type that was found by reflection.
+   *
+   * @throws IllegalArgumentException if it has a type variable, or its class is not among those
+   *     that {@link Value} lists
+   */
+  public static TypeRef<?> of(Type type) {
+    refuseVariables(type);
+    if (JavaType.of(type).kind == JavaType.Kind.UNSUPPORTED) {
+      throw new IllegalArgumentException(type.getTypeName() + " cannot be read from a value");
+    }
+    return new TypeRef<Object>(type) {};
   }
 
   private static void refuseVariables(Type type) {

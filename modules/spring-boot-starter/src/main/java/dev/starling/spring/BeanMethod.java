@@ -1,0 +1,100 @@
+package dev.starling.spring;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * An annotated method that the starter calls, through the proxy of its bean if there is one.
+ *
+ * @param type the class of the bean behind the proxy
+ */
+record BeanMethod<A extends Annotation>(
+    String beanName, Object bean, Class<?> type, Method method, A annotation) {
+
+  /** Returns the methods with an annotation in all beans, and creates those that are lazy. */
+  static <A extends Annotation> List<BeanMethod<A>> find(
+      ConfigurableListableBeanFactory beans, Class<A> annotation) {
+    List<BeanMethod<A>> found = new ArrayList<>();
+    for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+      Class<?> target =
+          ScopedProxyUtils.isScopedTarget(name)
+              ? null
+              : AutoProxyUtils.determineTargetClass(beans, name);
+      if (target == null || target.getName().startsWith("org.springframework.")) {
+        continue;
+      }
+      Class<?> type = ClassUtils.getUserClass(target);
+      MethodIntrospector.MetadataLookup<A> lookup =
+          method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
+      for (var entry : MethodIntrospector.selectMethods(type, lookup).entrySet()) {
+        BeanMethod<A> each =
+            new BeanMethod<>(name, beans.getBean(name), type, entry.getKey(), entry.getValue());
+        each.require(beans.isSingleton(name), "its bean is no singleton");
+        found.add(each.callable());
+      }
+    }
+    return found;
+  }
+
+  private BeanMethod<A> callable() {
+    require(
+        method.getReturnType() == void.class,
+        "does not return void; let it wait for its result, for example with block() or join()");
+    int hidden = method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL);
+    require(
+        hidden == 0 || !AopUtils.isAopProxy(bean),
+        "is " + Modifier.toString(hidden) + ", so the proxy of its bean cannot pass calls on");
+    Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+    ReflectionUtils.makeAccessible(invocable);
+    return new BeanMethod<>(beanName, bean, type, invocable, annotation);
+  }
+
+  /** Returns the type of a parameter, with the type arguments of the bean's class. */
+  ResolvableType parameter(int index) {
+    return ResolvableType.forMethodParameter(
+        AopUtils.getMostSpecificMethod(method, type), index, type);
+  }
+
+  /** Keeps the application from starting unless a condition holds. */
+  void require(boolean condition, String fault) {
+    if (!condition) {
+      throw refusal(fault);
+    }
+  }
+
+  IllegalStateException refusal(String fault) {
+    return new IllegalStateException(
+        "%s.%s has @%s, but %s"
+            .formatted(
+                type.getName(),
+                method.getName(),
+                annotation.annotationType().getSimpleName(),
+                fault));
+  }
+
+  /** Calls the method, unless the application stops. Throws what it throws. */
+  void call(Calls calls, Object... arguments) throws Exception {
+    if (calls.enter(Thread.currentThread())) {
+      try {
+        method.invoke(bean, arguments);
+      } catch (InvocationTargetException e) {
+        ReflectionUtils.rethrowException(e.getTargetException());
+      } finally {
+        calls.leave(Thread.currentThread());
+      }
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.starling.spring;
+
+import dev.starling.core.api.ShardGroup;
+import dev.starling.swarm.ShardTask;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.TaskTerm;
+import org.springframework.beans.factory.BeanNameAware;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Runs the methods with {@link ShardOwner}. Has the last phase, so it starts last and stops first.
+ */
+final class ShardOwners extends MethodLifecycle<ShardOwner> implements BeanNameAware {
+  /** Decides which shards this instance owns. */
+  interface Groups {
+    Subscription whileOwner(String name, int count, ShardTask task);
+  }
+
+  private final Groups groups;
+  private String ownName = "";
+
+  ShardOwners(ConfigurableApplicationContext context, Groups groups) {
+    super(context, ShardOwner.class);
+    this.groups = groups;
+  }
+
+  @Override
+  public void setBeanName(String name) {
+    ownName = name;
+  }
+
+  @Override
+  void prepare(BeanMethod<ShardOwner> method) {
+    Class<?>[] parameters = method.method().getParameterTypes();
+    method.require(
+        parameters.length == 2
+            && ClassUtils.resolvePrimitiveIfNecessary(parameters[0]) == Integer.class
+            && parameters[1] == TaskTerm.class,
+        "needs the parameters (int shard, TaskTerm term)");
+    int count = method.annotation().count();
+    method.require(
+        count >= 1 && count <= ShardGroup.MAX_COUNT,
+        "its count is " + count + "; accepted: 1 to " + ShardGroup.MAX_COUNT);
+    // Other lifecycle beans have the last phase by default, too.
+    beans.registerDependentBean(method.beanName(), ownName);
+  }
+
+  @Override
+  Subscription open(BeanMethod<ShardOwner> method, Calls calls) {
+    return groups.whileOwner(
+        resolve(method.annotation().group()),
+        method.annotation().count(),
+        (shard, term) -> {
+          if (calls.enter(term)) {
+            // The first resource is closed last.
+            term.closeAtEnd(() -> calls.leave(term));
+            method.call(calls, shard, term);
+          }
+        });
+  }
+}

@@ -1,0 +1,37 @@
+package dev.starling.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Subscribes a method of a singleton bean to a {@link dev.starling.swarm.Topic}.
+ *
+ * <pre>{@code
+ * @TopicListener("evictions")
+ * void evict(String key) {
+ *   cache.remove(key);
+ * }
+ * }</pre>
+ *
+ * <p>The method returns {@code void} and has one parameter: the value, a {@link
+ * dev.starling.swarm.TopicEvent.Message} with its sender, or a {@link
+ * dev.starling.swarm.TopicEvent}, which also reports missed messages. It gets one message at a
+ * time, from before the web server starts until after it has stopped. With {@code
+ * starling.enabled=false} it is never called.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface TopicListener {
+  /** The name of the topic; may contain placeholders. */
+  String value();
+
+  /**
+   * The name of a bean of type {@link dev.starling.core.api.Codec} that reads the values. Needed
+   * for types that {@link dev.starling.core.api.Value} does not list.
+   */
+  String codec() default "";
+}

@@ -1,0 +1,105 @@
+package dev.starling.spring;
+
+import dev.starling.core.api.Codec;
+import dev.starling.core.api.TypeRef;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.TopicEvent;
+import dev.starling.swarm.TopicSubscription;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
+
+/** Subscribes the methods with {@link TopicListener}. */
+final class TopicListeners extends MethodLifecycle<TopicListener> {
+  /** The node itself gives up on silent members sooner. */
+  private static final long ANNOUNCE_SECONDS = 10;
+
+  private final @Nullable Swarm swarm;
+
+  /** Without a node, only checks the methods. */
+  TopicListeners(ConfigurableApplicationContext context, @Nullable Swarm swarm) {
+    super(context, TopicListener.class);
+    this.swarm = swarm;
+  }
+
+  @Override
+  void prepare(BeanMethod<TopicListener> method) {
+    method.require(
+        method.method().getParameterCount() == 1
+            && method.parameter(0).toClass() != TopicEvent.Missed.class,
+        "needs one parameter: the value, a TopicEvent.Message or a TopicEvent");
+    var unused = codec(method);
+  }
+
+  private Codec<?> codec(BeanMethod<TopicListener> method) {
+    String name = resolve(method.annotation().codec());
+    if (!name.isEmpty()) {
+      method.require(
+          beans.containsBean(name) && beans.getBean(name) instanceof Codec,
+          "no bean of type Codec is named " + name);
+      return beans.getBean(name, Codec.class);
+    }
+    ResolvableType parameter = method.parameter(0);
+    Type type = GenericTypeResolver.resolveType(parameter.getType(), method.type());
+    if (TopicEvent.class.isAssignableFrom(parameter.toClass())) {
+      type =
+          type instanceof ParameterizedType event
+              ? event.getActualTypeArguments()[0]
+              : Object.class;
+    }
+    try {
+      return TypeRef.of(type);
+    } catch (IllegalArgumentException e) {
+      throw method.refusal(e.getMessage() + "; name a bean of type Codec in the attribute codec");
+    }
+  }
+
+  @Override
+  Subscription open(BeanMethod<TopicListener> method, Calls calls) {
+    if (swarm == null) {
+      return () -> {};
+    }
+    Class<?> wanted = method.parameter(0).toClass();
+    boolean takesEvents = TopicEvent.class.isAssignableFrom(wanted);
+    return swarm
+        .topic(resolve(method.annotation().value()), codec(method))
+        .listen(
+            event -> {
+              try {
+                if (takesEvents && wanted.isInstance(event)) {
+                  method.call(calls, event);
+                } else if (event instanceof TopicEvent.Message<?> message) {
+                  method.call(calls, message.value());
+                }
+              } catch (Exception e) {
+                ReflectionUtils.rethrowRuntimeException(e);
+              }
+            });
+  }
+
+  /** The application then gets all that is published after its start. */
+  @Override
+  void opened(List<Subscription> all) {
+    CompletableFuture.allOf(
+            all.stream()
+                .filter(TopicSubscription.class::isInstance)
+                .map(each -> ((TopicSubscription) each).announced().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, ANNOUNCE_SECONDS, TimeUnit.SECONDS)
+        .join();
+  }
+
+  /** Just inside the life of the node, and so around that of the web server and the schedulers. */
+  @Override
+  public int getPhase() {
+    return SwarmLifecycle.PHASE + 1;
+  }
+}
