@@ -1,6 +1,6 @@
 defmodule Starling do
   @moduledoc """
-  Uses the shared data and the locks of a Starling swarm, through one of its JVM nodes.
+  Uses the shared data, locks, tags, topics and shards of a Starling swarm, through one of its JVM nodes.
 
   The first argument of each function is a JVM node, or a list of them. A request goes to the first
   one that is connected, or else to the first one that can be connected. Each node reads its own
@@ -34,11 +34,13 @@ defmodule Starling do
 
   The subscription outlasts the loss of its node, and can start before any node runs. If events
   were lost, the process receives `{:starling, {:missed, count}}` and should read the data again.
-  The count is `:unknown` after a time without a node.
+  The count is `:unknown` after a time without a node. See also `Starling.Topic.subscribe/2` and
+  `Starling.Tags.watch/2`.
   """
   @spec subscribe(nodes(), :data | :commander | :nodes | :messages) ::
           {:ok, pid()} | {:error, reason()}
-  def subscribe(nodes, topic), do: Starling.Subscription.start(nodes, topic, self())
+  def subscribe(nodes, topic) when topic in [:data, :commander, :nodes, :messages],
+    do: Starling.Subscription.start(nodes, topic, self())
 
   @doc "Ends a subscription. Events that have already arrived stay in the mailbox."
   @spec unsubscribe(pid()) :: :ok

@@ -21,7 +21,7 @@ defmodule Starling.Singleton do
 
   require Logger
 
-  alias Starling.Request
+  alias Starling.{Child, Request}
 
   @type child :: Supervisor.child_spec() | {module(), term()} | module()
   @type option ::
@@ -167,14 +167,12 @@ defmodule Starling.Singleton do
   defp start_child(state) do
     watchdog = kill_new_links_after(left(state))
     child = if is_function(state.child), do: state.child.(state.token), else: state.child
-    %{start: {module, function, arguments}} = spec = Supervisor.child_spec(child, [])
-    started = apply(module, function, arguments)
+    started = Child.start(child)
     send(watchdog, :started)
 
     case started do
-      {:ok, pid} -> {:noreply, %{state | running: {pid, spec}}}
-      {:ok, pid, _info} -> {:noreply, %{state | running: {pid, spec}}}
-      failure -> {:stop, {:failed_to_start_child, failure}, state}
+      {:ok, running} -> {:noreply, %{state | running: running}}
+      {:error, failure} -> {:stop, {:failed_to_start_child, failure}, state}
     end
   end
 
@@ -197,24 +195,7 @@ defmodule Starling.Singleton do
 
   @spec stop_child(map()) :: :ok
   defp stop_child(%{running: nil}), do: :ok
-
-  defp stop_child(%{running: {pid, spec}} = state) do
-    monitor = Process.monitor(pid)
-
-    shutdown =
-      Map.get(spec, :shutdown, if(spec[:type] == :supervisor, do: :infinity, else: 5_000))
-
-    Process.exit(pid, if(shutdown == :brutal_kill, do: :kill, else: :shutdown))
-
-    receive do
-      {:DOWN, ^monitor, _, _, _} -> :ok
-    after
-      # Each number is less than an atom.
-      min(shutdown, left(state)) ->
-        Process.exit(pid, :kill)
-        receive do: ({:DOWN, ^monitor, _, _, _} -> :ok)
-    end
-  end
+  defp stop_child(state), do: Child.stop(state.running, left(state))
 
   @spec left(map()) :: non_neg_integer()
   defp left(state), do: max(state.deadline - now(), 0)

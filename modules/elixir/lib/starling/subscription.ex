@@ -8,14 +8,15 @@ defmodule Starling.Subscription do
 
   @retry_ms 1_000
 
-  @spec start(Starling.nodes(), atom(), pid()) :: {:ok, pid()} | {:error, Starling.reason()}
-  def start(nodes, topic, owner) when topic in [:data, :commander, :nodes, :messages] do
+  @spec start(Starling.nodes(), atom() | tuple(), pid()) ::
+          {:ok, pid()} | {:error, Starling.reason()}
+  def start(nodes, topic, owner) do
     with {:error, {:shutdown, reason}} <- GenServer.start(__MODULE__, {nodes, topic, owner}),
          do: {:error, reason}
   end
 
   @impl true
-  @spec init({Starling.nodes(), atom(), pid()}) :: {:ok, map()} | {:stop, term()}
+  @spec init({Starling.nodes(), atom() | tuple(), pid()}) :: {:ok, map()} | {:stop, term()}
   def init({nodes, topic, owner}) do
     Process.monitor(owner)
     state = %{nodes: nodes, topic: topic, owner: owner}
@@ -39,12 +40,16 @@ defmodule Starling.Subscription do
 
   def handle_info(:retry, state) do
     case subscribe(state) do
-      :ok -> handle_info({:starling, {:missed, :unknown}}, state)
+      :ok -> handle_info({:starling, missed(state.topic)}, state)
       {:error, _} -> {:noreply, retry(state)}
     end
   end
 
   def handle_info(_other, state), do: {:noreply, state}
+
+  @spec missed(atom() | tuple()) :: tuple()
+  defp missed(topic) when is_atom(topic), do: {:missed, :unknown}
+  defp missed(topic), do: {:missed, topic, :unknown}
 
   @spec subscribe(map()) :: :ok | {:error, Starling.reason()}
   defp subscribe(state) do

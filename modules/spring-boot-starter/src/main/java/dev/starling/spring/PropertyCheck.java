@@ -103,7 +103,8 @@ final class PropertyCheck {
         .anyMatch(
             each ->
                 each.getKey().equals(whole)
-                    || (each.getValue() && each.getKey().isAncestorOf(name))
+                    || (each.getValue()
+                        && each.getKey().equals(name.chop(each.getKey().getNumberOfElements())))
                     || (isVariable && letters(each.getKey()).equals(letters(whole))));
   }
 

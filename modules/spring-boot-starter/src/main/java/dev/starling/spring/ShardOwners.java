@@ -4,6 +4,8 @@ import dev.starling.core.api.ShardGroup;
 import dev.starling.swarm.ShardTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TaskTerm;
+import java.util.HashSet;
+import java.util.Set;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
@@ -18,6 +20,7 @@ final class ShardOwners extends MethodLifecycle<ShardOwner> implements BeanNameA
   }
 
   private final Groups groups;
+  private final Set<String> used = new HashSet<>();
   private String ownName = "";
 
   ShardOwners(ConfigurableApplicationContext context, Groups groups) {
@@ -42,8 +45,20 @@ final class ShardOwners extends MethodLifecycle<ShardOwner> implements BeanNameA
     method.require(
         count >= 1 && count <= ShardGroup.MAX_COUNT,
         "its count is " + count + "; accepted: 1 to " + ShardGroup.MAX_COUNT);
-    // Other lifecycle beans have the last phase by default, too.
-    beans.registerDependentBean(method.beanName(), ownName);
+    dependOn(method.beanName());
+  }
+
+  /**
+   * Other lifecycle beans have the last phase by default, too. Within a phase, Spring orders only
+   * those that depend on each other directly.
+   */
+  private void dependOn(String bean) {
+    if (!bean.equals(ownName) && used.add(bean)) {
+      beans.registerDependentBean(bean, ownName);
+      for (String next : beans.getDependenciesForBean(bean)) {
+        dependOn(next);
+      }
+    }
   }
 
   @Override

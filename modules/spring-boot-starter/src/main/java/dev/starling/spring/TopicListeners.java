@@ -6,14 +6,13 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
+import java.lang.reflect.GenericArrayType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
@@ -21,6 +20,8 @@ import org.springframework.util.ReflectionUtils;
 final class TopicListeners extends MethodLifecycle<TopicListener> {
   /** The node itself gives up on silent members sooner. */
   private static final long ANNOUNCE_SECONDS = 10;
+
+  private static final int MAX_DEPTH = 8;
 
   private final @Nullable Swarm swarm;
 
@@ -48,18 +49,29 @@ final class TopicListeners extends MethodLifecycle<TopicListener> {
       return beans.getBean(name, Codec.class);
     }
     ResolvableType parameter = method.parameter(0);
-    Type type = GenericTypeResolver.resolveType(parameter.getType(), method.type());
-    if (TopicEvent.class.isAssignableFrom(parameter.toClass())) {
-      type =
-          type instanceof ParameterizedType event
-              ? event.getActualTypeArguments()[0]
-              : Object.class;
-    }
+    ResolvableType value =
+        TopicEvent.class.isAssignableFrom(parameter.toClass())
+            ? parameter.getGeneric(0)
+            : parameter;
     try {
-      return TypeRef.of(type);
+      return TypeRef.of(withoutVariables(value, MAX_DEPTH).getType());
     } catch (IllegalArgumentException e) {
       throw method.refusal(e.getMessage() + "; name a bean of type Codec in the attribute codec");
     }
+  }
+
+  /** Replaces the type variables of a superclass. The depth ends a bound that names itself. */
+  private static ResolvableType withoutVariables(ResolvableType type, int depth) {
+    if (type.getType() instanceof GenericArrayType) {
+      return type;
+    } else if (!type.hasGenerics() || depth == 0) {
+      return ResolvableType.forClass(type.toClass());
+    }
+    return ResolvableType.forClassWithGenerics(
+        type.toClass(),
+        Stream.of(type.getGenerics())
+            .map(each -> withoutVariables(each, depth - 1))
+            .toArray(ResolvableType[]::new));
   }
 
   @Override

@@ -150,7 +150,8 @@ class SpreadWorkTest {
     Set<String> expected =
         Set.of(
             "value [Price[symbol=ACME, cents=7]]", "from b@127.0.0.1 7", "UNREADABLE", "raw true");
-    await("all listeners", () -> a.getBean(Prices.class).got().equals(expected));
+    await("all listeners", () -> a.getBean(Prices.class).got().size() == expected.size());
+    assertEquals(expected, a.getBean(Prices.class).got());
 
     Store store = a.getBean(Store.class);
     a.stop();

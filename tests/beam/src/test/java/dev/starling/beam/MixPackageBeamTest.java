@@ -4,14 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.Shards;
+import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.Topic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +54,18 @@ class MixPackageBeamTest {
           end
           spec = {Starling.Singleton, [child: child] ++ options}
           {:ok, pid} = Supervisor.start_link([spec], strategy: :one_for_one, max_restarts: 100)
+          pid
+        end
+
+        def shards(options) do
+          {job, options} = Keyword.split(options, [:shutdown, :startup])
+          test = self()
+          child = fn shard, token ->
+            start = {Job, :start_link, [test, {shard, token}, job[:startup] || 0]}
+            %{id: Job, start: start, shutdown: job[:shutdown] || 10}
+          end
+          spec = {Starling.Shards, [child: child] ++ options}
+          {:ok, pid} = Supervisor.start_link([spec], strategy: :one_for_one)
           pid
         end
 
@@ -173,6 +192,161 @@ class MixPackageBeamTest {
     }
     check("false", ":ok = Starling.unsubscribe(subscription); Process.alive?(subscription)");
     check(":ok", "Starling.unsubscribe(subscription)");
+  }
+
+  @Test
+  void tagsAreFoundAndWatched() {
+    jvm.setTag("zone", "東京");
+    String member = "%{node: :\"jvm@127.0.0.1\", tags: %{\"zone\" => \"東京\"}}";
+    elixir.eval(
+        """
+        {:ok, [member]} = Starling.Tags.find(jvm, zone: "東京")
+        ^member = %s
+        {:ok, []} = Starling.Tags.find(jvm, zone: "東京", rack: "7")
+        {:ok, %%{"zone" => "東京"}} = Starling.Tags.of(jvm, jvm)
+        {:error, "tags are a map" <> _} = Starling.Tags.watch(jvm, rack: 7)
+        {:ok, watch} = Starling.Tags.watch(jvm, zone: "東京")
+        {:starling, {:tags, %%{zone: "東京"}, %%{members: [^member], added: [^member]}}} = next.()
+        """
+            .formatted(member));
+    jvm.removeTag("zone");
+    elixir.eval(
+        """
+        {:starling, {:tags, _, %{members: [], removed: [^member]}}} = next.()
+        Starling.unsubscribe(watch)
+        """);
+  }
+
+  @Test
+  void topicsAreSharedWithJava() throws InterruptedException {
+    record Price(String symbol, int cents) {}
+    Topic<Price> prices = jvm.topic("prices", Price.class);
+    BlockingQueue<Price> received = new LinkedBlockingQueue<>();
+    Subscription subscription = prices.subscribe(received::add);
+    elixir.eval(
+        """
+        {:ok, %{^jvm => :delivered}} =
+          Starling.Topic.publish(jvm, "prices", %{symbol: "ACME", cents: 7}, priority: :critical)
+        {:error, "" <> _} = Starling.Topic.subscribe(jvm, "")
+        {:error, "" <> _} = Starling.Topic.publish(jvm, "prices", self())
+        {:ok, prices} = Starling.Topic.subscribe(jvm, "prices")
+        """);
+    assertEquals(new Price("ACME", 7), received.take());
+    subscription.close();
+    prices.publish(new Price("INIT", 9));
+    elixir.eval(
+        """
+        {:starling, {:topic, "prices", ^jvm, %{"symbol" => "INIT", "cents" => 9}}} = next.()
+        Starling.unsubscribe(prices)
+        """);
+    Await.until("the subscription ends", BUILD, () -> prices.subscribers().isEmpty());
+  }
+
+  @Test
+  void shardsAreDividedAmongProcessesAndJava() {
+    Shards devices = jvm.shards("devices", 6);
+    check("" + devices.shardOf("é-7"), "Starling.Shards.shard_of(\"é-7\", 6)");
+    elixir.eval(
+        """
+        started = fn count -> Map.new(1..count, fn _ ->
+          {pid, {shard, token}} = Job.started(); {shard, {pid, token}} end) end
+        first = Job.shards(nodes: jvm, name: "devices", count: 6, shutdown: 200)
+        all = started.(6)
+        {:ok, ^jvm} = Starling.Shards.owner(jvm, "devices", 6, "truck")
+        {:error, "" <> _} = Starling.Shards.owner(jvm, "devices", 7, "truck")
+        second = Job.shards(nodes: jvm, name: "devices", count: 6)
+        moved = started.(3)
+        """);
+    check(
+        "[true, true, true]",
+        """
+        for {shard, {_, token}} <- moved, {old, older} = all[shard],
+          do: not Process.alive?(old) and token > older
+        """);
+    check(
+        "true",
+        """
+        [{shard, {pid, token}} | _] = Map.to_list(moved)
+        Process.exit(pid, :kill)
+        match?({_, {^shard, ^token}}, Job.started())
+        """);
+    Subscription task = devices.whileOwner((shard, term) -> {});
+    Await.until("Java has its share", BUILD, () -> devices.owned().size() == 2);
+    elixir.eval("Job.stop(first); Job.stop(second)");
+    Await.until("Java has all", BUILD, () -> devices.owned().size() == 6);
+    task.close();
+  }
+
+  @Test
+  void theShardsOfAProcessMoveWhenItHangsOrIsKilled() {
+    try (Swarm fast =
+        builder("fast").swarmName("fast").suspectAfter(Duration.ofSeconds(1)).start()) {
+      Shards pair = fast.shards("pair", 2);
+      for (String fault : new String[] {"Process.sleep(:infinity)", "exit(:kill)"}) {
+        elixir.eval(
+            """
+            test = self()
+            spawn(fn ->
+              Stream.repeatedly(fn ->
+                Process.sleep(10)
+                GenServer.call({:starling, :"fast@127.0.0.1"}, {:own, "pair", 2, %%{}}, 60_000)
+              end) |> Enum.find(&match?({:ok, %%{0 => _, 1 => _}, _}, &1))
+              send(test, :owner)
+              %s
+            end)
+            :owner = next.()
+            """
+                .formatted(fault));
+        Subscription task = pair.whileOwner((shard, term) -> {});
+        Await.until("Java has all", BUILD, () -> pair.owned().size() == 2);
+        task.close();
+      }
+    }
+  }
+
+  /** A process stands in for a JVM node that goes silent once the child has started. */
+  @Test
+  void theChildOfAShardIsKilledWhenTheLeaseRunsOut() {
+    for (String job : new String[] {"shutdown: :infinity", "startup: :infinity"}) {
+      check(
+          ":ended",
+          """
+          silent = spawn(fn ->
+            for _ <- 1..100_000 do
+              receive do
+                {:"$gen_call", from, _} -> GenServer.reply(from, {:ok, %%{0 => :token}, 500})
+                :silence -> Process.sleep(:infinity)
+              end
+            end
+          end)
+          Process.register(silent, :starling)
+          supervisor = Job.shards(nodes: node(), name: "mail", count: 1, %s)
+          {job, _} = Job.started()
+          send(silent, :silence)
+          Job.ended(job)
+          Process.exit(silent, :kill)
+          Job.stop(supervisor)
+          Job.ended(silent)
+          """
+              .formatted(job));
+    }
+  }
+
+  @Test
+  void topicsAndShardsNeedRights() {
+    Rights rights = Rights.NONE.grant("strict@*", Right.values());
+    try (Swarm strict =
+        builder("strict").swarmName("strict").rights(rights).tag("a", "b").start()) {
+      elixir.eval(
+          """
+          strict = :"%s"
+          {:ok, [_]} = Starling.Tags.find(strict, [])
+          {:error, "not allowed" <> _} = Starling.Topic.publish(strict, "t", 1)
+          {:error, "not allowed" <> _} = Starling.Topic.subscribe(strict, "t")
+          {:error, "not allowed" <> _} = GenServer.call({:starling, strict}, {:own, "g", 1, %%{}})
+          """
+              .formatted(strict.self().name()));
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.starling.swarm.internal.beam.NodeRequests;
 import dev.starling.swarm.internal.beam.QuantumProbe;
 import dev.starling.swarm.internal.beam.RemoteShell;
 import dev.starling.swarm.internal.beam.Requests;
+import dev.starling.swarm.internal.beam.ShardRequests;
 import dev.starling.swarm.internal.beam.StarlingRequests;
 import dev.starling.swarm.internal.beam.Subscribers;
 import dev.starling.swarm.internal.raxol.RaxolServers;
@@ -37,6 +38,7 @@ public final class BeamServers {
     NodeRequests.addTo(requests, self, swarm);
     new StarlingRequests(swarm, subscribers, reads).addTo(requests);
     new LockRequests(node, swarm.locks()).addTo(requests);
+    new ShardRequests(node, swarm).addTo(requests);
     requests.registerFunctions(node, STARLING);
     RemoteShell.register(node);
     QuantumProbe.register(node);

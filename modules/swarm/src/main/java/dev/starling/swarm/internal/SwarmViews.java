@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
  * for the program, and one for BEAM nodes, whose requests do not wait for the program's executor.
  */
 final class SwarmViews {
+  private final CoreLoop loop;
   final EventHub events;
   final PendingCalls calls;
   final Monitor monitor;
@@ -49,6 +50,7 @@ final class SwarmViews {
       Topics topics,
       EventHub events,
       PendingCalls calls) {
+    this.loop = loop;
     this.events = events;
     this.calls = calls;
     this.labels = labels;
@@ -69,6 +71,18 @@ final class SwarmViews {
    */
   LocalSwarm toLocalSwarm(String self, Permissions permissions, Executor executor) {
     return new LocalSwarm(
-        self, monitor, topology, overlay, shared, comms, locks, events, permissions, executor);
+        self,
+        monitor,
+        topology,
+        overlay,
+        shared,
+        comms,
+        locks,
+        shards,
+        topics,
+        loop,
+        events,
+        permissions,
+        executor);
   }
 }

@@ -6,8 +6,11 @@ import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.lock.ShardGroups;
+import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.state.SharedData;
+import dev.starling.swarm.internal.topic.Topics;
 import java.util.concurrent.Executor;
 
 /**
@@ -27,6 +30,9 @@ public record LocalSwarm(
     SharedData shared,
     Comms comms,
     Locks locks,
+    ShardGroups shards,
+    Topics topics,
+    CoreAccess loop,
     EventHub events,
     Permissions permissions,
     Executor executor) {}

@@ -182,7 +182,7 @@ public final class LockRequests {
         IntegerTerm.of(lock.remaining().toMillis()));
   }
 
-  private static Term error(Throwable failure) {
+  static Term error(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof LockException refused
         ? TupleTerm.of(

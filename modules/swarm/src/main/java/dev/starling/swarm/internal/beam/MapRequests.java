@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The requests of {@link StarlingRequests} whose first argument is the name of a shared map, as
@@ -42,8 +43,13 @@ record MapRequests(SharedData shared) {
   }
 
   static MapTerm toTerm(Map<String, Value> entries) {
+    return toTerm(entries, BinaryTerm::utf8, ValueCodec::toTerm);
+  }
+
+  static <K, V> MapTerm toTerm(
+      Map<K, V> entries, Function<K, Term> keys, Function<V, Term> values) {
     Map<Term, Term> terms = new TreeMap<>(Terms.KEY_ORDER);
-    entries.forEach((key, value) -> terms.put(BinaryTerm.utf8(key), ValueCodec.toTerm(value)));
+    entries.forEach((key, value) -> terms.put(keys.apply(key), values.apply(value)));
     return new MapTerm(terms);
   }
 

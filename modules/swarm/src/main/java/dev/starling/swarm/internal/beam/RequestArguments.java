@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The arguments of a request. The methods throw an {@link IllegalArgumentException} that says what
@@ -42,12 +43,19 @@ public record RequestArguments(
 
   /** Returns a name: of a node, for example. Erlang writes it as an atom, other clients as text. */
   public String name(int index) {
-    if (term(index) instanceof Atom atom) {
-      return atom.name();
-    } else if (term(index) instanceof BinaryTerm binary && binary.text() != null) {
-      return binary.utf8();
+    String name = nameOf(term(index));
+    if (name == null) {
+      throw wrong(index, "an atom or text");
     }
-    throw wrong(index, "an atom or text");
+    return name;
+  }
+
+  /** Returns the text of an atom or a binary; null for other terms. */
+  static @Nullable String nameOf(Term term) {
+    if (term instanceof Atom atom) {
+      return atom.name();
+    }
+    return term instanceof BinaryTerm binary ? binary.text() : null;
   }
 
   Pid pid(int index) {

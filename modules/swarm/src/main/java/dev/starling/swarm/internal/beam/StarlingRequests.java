@@ -18,6 +18,7 @@ import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,6 +41,8 @@ public final class StarlingRequests {
   private final Executor reads;
   private final MapRequests maps;
   private final CollectionRequests collections;
+  private final TagRequests tags;
+  private final TopicRequests topics;
 
   public StarlingRequests(LocalSwarm swarm, Subscribers subscribers, Executor reads) {
     this.swarm = swarm;
@@ -47,6 +50,8 @@ public final class StarlingRequests {
     this.reads = reads;
     this.maps = new MapRequests(swarm.shared());
     this.collections = new CollectionRequests(swarm.shared(), reads);
+    this.tags = new TagRequests(swarm.monitor(), reads);
+    this.topics = new TopicRequests(swarm.topics(), reads);
   }
 
   /** Adds all requests to {@code requests}. */
@@ -61,9 +66,11 @@ public final class StarlingRequests {
         .acknowledgedWrites()
         .query("commander", 0, args -> commander(swarm.topology().commander().orElse(null)))
         .command(Right.SEND, "send", 3, this::send)
-        .query("subscribe", 2, this::subscribe)
+        .queryAsync("subscribe", 2, this::subscribe)
         .query("unsubscribe", 2, this::unsubscribe);
     collections.addTo(requests);
+    tags.addTo(requests);
+    topics.addTo(requests);
   }
 
   private Term get(RequestArguments args) {
@@ -161,21 +168,53 @@ public final class StarlingRequests {
     MESSAGES
   }
 
-  private Term subscribe(RequestArguments args) {
-    Topic topic = args.constant(0, Topic.class);
-    if (topic == Topic.MESSAGES) {
-      String refusal = swarm.permissions().refusal(args.node(), Right.SEND);
-      if (refusal != null) {
-        throw new IllegalArgumentException(refusal);
-      }
-    }
-    subscribers.add(topic.name(), args.pid(1), listener -> source(topic, listener), this::message);
-    return Atom.OK;
+  private CompletionStage<Term> subscribe(RequestArguments args) {
+    Term topic = args.term(0);
+    Subscription subscription =
+        subscribers.<Term>add(
+            topic, args.pid(1), events -> source(args, events), StarlingRequests::event);
+    return subscription instanceof TopicSubscription pending
+        ? pending.announced().thenApply(done -> Atom.OK)
+        : CompletableFuture.completedFuture(Atom.OK);
   }
 
   private Term unsubscribe(RequestArguments args) {
-    subscribers.remove(args.constant(0, Topic.class).name(), args.pid(1));
+    if (!(args.term(0) instanceof TupleTerm)) {
+      args.constant(0, Topic.class);
+    }
+    subscribers.remove(args.term(0), args.pid(1));
     return Atom.OK;
+  }
+
+  private Subscription source(RequestArguments args, Consumer<Term> events) {
+    if (args.term(0) instanceof TupleTerm tuple) {
+      if (tuple.arity() == 2 && tuple.get(0).equals(TagRequests.TAGS)) {
+        return tags.watch(tuple.get(1), events);
+      } else if (tuple.arity() == 2 && tuple.get(0).equals(TopicRequests.TOPIC)) {
+        requireSend(args);
+        return topics.listen(tuple.get(1), events);
+      }
+      throw args.wrong(0, "an atom, {tags, Map} or {topic, Name}");
+    }
+    Topic topic = args.constant(0, Topic.class);
+    if (topic == Topic.MESSAGES) {
+      requireSend(args);
+    }
+    return source(
+        topic,
+        event -> {
+          Term content = content(event);
+          if (content != null) {
+            events.accept(content);
+          }
+        });
+  }
+
+  private void requireSend(RequestArguments args) {
+    String refusal = swarm.permissions().refusal(args.node(), Right.SEND);
+    if (refusal != null) {
+      throw new IllegalArgumentException(refusal);
+    }
   }
 
   private Subscription source(Topic topic, Consumer<SwarmEvent> listener) {
@@ -205,9 +244,9 @@ public final class StarlingRequests {
     };
   }
 
-  private @Nullable Term message(SwarmEvent event) {
-    Term content = content(event);
-    return content == null ? null : TupleTerm.of(STARLING, content);
+  /** Returns the message that tells a process of an event. */
+  static Term event(Term content) {
+    return TupleTerm.of(STARLING, content);
   }
 
   private @Nullable Term content(SwarmEvent event) {

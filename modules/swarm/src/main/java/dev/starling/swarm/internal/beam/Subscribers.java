@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal.beam;
 
-import dev.starling.core.api.SwarmEvent;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.node.ProcessHandler;
@@ -28,7 +27,7 @@ public final class Subscribers implements ProcessHandler {
   private final Map<Key, Subscriber> byKey = new HashMap<>();
   private final Map<Reference, Key> byMonitor = new HashMap<>();
 
-  private record Key(String topic, Pid pid) {}
+  private record Key(Object topic, Pid pid) {}
 
   private record Subscriber(Reference monitor, Subscription subscription) {}
 
@@ -42,21 +41,22 @@ public final class Subscribers implements ProcessHandler {
    *
    * @param source subscribes a listener to events
    * @param format returns the message for an event, or null to ignore it
+   * @return what {@code source} has returned for this process and topic
    * @throws IllegalStateException if there are too many subscribers
    */
-  public void add(
-      String topic,
+  public <E> Subscription add(
+      Object topic,
       Pid pid,
-      Function<Consumer<SwarmEvent>, Subscription> source,
-      Function<SwarmEvent, @Nullable Term> format) {
+      Function<Consumer<E>, Subscription> source,
+      Function<E, @Nullable Term> format) {
     Key key = new Key(topic, pid);
-    if (byKey.containsKey(key)) {
-      return;
+    Subscriber known = byKey.get(key);
+    if (known != null) {
+      return known.subscription;
     }
     if (byKey.size() >= MAX) {
       throw new IllegalStateException("this node has " + MAX + " subscribers, the maximum");
     }
-    Reference monitor = sender.monitor(pid);
     Subscription subscription =
         source.apply(
             event -> {
@@ -65,12 +65,14 @@ public final class Subscribers implements ProcessHandler {
                 sender.send(pid, message);
               }
             });
+    Reference monitor = sender.monitor(pid);
     byKey.put(key, new Subscriber(monitor, subscription));
     byMonitor.put(monitor, key);
+    return subscription;
   }
 
   /** Ends a subscription, if there is one. */
-  public void remove(String topic, Pid pid) {
+  public void remove(Object topic, Pid pid) {
     Subscriber subscriber = byKey.remove(new Key(topic, pid));
     if (subscriber != null) {
       byMonitor.remove(subscriber.monitor);

@@ -1,0 +1,32 @@
+defmodule Starling.Topic do
+  @moduledoc "A named channel that Elixir and Java programs share. Nothing is stored."
+
+  alias Starling.Request
+
+  @typedoc "What has become of a message, for each JVM node that has a subscriber."
+  @type receipt :: %{node() => :sent | :delivered | {:error, atom()}}
+
+  @doc """
+  Sends a value to all subscribers, and waits for the outcome.
+
+  The `:priority` is `:critical`, `:high` (default), `:normal` or `:low`. Only a critical message
+  is confirmed, as `:delivered`. The `:timeout` is 60,000 ms by default, for which a JVM node
+  retries such a message.
+  """
+  @spec publish(Starling.nodes(), String.t(), term(), keyword()) ::
+          {:ok, receipt()} | {:error, Starling.reason()}
+  def publish(nodes, name, value, options \\ []) do
+    options = Keyword.validate!(options, priority: :high, timeout: 60_000)
+    Request.call(nodes, {:publish, name, value, options[:priority]}, options[:timeout])
+  end
+
+  @doc """
+  Sends each value to the calling process as `{:starling, {:topic, name, from, value}}`, until that
+  ends or calls `Starling.unsubscribe/1`. `from` is the JVM node of the publisher.
+
+  In place of lost messages it receives `{:starling, {:missed, {:topic, name}, count}}`. The count
+  is `:unknown` after a time without a node.
+  """
+  @spec subscribe(Starling.nodes(), String.t()) :: {:ok, pid()} | {:error, Starling.reason()}
+  def subscribe(nodes, name), do: Starling.Subscription.start(nodes, {:topic, name}, self())
+end

@@ -1,0 +1,85 @@
+package dev.starling.swarm.internal.beam;
+
+import dev.starling.core.api.Codec;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.Value;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.Topic;
+import dev.starling.swarm.TopicEvent;
+import dev.starling.swarm.TopicSubscription;
+import dev.starling.swarm.internal.topic.Topics;
+import dev.starling.swarm.internal.wire.ValueCodec;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** The requests of BEAM nodes for topics. */
+record TopicRequests(Topics topics, Executor reads) {
+  static final Atom TOPIC = Atom.of("topic");
+
+  private static final Codec<Value> VALUES = Codec.of(Value.class);
+
+  void addTo(Requests requests) {
+    requests
+        .command(Right.SEND, "publish", 2, args -> publish(args, Priority.HIGH))
+        .command(Right.SEND, "publish", 3, args -> publish(args, args.constant(2, Priority.class)))
+        .queryAsync("topics", 0, args -> CompletableFuture.supplyAsync(this::list, reads));
+  }
+
+  private Term list() {
+    return MapRequests.toTerm(topics.list(), BinaryTerm::utf8, TopicRequests::nodes);
+  }
+
+  private static Term nodes(Collection<String> names) {
+    return new ListTerm(names.stream().<Term>map(Atom::of).toList());
+  }
+
+  private Topic<Value> topic(String name) {
+    return topics.topic(name, VALUES);
+  }
+
+  private CompletionStage<Term> publish(RequestArguments args, Priority priority) {
+    return topic(args.name(0))
+        .publish(args.value(1), priority)
+        .thenApply(
+            receipt ->
+                TupleTerm.of(
+                    Atom.OK,
+                    MapRequests.toTerm(receipt.outcomes(), Atom::of, TopicRequests::outcome)));
+  }
+
+  private static Term outcome(SendOutcome outcome) {
+    SendOutcome.Reason reason = outcome.reason();
+    return reason == null
+        ? RequestArguments.lowerCase(outcome.kind())
+        : TupleTerm.of(Atom.of("error"), RequestArguments.lowerCase(reason));
+  }
+
+  /** Passes on the event for each message and each gap. They name the topic as it was given. */
+  TopicSubscription listen(Term given, Consumer<Term> events) {
+    String name = RequestArguments.nameOf(given);
+    if (name == null) {
+      throw new IllegalArgumentException("the name of a topic is an atom or text");
+    }
+    return topic(name)
+        .listen(
+            event -> {
+              if (event instanceof TopicEvent.Message<Value> message) {
+                Term value = ValueCodec.toTerm(message.value());
+                events.accept(TupleTerm.of(TOPIC, given, Atom.of(message.from()), value));
+              } else if (event instanceof TopicEvent.Missed<Value> missed) {
+                Term count = IntegerTerm.of(missed.count());
+                events.accept(TupleTerm.of(Atom.of("missed"), TupleTerm.of(TOPIC, given), count));
+              }
+            });
+  }
+}
