@@ -83,6 +83,8 @@ final class PropertyCheck {
             source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
         names.stream()
             .filter(name -> ROOT.isAncestorOf(name) && !isKnown(name, isVariable))
+            // Spring drops a part without Latin letters or digits, except from the text.
+            .filter(name -> !name.toString().startsWith(TagSettings.PROPERTY + "."))
             .forEach(
                 name ->
                     warnings.add(
@@ -103,8 +105,7 @@ final class PropertyCheck {
         .anyMatch(
             each ->
                 each.getKey().equals(whole)
-                    || (each.getValue()
-                        && each.getKey().equals(name.chop(each.getKey().getNumberOfElements())))
+                    || (each.getValue() && each.getKey().isAncestorOf(name))
                     || (isVariable && letters(each.getKey()).equals(letters(whole))));
   }
 
