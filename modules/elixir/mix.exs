@@ -6,7 +6,7 @@ defmodule Starling.MixProject do
       app: :starling,
       version: "0.1.0",
       elixir: "~> 1.14",
-      description: "Shared data and locks of a Starling swarm, for Elixir",
+      description: "Shared data, locks, tags, topics and shards of a Starling swarm, for Elixir",
       deps: []
     ]
   end

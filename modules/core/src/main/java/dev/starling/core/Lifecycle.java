@@ -178,7 +178,7 @@ public final class Lifecycle {
               ? "this node does not have the shared data of the other nodes yet"
               : "this node is still looking for other nodes, which may have shared data");
     } else if (awaitsLabels) {
-      waitingFor.add("this node does not know the tags, topics and shards of all members yet");
+      waitingFor.add("this node does not know the tags and topics of all members yet");
     }
     return new Readiness(waitingFor);
   }

@@ -210,7 +210,7 @@ class TagsTest {
     swarm.start("d");
     swarm.advance(ofSeconds(2));
     assertEquals(
-        List.of("this node does not know the tags, topics and shards of all members yet"),
+        List.of("this node does not know the tags and topics of all members yet"),
         swarm.node("d").readiness().waitingFor());
     swarm.node("d").awaitReady(ofSeconds(10));
     assertEquals(List.of("a", "b", "c"), inZone("d"));
