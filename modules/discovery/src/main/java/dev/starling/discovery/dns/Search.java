@@ -84,6 +84,6 @@ final class Search {
     if (!triedInVain.isEmpty()) {
       all.add("also tried " + String.join(", ", new LinkedHashSet<>(triedInVain)));
     }
-    return all;
+    return List.copyOf(all);
   }
 }

@@ -142,7 +142,8 @@ class SystemResolverTest {
     write("etc/resolv.conf", "nameserver 127.0.0.2\nnameserver 127.0.0.1\nsearch a b");
     server.set("app", address("app", 0, "10.0.0.1"));
     try (FakeDns silent =
-        new FakeDns(InetAddress.getByName("127.0.0.2"), server.address().getPort())) {
+        new FakeDns(
+            InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), server.address().getPort())) {
       silent.manner = FakeDns.Manner.SILENT;
 
       DiscoveryRecorder.until(
