@@ -38,6 +38,17 @@ class DeploymentTest {
     Lan.runScenario(Orchestrator.class, "--seed=" + seed, "--rollouts=12");
   }
 
+  @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  void oneOwnerOfEachDevice() throws Exception {
+    Lan.runScenario(
+        Orchestrator.class,
+        "--devices",
+        "--seed=1",
+        "--lease-ms=5000",
+        "--steps=surge,scale,crash,partition,freeze,replace_unreachable");
+  }
+
   @ParameterizedTest
   @MethodSource("upgrades")
   @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")

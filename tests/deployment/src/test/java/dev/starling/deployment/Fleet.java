@@ -103,6 +103,9 @@ final class Fleet implements AutoCloseable {
     if (options.spring) {
       settings.put("spring", directory.resolve(id));
     }
+    if (options.devices) {
+      settings.put("devices", true);
+    }
     Path disk = identity.disk();
     if (disk != null) {
       settings.put("disk", disk);
@@ -128,6 +131,9 @@ final class Fleet implements AutoCloseable {
       command.removeIf(option -> option.startsWith("-XX:SharedArchiveFile"));
       String classes = Service.class.getProtectionDomain().getCodeSource().getLocation().getPath();
       command.set(command.size() - 1, jar + ":" + classes);
+    }
+    if (options.devices) {
+      command.set(command.size() - 1, command.get(command.size() - 1) + ":" + directory);
     }
     command.add(Service.class.getName());
     return command;
@@ -222,6 +228,12 @@ final class Fleet implements AutoCloseable {
     if (answer.startsWith(Service.FAILED)) {
       throw new AssertionError(request + " on " + instance + " " + answer);
     }
+  }
+
+  /** Gives the shards time to move after the last fault. The history then demands a balance. */
+  void expectBalance() throws InterruptedException {
+    Thread.sleep(3 * options.leaseMillis);
+    history.add("expect-balance", DevicesExample.SHARDS, ids(running));
   }
 
   private static String ids(List<Instance> instances) {

@@ -79,6 +79,9 @@ final class Options {
       description = "Deploys examples/invoices, and also judges its scheduled jobs.")
   boolean spring;
 
+  @Option(names = "--devices", description = "Also runs examples/devices, and judges its shards.")
+  boolean devices;
+
   @Option(
       names = "--out",
       paramLabel = "DIR",

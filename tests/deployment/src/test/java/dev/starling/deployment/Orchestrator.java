@@ -31,6 +31,9 @@ final class Orchestrator {
         throw new CommandLine.ParameterException(
             line, "--spring cannot be combined with --from or --quorum-size");
       }
+      if (options.devices && options.from != null) {
+        throw new CommandLine.ParameterException(line, "--devices cannot be combined with --from");
+      }
     } catch (CommandLine.ParameterException e) {
       System.err.println(e.getMessage());
       System.exit(2);
@@ -57,6 +60,9 @@ final class Orchestrator {
     Path directory = Files.createTempDirectory(parent, "deployment-" + options.seed + "-");
     Path file = directory.resolve("history");
     System.out.println("seed " + options.seed + ", history in " + file);
+    if (options.devices) {
+      DevicesExample.compile(directory);
+    }
     SplittableRandom seeds = new SplittableRandom(options.seed);
     List<Step> plan = plan(options, new Random(seeds.nextLong()));
     try (History history = new History(file);
@@ -77,6 +83,9 @@ final class Orchestrator {
         if (options.spring) {
           // The last run of a rollout may begin after its end.
           Thread.sleep(Ledgers.PERIOD.toMillis());
+        }
+        if (options.devices) {
+          fleet.expectBalance();
         }
         history.add("end");
       } catch (AssertionError e) {

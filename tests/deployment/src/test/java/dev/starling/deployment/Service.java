@@ -58,6 +58,9 @@ final class Service {
       new Thread(this::readWhenReady).start();
     }
     swarm.topology().whileCommander(new Job(reporter));
+    if (settings.containsKey("devices")) {
+      DevicesExample.start(swarm, reporter);
+    }
   }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
