@@ -66,6 +66,15 @@ class LockRefusalsTest implements Claim.Holder, Claim.Caller {
   }
 
   @Test
+  void aNodeWithoutTheRightReportsThatItGetsNoShards() {
+    CoreBench bench = new CoreBench(Rights.NONE.grant("*@*", Right.LEAD));
+    bench.input((core, now) -> core.locks().shards(now).join(now, "g", 4, owned -> {}));
+    assertEquals(
+        "this node gets no shards of \"g\": it lacks the right \"write\"",
+        bench.core.problems().all().get(0).text());
+  }
+
+  @Test
   void theCommanderGrantsNothingToAMemberWithoutTheRight() {
     CoreBench bench = new CoreBench(Rights.NONE.grant(CoreBench.SELF, Right.values()));
     bench.advance(Duration.ofSeconds(20));

@@ -122,6 +122,44 @@ class HandoverTest {
   }
 
   @Test
+  void theTaskOfAShardMayCloseItsNode() throws Exception {
+    Swarm first =
+        start(
+            "first",
+            it ->
+                it.quorum(Quorum.majorityOf(2))
+                    .discoveryGrace(Duration.ofMillis(500))
+                    .lease(Duration.ofSeconds(2)));
+    Swarm second =
+        start(
+            "second",
+            it ->
+                it.quorum(Quorum.majorityOf(2))
+                    .discoveryGrace(Duration.ofMillis(500))
+                    .lease(Duration.ofSeconds(2)));
+    BlockingQueue<Token> terms = new LinkedBlockingQueue<>();
+    CountDownLatch leave = new CountDownLatch(1);
+    CompletableFuture<Handover> left = new CompletableFuture<>();
+    second
+        .shards("group", 1)
+        .whileOwner(
+            (shard, term) -> {
+              terms.add(term.token());
+              leave.await();
+              left.complete(second.leave());
+            });
+    Token old = next(terms);
+    leave.countDown();
+    assertEquals(Handover.COMPLETE, left.get(SOON.toSeconds(), TimeUnit.SECONDS));
+    terms.clear();
+    first.shards("group", 1).whileOwner((shard, term) -> terms.add(term.token()));
+    assertTrue(next(terms).compareTo(old) > 0);
+    assertEquals(
+        Optional.of(first.self().name()),
+        first.shards("group", 1).ownerOf("key").toCompletableFuture().join());
+  }
+
+  @Test
   void aProgramThatNeverClosesItsNodeHandsOverAfterSigterm() throws Exception {
     Swarm parent =
         start("parent", it -> it.quorum(Quorum.majorityOf(2)).lease(Duration.ofSeconds(2)));

@@ -222,6 +222,25 @@ class ShardsTest {
   }
 
   @Test
+  void withoutVotersEachSideOfAPartitionOwnsAllUntilTheyMeet() {
+    VirtualSwarm plain = new VirtualSwarm(1, true);
+    plain.add("a", "b");
+    plain.start("a", "b");
+    Shards a = plain.node("a").shards("g", 2);
+    Shards b = plain.node("b").shards("g", 2);
+    a.whileOwner(IDLE);
+    b.whileOwner(IDLE);
+    BooleanSupplier even = () -> a.owned().size() == 1 && b.owned().size() == 1;
+    assertTrue(plain.advanceUntil(even, ofSeconds(30)));
+    plain.cut("a", "b");
+    assertTrue(plain.advanceUntil(() -> a.owned().size() + b.owned().size() == 4, ofSeconds(60)));
+    plain.heal("a", "b");
+    assertTrue(
+        plain.advanceUntil(
+            () -> even.getAsBoolean() && !a.owned().equals(b.owned()), ofSeconds(60)));
+  }
+
+  @Test
   void unusableNamesAndCountsAreRefused() {
     assertThrows(IllegalArgumentException.class, () -> on("a", 0));
     assertThrows(IllegalArgumentException.class, () -> on("a", 1_025));

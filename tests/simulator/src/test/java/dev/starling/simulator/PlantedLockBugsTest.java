@@ -1,6 +1,7 @@
 package dev.starling.simulator;
 
 import dev.starling.testkit.scenario.LockScenario;
+import dev.starling.testkit.scenario.ShardScenario;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Shows that the simulator finds locks from which a rule is missing. */
+/** Shows that the simulator finds locks and shards from which a rule is missing. */
 class PlantedLockBugsTest {
   @TempDir Path directory;
 
@@ -38,7 +39,13 @@ class PlantedLockBugsTest {
 
     /** The lock of a holder that has died is never free again. */
     NEVER_FREE(
-        0, "lock/LockTable", "Math.max(0, entry.holdMillis() - passed)", "entry.holdMillis()");
+        0, "lock/LockTable", "Math.max(0, entry.holdMillis() - passed)", "entry.holdMillis()"),
+
+    /** A node gives a shard back while its task still runs. */
+    SHARD_NOT_STOPPED(0, "lock/ShardClaim", "held.addAll(stopping.keySet());", ""),
+
+    /** The remainder of the shards goes to any nodes. */
+    SHARDS_MOVE_NEEDLESSLY(0, "lock/ShardServer", "shards(entry).size() <= share", "true");
 
     /** The seed that found the bug last time. The search begins there, which only saves time. */
     final int firstSeed;
@@ -53,7 +60,11 @@ class PlantedLockBugsTest {
     @Override
     public @Nullable String apply(long seed) {
       try {
-        new LockScenario(seed, false).run();
+        if (name().startsWith("SHARD")) {
+          new ShardScenario(seed, false).run();
+        } else {
+          new LockScenario(seed, false).run();
+        }
         return null;
       } catch (AssertionError e) {
         return String.valueOf(e.getMessage());

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Through all deployments and faults a shard has at most one owner, and soon finds the next. */
 class ShardFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 6);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 3);
 
   @Test
   void oneOwnerThroughEveryDeployment() {

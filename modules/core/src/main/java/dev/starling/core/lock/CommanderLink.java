@@ -46,6 +46,16 @@ final class CommanderLink {
     send.accept(commander.node(), request);
   }
 
+  String whyUnanswered() {
+    Commander commander = mandate.commander();
+    return commander == null
+        ? "locks need a commander, and there is none: " + mandate.whyNoCommander()
+        : ("the commander %s has not answered in time. It needs a connection to this node, which"
+                + " must have the right \"write\" there, and a majority of voters that can store"
+                + " locks, or its lease store")
+            .formatted(commander.node());
+  }
+
   /** Returns which nodes must be upgraded before a request can be answered; null if none. */
   @Nullable String whyUnsupported() {
     Commander commander = mandate.commander();

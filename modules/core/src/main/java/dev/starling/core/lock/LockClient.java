@@ -296,17 +296,7 @@ public final class LockClient {
     }
     return claim.action == Action.WAIT && claim.taken != null && !mandate.isHopeless()
         ? new LockException(Reason.TAKEN, claim.taken)
-        : new LockException(Reason.UNAVAILABLE, whyUnanswered());
-  }
-
-  private String whyUnanswered() {
-    Commander commander = mandate.commander();
-    return commander == null
-        ? "locks need a commander, and there is none: " + mandate.whyNoCommander()
-        : ("the commander %s has not answered in time. It needs a connection to this node, which"
-                + " must have the right \"write\" there, and a majority of voters that can store"
-                + " locks, or its lease store")
-            .formatted(commander.node());
+        : new LockException(Reason.UNAVAILABLE, link.whyUnanswered());
   }
 
   /** Ends a claim whose time is over. Returns whether it has. */
@@ -332,7 +322,7 @@ public final class LockClient {
   private String whyOver(Claim claim) {
     return claim.terms.maxMillis() > 0
         ? "it has reached its maximum holding time"
-        : "it could not be renewed: " + whyUnanswered();
+        : "it could not be renewed: " + link.whyUnanswered();
   }
 
   /** The program has seen a lease run out, perhaps just before its renewal. Returns the cause. */

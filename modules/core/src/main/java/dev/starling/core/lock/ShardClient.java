@@ -178,17 +178,26 @@ public final class ShardClient {
     alarm.setWithin(now, claim.untilNextNanos(now));
   }
 
+  /** All nodes renew at the same times of their wall clocks, so that one write stores many. */
+  private long untilRenewalMillis(Now now) {
+    long period = Math.max(1, link.mandate.leaseNanos() / RENEWALS / NANOS_PER_MILLI);
+    long until = period - Math.floorMod(now.epochMillis(), period);
+    // A timer that is a little early must not cause a second renewal.
+    return until > period / 10 ? until : until + period;
+  }
+
   private void send(Now now, ShardClaim claim) {
-    // All nodes renew at the same time of their wall clocks, so that one write stores many leases.
-    long periodMillis = Math.max(1, link.mandate.leaseNanos() / RENEWALS / NANOS_PER_MILLI);
-    long waitMillis = periodMillis - Math.floorMod(now.epochMillis(), periodMillis);
-    claim.sendNanos = now.nanos() + waitMillis * NANOS_PER_MILLI;
+    claim.sendNanos = now.nanos() + untilRenewalMillis(now) * NANOS_PER_MILLI;
+    Now sent = claim.sent;
     Commander commander = link.mandate.commander();
     String refusal =
         link.effects.mayLock() ? link.whyUnsupported() : "it lacks the right \"write\"";
     if (refusal != null) {
       report(now, claim, refusal);
-    } else if (commander != null && claim.sent != null) {
+    } else if (commander != null && sent != null) {
+      if (now.nanos() - sent.nanos() > leaseMillis() * NANOS_PER_MILLI) {
+        report(now, claim, link.whyUnanswered());
+      }
       ask(now, commander, claim, claim.number + 1, Action.PING, null);
     } else if (commander != null) {
       ShardSet held = claim.held();

@@ -90,9 +90,10 @@ public final class ShardScenario implements DeploymentScenario.Service {
     awaitBalance();
     world.setLease(lease);
     count = random.nextInt(3) == 0 ? COUNTS.get(random.nextInt(COUNTS.size())) : count;
-    for (String old : orchestrator.instances()) {
+    List<String> old = orchestrator.instances();
+    for (int i = 0; i < 3; i++) {
       orchestrator.awaitReady(List.of(orchestrator.start()));
-      orchestrator.stop(List.of(old));
+      orchestrator.stop(old.subList(i * old.size() / 3, (i + 1) * old.size() / 3));
     }
     for (int step = 0; step < SINGLE_STEPS; step++) {
       while (orchestrator.instances().size() < 3) {
@@ -149,7 +150,7 @@ public final class ShardScenario implements DeploymentScenario.Service {
     orchestrator.await(shutdown == null ? List.of() : List.of(shutdown));
     orchestrator.destroyAbandoned();
     // The lease of a node that had no shards may still run.
-    world.advance(lease.multipliedBy(2));
+    world.advance(needed == 0 ? lease.multipliedBy(2) : SAMPLE);
   }
 
   private void awaitBalance() {

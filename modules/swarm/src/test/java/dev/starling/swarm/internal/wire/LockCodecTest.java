@@ -10,6 +10,7 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.MessageCheck;
+import dev.starling.core.message.ShardSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,25 @@ class LockCodecTest {
     LockMessage full = store(Collections.nCopies(fitting, longest));
     assertEquals(new MessageCodec.Known(full), MessageCodec.decode(MessageCodec.encode(full)));
     assertNotNull(MessageCheck.fault(store(Collections.nCopies(2 * fitting, ENTRY)), 0));
+  }
+
+  @Test
+  void shardsFitTheirRoomAndTravelInRequests() {
+    long most = LockEntry.MAX_MILLIS;
+    Token token = new Token(1L << 44, MessageCheck.MAX_COUNT, "a@h");
+    ShardSet all = ShardSet.all(1_024);
+    LockEntry longest =
+        new LockEntry("a", "", token, Long.MIN_VALUE, MessageCheck.MAX_COUNT, 0, most, 0, all);
+    for (LockMessage message :
+        List.of(
+            store(Collections.nCopies(LockChanges.MAX_BYTES / longest.bytes(), longest)),
+            new LockMessage.Request(7, 5, 2, LockMessage.Action.SHARE, "a", "", 9, 0, 0, all))) {
+      assertEquals(
+          new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));
+    }
+    for (String text : List.of("", "0:0", "1025:0", "2:4", "2:-1", "2:", "2:1:1")) {
+      assertThrows(IllegalArgumentException.class, () -> ShardSet.parse(text), text);
+    }
   }
 
   private static LockMessage store(List<LockEntry> entries) {
