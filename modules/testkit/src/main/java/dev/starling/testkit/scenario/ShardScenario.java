@@ -149,8 +149,8 @@ public final class ShardScenario implements DeploymentScenario.Service {
     }
     orchestrator.await(shutdown == null ? List.of() : List.of(shutdown));
     orchestrator.destroyAbandoned();
-    // The lease of a node that had no shards may still run.
-    world.advance(needed == 0 ? lease.multipliedBy(2) : SAMPLE);
+    // The lease of a node that had no shards may still run, and a silent voter may still count.
+    world.advance(needed == 0 || kind > 2 ? lease.multipliedBy(2) : SAMPLE);
   }
 
   private void awaitBalance() {
