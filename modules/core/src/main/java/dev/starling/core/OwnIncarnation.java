@@ -122,7 +122,9 @@ final class OwnIncarnation {
       seen = OptionalLong.of(protocols.topology().endedIncarnation(to));
     }
     transport.send(
-        to, new SessionMessage.Hello(micros, seen, config.release(), features, swarm.get()));
+        to,
+        new SessionMessage.Hello(
+            micros, seen, config.release(), features, swarm.get(), protocols.labels().forHello()));
   }
 
   /** Tells a node that has greeted this one when this process has started. */

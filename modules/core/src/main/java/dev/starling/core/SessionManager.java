@@ -378,7 +378,7 @@ public final class SessionManager implements Timed {
     }
     incarnation.sendStart(session);
     if (session.member && session.supports(Feature.LABELS)) {
-      labels.handleConnected(now, node, session.rights.contains(Right.SEND));
+      labels.handleConnected(now, node, session.rights.contains(Right.SEND), hello.labels());
     }
     if (!session.sharesOverlay && session.supports(Feature.OVERLAY)) {
       session.sharesOverlay = true;

@@ -100,6 +100,8 @@ class TopicsTest {
   void aPublisherThatHasJustConnectedWaitsForTheSubscriptions() {
     start("b");
     subscribe("b");
+    // Labels of this size follow the hello.
+    List.of("1", "2", "3", "4").forEach(key -> swarm.tag("b", key, "v".repeat(1_024)));
     swarm.add("a");
     swarm.world().setLatency("a", "b", ofMillis(100));
     swarm.start("a");

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the labels of each process known to all members. See {@code docs/protocols/labels.md}.
@@ -43,6 +44,9 @@ public final class LabelExchange {
   private static final long GAP_NANOS_PER_OWN_BYTE = 10_000;
   private static final long BURST_NANOS = 100_000_000;
   private static final int MAX_MESSAGE_WEIGHT = 64 << 10;
+
+  /** Later messages could overtake a hello of several fragments. */
+  private static final int MAX_HELLO_WEIGHT = 4 << 10;
 
   private static final class Peer {
     final String node;
@@ -138,12 +142,24 @@ public final class LabelExchange {
     return table.appearances() < expected && now.nanos() - expectedNanos < patienceNanos;
   }
 
+  /** Returns the record for a hello, so that a peer lists this node and its labels at once. */
+  public @Nullable LabelRecord forHello() {
+    LabelRecord own = snapshot().own();
+    return own.version() > 0 && own.weight() <= MAX_HELLO_WEIGHT ? own : null;
+  }
+
   /**
    * A member with this feature is connected.
    *
    * @param forwards whether it has the right to forward the records of others
+   * @param record from its hello
    */
-  public void handleConnected(Now now, String node, boolean forwards) {
+  public void handleConnected(
+      Now now, String node, boolean forwards, @Nullable LabelRecord record) {
+    if (record != null && record.node().equals(node)) {
+      table.put(now, record);
+      wantRound(now);
+    }
     greet(now, peers.computeIfAbsent(node, name -> new Peer(name, forwards)));
   }
 

@@ -43,10 +43,7 @@ public sealed interface LabelMessage extends Message {
     public void check(MessageCheck check) {
       check.range("the number of records", records.size(), 0, MAX_RECORDS);
       check.count("members", members);
-      for (LabelRecord record : records) {
-        check.range("creation", record.creation(), 0, MessageCheck.MAX_CREATION);
-        check.range("version", record.version(), 1, MessageCheck.MAX_COUNT);
-      }
+      records.forEach(record -> record.check(check));
     }
   }
 

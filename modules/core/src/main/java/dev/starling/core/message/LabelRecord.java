@@ -62,6 +62,11 @@ public record LabelRecord(
     return new LabelRecord(node, creation, version + 1, next);
   }
 
+  void check(MessageCheck check) {
+    check.range("creation", creation, 0, MessageCheck.MAX_CREATION);
+    check.range("version", version, 1, MessageCheck.MAX_COUNT);
+  }
+
   /** Returns the approximate size in a message: between a third of it and all of it. */
   public int weight() {
     int weight = 64 + node.length();

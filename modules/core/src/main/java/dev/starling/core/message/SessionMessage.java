@@ -50,12 +50,24 @@ public sealed interface SessionMessage extends Message {
    * @param release the sender's version of Starling
    * @param features protocol features that the sender supports beyond version 1
    * @param swarm the name of the sender's swarm; empty if it has none
+   * @param labels those of the sender; null if it has none, or sends them later
    */
   record Hello(
-      long incarnation, OptionalLong seen, String release, List<String> features, String swarm)
+      long incarnation,
+      OptionalLong seen,
+      String release,
+      List<String> features,
+      String swarm,
+      @Nullable LabelRecord labels)
       implements SessionMessage {
     public Hello {
       features = List.copyOf(features);
+    }
+
+    /** Creates a hello without labels. */
+    public Hello(
+        long incarnation, OptionalLong seen, String release, List<String> features, String swarm) {
+      this(incarnation, seen, release, features, swarm, null);
     }
 
     /** Creates the hello of a node whose swarm has no name. */
@@ -67,6 +79,9 @@ public sealed interface SessionMessage extends Message {
     public void check(MessageCheck check) {
       check.incarnation("incarnation", incarnation);
       seen.ifPresent(known -> check.incarnation("seen", known));
+      if (labels != null) {
+        labels.check(check);
+      }
     }
 
     @Override

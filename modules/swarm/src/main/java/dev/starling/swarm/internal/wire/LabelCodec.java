@@ -51,7 +51,7 @@ final class LabelCodec {
 
   private LabelCodec() {}
 
-  private static Term encode(LabelRecord record) {
+  static Term encode(LabelRecord record) {
     List<Term> labels = new ArrayList<>();
     for (LabelKind kind : LabelKind.values()) {
       for (Map.Entry<String, String> label : record.of(kind).entrySet()) {
@@ -72,15 +72,18 @@ final class LabelCodec {
   private static LabelMessage.Records records(FieldReader in) throws FieldException {
     List<LabelRecord> records = new ArrayList<>();
     for (Term element : in.list(RECORDS)) {
-      TupleTerm tuple = FieldReader.tuple(RECORDS, element, 4);
-      records.add(
-          new LabelRecord(
-              FieldReader.text("node", tuple.get(0)),
-              FieldReader.integer("creation", tuple.get(1)),
-              FieldReader.integer("version", tuple.get(2)),
-              labels(tuple.get(3))));
+      records.add(record(element));
     }
     return new LabelMessage.Records(records, in.integer("members"));
+  }
+
+  static LabelRecord record(Term term) throws FieldException {
+    TupleTerm tuple = FieldReader.tuple(RECORDS, term, 4);
+    return new LabelRecord(
+        FieldReader.text("node", tuple.get(0)),
+        FieldReader.integer("creation", tuple.get(1)),
+        FieldReader.integer("version", tuple.get(2)),
+        labels(tuple.get(3)));
   }
 
   /** Ignores the kinds of later releases. */

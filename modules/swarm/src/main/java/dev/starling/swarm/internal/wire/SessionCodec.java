@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.wire;
 
+import dev.starling.core.message.LabelRecord;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.SessionMessage.Hello;
 import dev.starling.core.message.SessionMessage.Leave;
@@ -73,6 +74,10 @@ final class SessionCodec {
     if (!hello.swarm().isEmpty()) {
       out.put("swarm", hello.swarm());
     }
+    LabelRecord labels = hello.labels();
+    if (labels != null) {
+      out.put("labels", LabelCodec.encode(labels));
+    }
     out.put("versions", ListTerm.of(IntegerTerm.of(MessageCodec.VERSION)));
   }
 
@@ -99,7 +104,14 @@ final class SessionCodec {
     OptionalLong seen =
         in.get("seen") == null ? OptionalLong.empty() : OptionalLong.of(in.integer("seen"));
     String swarm = in.get("swarm") == null ? "" : in.text("swarm");
-    return new Hello(in.integer("incarnation"), seen, in.text("release"), features, swarm);
+    Term labels = in.get("labels");
+    return new Hello(
+        in.integer("incarnation"),
+        seen,
+        in.text("release"),
+        features,
+        swarm,
+        labels == null ? null : LabelCodec.record(labels));
   }
 
   private static List<Term> bounded(String key, ListTerm list) throws FieldException {
