@@ -1,11 +1,14 @@
 package dev.starling.spring;
 
+import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -23,30 +26,44 @@ import org.springframework.util.ReflectionUtils;
  */
 record BeanMethod<A extends Annotation>(
     String beanName, Object bean, Class<?> type, Method method, A annotation) {
+  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
 
   /** Returns the methods with an annotation in all beans, and creates those that are lazy. */
   static <A extends Annotation> List<BeanMethod<A>> find(
       ConfigurableListableBeanFactory beans, Class<A> annotation) {
     List<BeanMethod<A>> found = new ArrayList<>();
     for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
-      Class<?> target =
-          ScopedProxyUtils.isScopedTarget(name)
-              ? null
-              : AutoProxyUtils.determineTargetClass(beans, name);
-      if (target == null || target.getName().startsWith("org.springframework.")) {
-        continue;
-      }
-      Class<?> type = ClassUtils.getUserClass(target);
-      MethodIntrospector.MetadataLookup<A> lookup =
-          method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
-      for (var entry : MethodIntrospector.selectMethods(type, lookup).entrySet()) {
-        BeanMethod<A> each =
-            new BeanMethod<>(name, beans.getBean(name), type, entry.getKey(), entry.getValue());
+      for (Method method : annotated(beans, name, annotation)) {
+        Class<?> type =
+            ClassUtils.getUserClass(
+                Objects.requireNonNull(AutoProxyUtils.determineTargetClass(beans, name)));
+        A settings =
+            Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, annotation));
+        BeanMethod<A> each = new BeanMethod<>(name, beans.getBean(name), type, method, settings);
         each.require(beans.isSingleton(name), "its bean is no singleton");
         found.add(each.callable());
       }
     }
     return found;
+  }
+
+  private static Set<Method> annotated(
+      ConfigurableListableBeanFactory beans, String name, Class<? extends Annotation> annotation) {
+    try {
+      Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
+      if (type == null
+          || ScopedProxyUtils.isScopedTarget(name)
+          || type.getName().startsWith("org.springframework.")) {
+        return Set.of();
+      }
+      ReflectionUtils.MethodFilter filter =
+          method -> AnnotatedElementUtils.hasAnnotation(method, annotation);
+      return MethodIntrospector.selectMethods(ClassUtils.getUserClass(type), filter);
+    } catch (RuntimeException | LinkageError e) {
+      // A bean of a library may name classes of optional dependencies that are absent.
+      LOG.log(Level.DEBUG, "cannot read the methods of the bean " + name, e);
+      return Set.of();
+    }
   }
 
   private BeanMethod<A> callable() {

@@ -6,10 +6,12 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.GenericArrayType;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -100,13 +102,17 @@ final class TopicListeners extends MethodLifecycle<TopicListener> {
   /** The application then gets all that is published after its start. */
   @Override
   void opened(List<Subscription> all) {
-    CompletableFuture.allOf(
-            all.stream()
-                .filter(TopicSubscription.class::isInstance)
-                .map(each -> ((TopicSubscription) each).announced().toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new))
-        .completeOnTimeout(null, ANNOUNCE_SECONDS, TimeUnit.SECONDS)
-        .join();
+    try {
+      for (Subscription each : all) {
+        if (each instanceof TopicSubscription pending) {
+          pending.announced().toCompletableFuture().get(ANNOUNCE_SECONDS, TimeUnit.SECONDS);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.log(Level.WARNING, "other instances may not know the topic listeners yet", e);
+    }
   }
 
   /** Just inside the life of the node, and so around that of the web server and the schedulers. */

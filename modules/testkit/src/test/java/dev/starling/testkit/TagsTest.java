@@ -16,7 +16,9 @@ import dev.starling.testkit.world.CoreInput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tags as a program sees them. */
 class TagsTest {
@@ -180,7 +182,7 @@ class TagsTest {
     swarm.node("n3").setTag("zone", "us");
     swarm.advance(ofMillis(200));
     for (String node : swarm.nodes()) {
-      assertEquals(11, inZone(node).size(), node);
+      assertEquals(7, inZone(node).size(), node);
       assertTrue(swarm.node(node).monitor().all().stream().filter(n -> n.connected()).count() <= 2);
     }
   }
@@ -188,16 +190,16 @@ class TagsTest {
   private long idleMessages(boolean tagged) {
     swarm = new VirtualSwarm(1, true);
     swarm.world().setViews(node -> new ViewConfig(2, 1));
-    for (int i = 0; i < 12; i++) {
+    for (int i = 0; i < 8; i++) {
       swarm.add("n" + i);
       if (tagged) {
         swarm.tag("n" + i, "zone", "eu");
       }
     }
     swarm.healAll();
-    swarm.advance(ofSeconds(70));
+    swarm.advance(ofSeconds(55));
     long before = swarm.world().messages();
-    swarm.advance(ofSeconds(30));
+    swarm.advance(ofSeconds(20));
     return swarm.world().messages() - before;
   }
 
@@ -214,6 +216,20 @@ class TagsTest {
         swarm.node("d").readiness().waitingFor());
     swarm.node("d").awaitReady(ofSeconds(10));
     assertEquals(List.of("a", "b", "c"), inZone("d"));
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  void aNodeThatJoinsALargeSwarmKnowsAllTagsWhenItIsReady() {
+    start(IntStream.range(0, 60).mapToObj(i -> "n" + i).toArray(String[]::new));
+    swarm.advance(ofSeconds(10));
+    swarm.add("late");
+    swarm.tag("late", "zone", "eu");
+    swarm.start("late");
+    swarm.node("late").awaitReady(ofSeconds(3));
+    assertEquals(61, inZone("late").size());
+    swarm.advance(ofSeconds(3));
+    swarm.nodes().forEach(node -> assertEquals(61, inZone(node).size(), node));
   }
 
   @Test

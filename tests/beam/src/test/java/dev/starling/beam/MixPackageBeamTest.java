@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -278,7 +279,7 @@ class MixPackageBeamTest {
   }
 
   @Test
-  void theShardsOfAProcessMoveWhenItHangsOrIsKilled() {
+  void theShardsOfAProcessMoveWhenItHangsOrEndsOrItsNodeLeaves() {
     try (Swarm fast =
         builder("fast").swarmName("fast").suspectAfter(Duration.ofSeconds(1)).start()) {
       Shards pair = fast.shards("pair", 2);
@@ -301,6 +302,14 @@ class MixPackageBeamTest {
         Await.until("Java has all", BUILD, () -> pair.owned().size() == 2);
         task.close();
       }
+      elixir.eval(
+          """
+          supervisor = Job.shards(nodes: :"fast@127.0.0.1", name: "last", count: 1)
+          {job, _} = Job.started()
+          """);
+      assertEquals(List.of(), fast.leave().missed());
+      check("false", "Process.alive?(job)");
+      elixir.eval("Job.stop(supervisor)");
     }
   }
 

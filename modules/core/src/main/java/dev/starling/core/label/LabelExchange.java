@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -247,7 +246,8 @@ public final class LabelExchange {
 
   private void round(Now now) {
     LabelRecord own = snapshot().own();
-    List<LabelRecord> all = unsent.stream().map(snapshot()::of).filter(Objects::nonNull).toList();
+    List<LabelRecord> all =
+        snapshot().all().stream().filter(record -> unsent.contains(record.node())).toList();
     List<LabelRecord> onlyOwn = unsent.contains(own.node()) ? List.of(own) : List.of();
     for (Peer peer : peers.values()) {
       if (peer.greeted) {
