@@ -213,6 +213,7 @@ public final class SessionManager implements Timed {
   public void handleRights(Rights changed) {
     admission.changeRights(changed);
     ownRights = changed.of(self);
+    topics.handleAudienceChanged();
     for (Session session : sessions.all()) {
       Set<Right> before = session.rights;
       session.rights = changed.of(session.node());

@@ -172,12 +172,7 @@ public final class SwarmCore implements Timed {
             self, config.creation(), config.health(), monitor.members(), new Effects());
     this.topics =
         new TopicManager(
-            comms.topics(),
-            labels,
-            monitor.members(),
-            node -> peers.supports(node, Feature.TOPICS),
-            node -> peers.supports(node, Feature.COMMS) && !peers.supports(node, Feature.TOPICS),
-            random::nextLong);
+            comms.topics(), labels, monitor.members(), new TopicPeers(), random::nextLong);
 
     this.links = new LinkSampler(monitor.members(), comms);
     Protocols protocols =
@@ -551,6 +546,18 @@ public final class SwarmCore implements Timed {
         // A lease store can name a commander that discovery has not reported yet.
         connector.handleReachable(now, node);
       }
+    }
+  }
+
+  private final class TopicPeers implements TopicManager.Peers {
+    @Override
+    public boolean supports(String node, Feature feature) {
+      return peers.supports(node, feature);
+    }
+
+    @Override
+    public boolean maySubscribe(String node) {
+      return sessions.rights().allows(node, Right.SEND);
     }
   }
 

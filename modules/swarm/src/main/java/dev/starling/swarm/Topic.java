@@ -65,7 +65,8 @@ public interface Topic<T> {
    * get. Waits until the members know the subscription, so that it gets what any of them publishes
    * after this call. Waits at most 5 s for a member that does not answer.
    *
-   * @throws TopicException if this node subscribes to too many topics
+   * @throws TopicException if this node lacks the right to send, or has 1,024 subscriptions
+   * @throws SwarmException if the swarm is closed
    */
   Subscription subscribe(
       Consumer<? super T> handler, Consumer<? super TopicEvent.Missed<T>> missed);
@@ -73,7 +74,7 @@ public interface Topic<T> {
   /**
    * Subscribes without waiting. The listener also learns the sender and priority of each message.
    *
-   * @throws TopicException if this node subscribes to too many topics
+   * @throws TopicException if this node has 1,024 subscriptions
    */
   TopicSubscription listen(Consumer<? super TopicEvent<T>> listener);
 

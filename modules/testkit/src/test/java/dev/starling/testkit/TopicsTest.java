@@ -22,6 +22,7 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicException;
+import dev.starling.testkit.world.CoreInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -264,18 +265,27 @@ class TopicsTest {
   }
 
   @Test
-  void publishingNeedsTheRightToSendAndSubscribingNone() {
-    swarm.world().setRights(Rights.parse("a@h all"));
-    start("a@h", "b@h");
-    subscribe("a@h");
-    subscribe("b@h");
+  void publishingAndSubscribingNeedTheRightToSend() {
+    swarm.world().setRights(Rights.parse("a@h all\nc@h send"));
+    start("a@h", "b@h", "c@h");
+    subscribe("c@h");
+    assertRefused(TopicException.Reason.NOT_ALLOWED, () -> subscribe("b@h"));
     CompletionException refused =
         assertThrows(CompletionException.class, () -> await(news("b@h").publish("no")));
     assertEquals(
         TopicException.Reason.NOT_ALLOWED,
         assertInstanceOf(TopicException.class, refused.getCause()).reason());
-    assertEquals(Set.of("a@h", "b@h"), await(news("a@h").publish("yes", CRITICAL)).delivered());
-    assertSeen(1, "a@h yes", "b@h yes");
+    assertEquals(Set.of("c@h"), await(news("a@h").publish("yes", CRITICAL)).outcomes().keySet());
+
+    swarm
+        .world()
+        .requireProcess("a@h")
+        .input(
+            CoreInput.of(CoreInput.Kind.WRITE, "rights"),
+            (core, now) -> core.sessions().handleRights(Rights.parse("a@h all")));
+    assertEquals(Map.of(), await(news("a@h").publish("secret", CRITICAL)).outcomes());
+    assertSeen(10, "c@h yes");
+    assertEquals(Set.of("c@h"), news("b@h").subscribers());
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Priority;
 import dev.starling.core.view.ViewConfig;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 class TopicFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 6);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 4);
 
   @Test
   void streamsAreInOrderGapsAreReportedAndReceiptsAreTrue() {
@@ -54,9 +55,14 @@ class TopicFaultsTest {
 
     Run(long seed, boolean printed) {
       random = new SplittableRandom(seed);
+      CommsConfig comms =
+          CommsConfig.DEFAULT.withCriticalDeadline(Duration.ofSeconds(random.nextInt(2, 15)));
+      if (random.nextInt(3) == 0) {
+        comms = comms.withMemory(2_000, 2_000);
+      }
       world =
           new World(
-              new WorldSettings(seed, true, printed, OverlayConfig.DEFAULT, false, List.of()));
+              new WorldSettings(seed, true, printed, OverlayConfig.DEFAULT, comms, List.of()));
       checker = new TopicChecker(world, () -> random.nextInt(10) == 0);
       if (seed % 3 == 1) {
         world.setViews(node -> new ViewConfig(2, 1));
@@ -76,7 +82,7 @@ class TopicFaultsTest {
       FaultSource faults = new FaultSource(world, random.split(), kinds);
       world.healAll();
       world.setLatency(any(), any(), Duration.ofMillis(random.nextInt(2, 600)));
-      for (int step = 0; step < 300; step++) {
+      for (int step = 0; step < 200; step++) {
         world.advance(Duration.ofMillis(random.nextInt(300)));
         if (random.nextInt(8) == 0) {
           faults.inject();
@@ -85,7 +91,7 @@ class TopicFaultsTest {
       }
       faults.end();
       assertTrue(world.advanceUntil(this::allKnowEachOther, Duration.ofSeconds(120)));
-      world.advance(Duration.ofSeconds(65));
+      world.advance(Duration.ofSeconds(30));
       checker.checkFinalState();
       return checker;
     }

@@ -8,12 +8,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Reads from the labels who subscribes to a topic. */
 final class Audience {
   static final long NONE = -1;
 
   private final LabelExchange labels;
+  private final Predicate<String> mayReceive;
 
   /** Only for topics with a subscriber, so the labels bound its size. */
   private final Map<String, List<Subscriber>> cache = new HashMap<>();
@@ -22,15 +24,17 @@ final class Audience {
    * Another process that subscribes.
    *
    * @param id differs after a restart, and after the process has unsubscribed in between
-   * @param live false while it is down. It gets no messages, but learns their number if it returns
+   * @param live false while it is down or lacks the right. It gets no messages, but learns their
+   *     number if it returns
    */
   record Subscriber(String node, long id, boolean live) {}
 
-  Audience(LabelExchange labels) {
+  Audience(LabelExchange labels, Predicate<String> mayReceive) {
+    this.mayReceive = mayReceive;
     this.labels = labels;
   }
 
-  /** Labels or members have changed. */
+  /** Labels, members or rights have changed. */
   void changed() {
     cache.clear();
   }
@@ -48,7 +52,9 @@ final class Audience {
       for (LabelRecord record : labels.includingDown()) {
         long id = id(record, topic);
         if (id != NONE) {
-          all.add(new Subscriber(record.node(), id, labels.snapshot().of(record.node()) != null));
+          String node = record.node();
+          boolean live = labels.snapshot().of(node) != null && mayReceive.test(node);
+          all.add(new Subscriber(node, id, live));
         }
       }
       all.sort(Comparator.comparing(Subscriber::node));

@@ -9,6 +9,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.message.CommsMessage;
+import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
  * Publishes to the subscribers of topics, and receives for those of this node. See {@code
@@ -46,7 +46,7 @@ public final class TopicManager implements Timed {
   private static final int MAX_STREAMS = 32_768;
 
   private final String self;
-  private final Predicate<String> hasTopics;
+  private final Peers peers;
   private final Audience audience;
   private final Streams streams;
   private final Confirmations confirmations;
@@ -87,24 +87,32 @@ public final class TopicManager implements Timed {
     default void lost(String topic, long count) {}
   }
 
-  /**
-   * Creates a manager without subscribers.
-   *
-   * @param hasTopics whether a node is connected and has announced the feature
-   * @param lacksTopics whether a node is connected and has announced features without it
-   */
+  /** What the manager has to know about other nodes. */
+  public interface Peers {
+    /** Returns whether a node is connected and has announced a feature. */
+    boolean supports(String node, Feature feature);
+
+    /** Returns whether a node has the right to subscribe. */
+    boolean maySubscribe(String node);
+  }
+
+  /** Creates a manager without subscribers. */
   public TopicManager(
       TopicChannel channel,
       LabelExchange labels,
       Membership members,
-      Predicate<String> hasTopics,
-      Predicate<String> lacksTopics,
+      Peers peers,
       LongSupplier random) {
     this.self = labels.snapshot().own().node();
-    this.hasTopics = hasTopics;
-    this.audience = new Audience(labels);
+    this.peers = peers;
+    this.audience = new Audience(labels, peers::maySubscribe);
     this.streams = new Streams(channel, audience, random);
-    this.confirmations = new Confirmations(channel, labels, members, lacksTopics);
+    this.confirmations =
+        new Confirmations(
+            channel,
+            labels,
+            members,
+            node -> peers.supports(node, Feature.COMMS) && !peers.supports(node, Feature.TOPICS));
     labels.listen(snapshot -> handleAudienceChanged());
     channel.deliverTo(new FromOthers());
   }
@@ -196,7 +204,7 @@ public final class TopicManager implements Timed {
 
   /** An event of the monitor. */
   public void handleEvent(Now now, SwarmEvent event) {
-    if (event instanceof SwarmEvent.NodeUp up && hasTopics.test(up.node())) {
+    if (event instanceof SwarmEvent.NodeUp up && peers.supports(up.node(), Feature.TOPICS)) {
       newcomers.put(up.node(), now.nanos());
     } else if (event instanceof SwarmEvent.NodeDown down) {
       handleGone(now, down.node());
@@ -214,7 +222,8 @@ public final class TopicManager implements Timed {
     confirmations.handleGone(now, node);
   }
 
-  private void handleAudienceChanged() {
+  /** Labels, members or their rights have changed. */
+  public void handleAudienceChanged() {
     audience.changed();
     streams.handleAudienceChanged();
   }

@@ -32,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -74,7 +75,7 @@ public final class Topics {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      // The node is closed or stalled. Like a listener, the subscriber is then not called.
+      // The caller finds a failure in the future. A stalled node announces it later.
     }
   }
 
@@ -123,7 +124,7 @@ public final class Topics {
                 core.topics().publish(now, message);
               } else {
                 left.run();
-                loop.afterInput(() -> refuse(topic, receipt));
+                loop.afterInput(() -> refuse(topic, "publish", receipt));
               }
             });
     if (!accepted) {
@@ -143,25 +144,32 @@ public final class Topics {
     loop.afterInput(() -> receipt.complete(new Receipt(all)));
   }
 
-  private void refuse(String topic, CompletableFuture<Receipt> receipt) {
-    TopicException refusal =
-        new TopicException(
-            Reason.NOT_ALLOWED,
-            "topic " + topic + ": this node may not publish, because it lacks the right \"send\"");
-    hub.refusals.record("a message was not published", refusal);
-    receipt.completeExceptionally(refusal);
+  private void refuse(String topic, String action, CompletableFuture<?> call) {
+    String why = "this node may not " + action + ", because it lacks the right \"send\"";
+    TopicException refusal = new TopicException(Reason.NOT_ALLOWED, "topic " + topic + ": " + why);
+    hub.refusals.record("a topic has refused a request", refusal);
+    call.completeExceptionally(refusal);
   }
 
   private Opened open(SubscriberQueue<?> queue) {
     hub.add(queue);
-    CompletableFuture<Void> announced = calls.open();
-    if (!loop.input((core, now) -> announce(core, now, queue.topic, announced))) {
-      calls.fail(announced);
+    Opened opened = new Opened(calls.open(), () -> hub.remove(queue));
+    if (!loop.input((core, now) -> announce(core, now, queue.topic, opened))) {
+      calls.fail(opened.announced());
     }
-    return new Opened(announced, () -> hub.remove(queue));
+    return opened;
   }
 
-  private void announce(SwarmCore core, Now now, String topic, CompletableFuture<Void> announced) {
+  private void announce(SwarmCore core, Now now, String topic, Opened opened) {
+    CompletableFuture<Void> announced = opened.announced();
+    if (!core.sessions().ownRights().contains(Right.SEND)) {
+      loop.afterInput(
+          () -> {
+            opened.close();
+            refuse(topic, "subscribe", announced);
+          });
+      return;
+    }
     // The input of the labels themselves may come later, if another thread has changed one.
     core.labels().announce(now, hub.labels.snapshot().own());
     core.topics()
@@ -241,7 +249,13 @@ public final class Topics {
           };
       Opened subscription = open(new SubscriberQueue<>(name, codec, listener, executor, hub));
       waiter.accept(subscription.announced());
-      return subscription;
+      try {
+        subscription.announced().getNow(null);
+        return subscription;
+      } catch (CompletionException e) {
+        subscription.close();
+        throw e.getCause() instanceof RuntimeException cause ? cause : e;
+      }
     }
 
     @Override
