@@ -31,6 +31,8 @@ final class CoreRules {
           "dev.starling.core.comms",
           "dev.starling.core.topology",
           "dev.starling.core.lock",
+          "dev.starling.core.label",
+          "dev.starling.core.topic",
           "dev.starling.core.view",
           "dev.starling.core");
 
