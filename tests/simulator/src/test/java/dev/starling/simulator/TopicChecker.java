@@ -194,7 +194,7 @@ final class TopicChecker {
     }
     assertTrue(
         least <= subscribed.accounted && subscribed.accounted <= most,
-        "%s accounts for %d messages of %s instead of %d to %d"
+        "%s accounts for %s messages of %s instead of %s to %s"
             .formatted(node, subscribed.accounted, topic, least, most));
   }
 }

@@ -119,7 +119,8 @@ class TopicFaultsTest {
                 checker.toggle(process, now, topic);
               }
               for (int i = 0; i < count; i++) {
-                checker.publish(process, now, topic, Priority.values()[random.nextInt(4)]);
+                checker.publish(
+                    process, now, topic, List.of(Priority.values()).get(random.nextInt(4)));
               }
             });
       }

@@ -390,12 +390,12 @@ public final class CommsManager implements Timed {
 
     @Override
     public void handle(CommsMessage.Topical message) {
-      topics.handle(now, from, message.payload());
+      topics.handle(now, from, message);
     }
 
     @Override
     public void handle(CommsMessage.TopicSync message) {
-      topics.handle(now, from, message);
+      topics.handleSync(now, from, message);
     }
   }
 

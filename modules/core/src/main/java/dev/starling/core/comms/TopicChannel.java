@@ -77,9 +77,15 @@ public final class TopicChannel {
     return inbound;
   }
 
-  void handle(Now now, String from, CommsMessage.Relayable message) {
+  void handleSync(Now now, String from, CommsMessage.TopicSync message) {
+    receiver.handle(now, from, message);
+  }
+
+  void handle(Now now, String from, CommsMessage.Topical topical) {
+    CommsMessage.Relayable message = topical.payload();
     if (message instanceof CommsMessage.Ordinary ordinary) {
       receiver.take(from, ordinary.priority(), ordinary.body());
+      topical.more().forEach(body -> receiver.take(from, ordinary.priority(), body));
     } else if (message instanceof CommsMessage.Critical critical) {
       handleCritical(from, critical);
     } else if (message instanceof CommsMessage.CriticalProbe probe) {
@@ -91,8 +97,6 @@ public final class TopicChannel {
         peer.left(peer.topical.handleAck(now.nanos(), ack));
         outbound.pump(now, peer);
       }
-    } else if (message instanceof CommsMessage.TopicSync sync) {
-      receiver.handle(now, from, sync);
     }
   }
 
