@@ -1,6 +1,7 @@
 package dev.starling.core.lock;
 
 import static dev.starling.core.lock.LockServer.answer;
+import static dev.starling.core.message.LockEntry.LEAVING;
 
 import dev.starling.core.api.Token;
 import dev.starling.core.message.LockChanges;
@@ -39,7 +40,7 @@ final class ShardServer {
   private final BiConsumer<Now, LockEntry> write;
   private final BiConsumer<String, Answer> send;
 
-  /** The keys of participants that leave or have no connection. Others will get their shards. */
+  /** The keys of participants without a connection. Others will get their shards. */
   private final Set<String> absent = new HashSet<>();
 
   ShardServer(
@@ -57,14 +58,16 @@ final class ShardServer {
   @Nullable Answer decide(Now now, String from, Request request, ShardSet held) {
     Token token = new Token(term, table.version() + 1, from);
     long lease = request.leaseMillis();
+    boolean leaves = request.action() == Action.LEAVE;
+    String state = leaves ? LEAVING : "";
     LockEntry asked =
         new LockEntry(
-            request.name(), "", token, request.claim(), request.number(), 0, lease, 0, held);
+            request.name(), state, token, request.claim(), request.number(), 0, lease, 0, held);
     LockEntry before = table.get(now, asked.key());
     if (before != null && (request.number() <= before.number() || !isOf(before, from))) {
       return null;
     }
-    if (before == null && request.action() == Action.LEAVE) {
+    if (before == null && leaves) {
       return answer(request, Result.DONE, 0, List.of());
     }
     List<LockEntry> group = table.participants(now, request.name());
@@ -74,8 +77,7 @@ final class ShardServer {
     if (before == null && !table.hasRoomFor(asked)) {
       return answer(request, Result.FULL, 0, List.of());
     }
-    boolean leaves = request.action() == Action.LEAVE;
-    boolean changed = leaves ? absent.add(asked.key()) : absent.remove(asked.key());
+    boolean returned = absent.remove(asked.key());
     ShardSet kept = before == null ? held.first(0) : held.and(shards(before));
     List<LockEntry> next = new ArrayList<>(group);
     next.removeIf(entry -> entry.claim() == request.claim());
@@ -86,10 +88,9 @@ final class ShardServer {
         asked.withShards(kept.plus(free(next).minus(held).first(quota - kept.size())));
     if (leaves && kept.size() == 0) {
       after = after.withTimes(0, 0);
-      absent.remove(after.key());
     }
     write.accept(now, after);
-    if (changed || before == null || !shards(before).equals(shards(after))) {
+    if (returned || leaves || before == null || !shards(before).equals(shards(after))) {
       call(now, request.name(), entry -> entry.claim() != request.claim());
     }
     LockEntry owned = after.withShards(shards(after).first(quota));
@@ -102,7 +103,7 @@ final class ShardServer {
    */
   private Map<Long, Integer> quotas(List<LockEntry> group) {
     List<LockEntry> present = new ArrayList<>(group);
-    present.removeIf(entry -> absent.contains(entry.key()));
+    present.removeIf(entry -> entry.owner().equals(LEAVING) || absent.contains(entry.key()));
     Map<Long, Integer> quotas = new HashMap<>();
     if (!present.isEmpty()) {
       int count = shards(present.get(0)).count();

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * entry is sent or stored, so that no clocks are compared. An entry without any time left removes
  * the lock.
  *
+ * @param owner describes the holder; for a participant, empty or {@link #LEAVING}
  * @param token the term of the grant, its version in that term, and the holder's node
  * @param claim the random number by which the holder names its lease
  * @param number of the holder's last request that has changed this entry
@@ -29,6 +30,9 @@ public record LockEntry(
     @Nullable ShardSet shards) {
   /** The longest time of a lock, 366 days. */
   public static final long MAX_MILLIS = 366 * 86_400_000L;
+
+  /** The owner of a participant that hands its shards over. */
+  public static final String LEAVING = "leaving";
 
   private static final int MAX_TEXT_BYTES = 128;
   private static final int MAX_NODE_BYTES = 255;
@@ -103,8 +107,8 @@ public record LockEntry(
 
   /** Returns the room that this entry takes in the table, whatever its times are. */
   public int bytes() {
-    int texts = bytes(name) + bytes(owner) + bytes(token.node());
-    return texts + NUMBER_BYTES + (shards == null ? 0 : shards.bytes());
+    int rest = shards == null ? bytes(owner) : LEAVING.length() + shards.bytes();
+    return bytes(name) + bytes(token.node()) + NUMBER_BYTES + rest;
   }
 
   /** Returns when the lock is free. */
