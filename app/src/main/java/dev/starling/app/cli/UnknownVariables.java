@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -87,15 +88,13 @@ final class UnknownVariables {
   }
 
   private static String suggestion(CommandLine root, String variable) {
-    OptionSpec meant =
-        root.getSubcommands().get("node").getCommandSpec().findOption(optionOf(variable));
+    CommandLine node = Objects.requireNonNull(root.getSubcommands().get("node"));
+    OptionSpec meant = node.getCommandSpec().findOption(optionOf(variable));
     if (meant != null) {
       return "; did you mean " + OptionReader.variableOf(meant) + "?";
     }
     List<String> similar =
-        new UnmatchedArgumentException(
-                root.getSubcommands().get("node"), List.of(optionOf(variable)))
-            .getSuggestions();
+        new UnmatchedArgumentException(node, List.of(optionOf(variable))).getSuggestions();
     return similar.isEmpty() ? "" : "; did you mean that of " + String.join(" or ", similar) + "?";
   }
 }

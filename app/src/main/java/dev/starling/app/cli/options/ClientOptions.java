@@ -35,7 +35,7 @@ public final class ClientOptions {
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      converter = Secret.TokenFile.class,
+      converter = Secret.FirstToken.class,
       description = "File with the token. If it has several, the first one is used.")
   private @Nullable String tokenInFile;
 

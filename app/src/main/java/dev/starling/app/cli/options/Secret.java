@@ -1,7 +1,7 @@
 package dev.starling.app.cli.options;
 
 import dev.starling.erldist.input.TextFile;
-import dev.starling.server.http.transport.Tokens;
+import dev.starling.erldist.input.TokenFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -72,11 +72,11 @@ public class Secret implements ITypeConverter<String> {
   }
 
   /** A file with tokens of a node, of which a client uses the first. */
-  static final class TokenFile implements ITypeConverter<String> {
+  static final class FirstToken implements ITypeConverter<String> {
     @Override
     public String convert(String file) {
       try {
-        return Tokens.first(Path.of(file));
+        return TokenFile.read(Path.of(file)).tokens().get(0);
       } catch (IOException e) {
         throw new TypeConversionException("a file with a token, but " + e.getMessage());
       }

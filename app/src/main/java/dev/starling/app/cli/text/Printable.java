@@ -10,7 +10,7 @@ public final class Printable {
   private static final char REPLACEMENT = '\ufffd';
 
   public static final String NOT_DECODED =
-      "the locale is not UTF-8, so some characters cannot be decoded; set" + " LC_ALL=C.UTF-8";
+      "the locale is not UTF-8, so some characters cannot be decoded; set LC_ALL=C.UTF-8";
 
   private Printable() {}
 

@@ -113,8 +113,7 @@ final class GossipSocket implements Closeable {
     channel.setOption(StandardSocketOptions.IP_MULTICAST_TTL, gossip.multicastTtl());
     channel.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, true);
     // A socket bound to the group address receives no unicast datagrams. Only Linux is known to
-    // send
-    // from such a socket, and Windows cannot even bind it.
+    // send from such a socket, and Windows cannot even bind it.
     channel.bind(new InetSocketAddress(IS_LINUX ? group : null, gossip.port()));
     return channel;
   }

@@ -2,16 +2,13 @@ package dev.starling.server.http.transport;
 
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
-import dev.starling.erldist.input.Doubts;
-import dev.starling.erldist.input.TextFile;
+import dev.starling.erldist.input.TokenFile;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tokens {
   private static final System.Logger LOG = System.getLogger(Tokens.class.getName());
-  private static final Pattern TOKEN = Pattern.compile("[!-~]+");
   private static final int MAX_WARNINGS = 10;
 
   private final @Nullable Path file;
@@ -44,57 +40,13 @@ public final class Tokens {
    * @throws IOException if it contains none; the message names the file and the reason
    */
   public static Tokens inFile(Path file) throws IOException {
-    Content content = read(file);
-    content.warn();
+    TokenFile content = TokenFile.read(file);
+    warn(content);
     return new Tokens(file, content.tokens());
   }
 
-  /**
-   * Returns the token of a file that a client uses.
-   *
-   * @throws IOException as for {@link #inFile}
-   */
-  public static String first(Path file) throws IOException {
-    return read(file).tokens().get(0);
-  }
-
-  private record Content(List<String> tokens, List<String> warnings) {
-    void warn() {
-      warnings.stream().limit(MAX_WARNINGS).forEach(warning -> LOG.log(Level.WARNING, warning));
-    }
-  }
-
-  private static Content read(Path file) throws IOException {
-    TextFile text = TextFile.read(file, TextFile.MAX_SECRET_BYTES);
-    List<TextFile.Line> lines =
-        text.lines().stream().filter(line -> !line.text().isBlank()).toList();
-    List<String> tokens = new ArrayList<>();
-    List<String> warnings = new ArrayList<>();
-    for (TextFile.Line line : text.entries()) {
-      if (!TOKEN.matcher(line.text()).matches()) {
-        throw line.problem(
-            "is no token; accepted: one token per line, in visible ASCII characters");
-      }
-      tokens.add(line.text());
-      Doubts.about(line.text())
-          .ifPresent(doubt -> warnings.add(Doubts.warning(line.origin() + ": the token", doubt)));
-    }
-    // A generated token may start with #.
-    for (TextFile.Line line : lines) {
-      String word = line.text().strip();
-      if (word.startsWith("#") && word.length() > 1 && TOKEN.matcher(word).matches()) {
-        if (lines.size() == 1) {
-          tokens.add(word);
-          warnings.add(Doubts.warning(line.origin() + ": the only token", "starts with #"));
-        } else {
-          warnings.add(line.origin() + " starts with #, so it is a comment and no valid token");
-        }
-      }
-    }
-    if (tokens.isEmpty()) {
-      throw new IOException(file + " contains no token; accepted: one token per line");
-    }
-    return new Content(List.copyOf(tokens), warnings);
+  private static void warn(TokenFile file) {
+    file.warnings().stream().limit(MAX_WARNINGS).forEach(each -> LOG.log(Level.WARNING, each));
   }
 
   /** Compares in constant time. */
@@ -113,11 +65,11 @@ public final class Tokens {
       return;
     }
     try {
-      Content read = read(file);
+      TokenFile read = TokenFile.read(file);
       problems.succeeded();
       if (!read.tokens().equals(valid)) {
         valid = read.tokens();
-        read.warn();
+        warn(read);
         LOG.log(Level.INFO, "the tokens in {0} have changed and are in use", file);
       }
     } catch (IOException e) {
