@@ -29,6 +29,7 @@ public final class ShardScenario implements DeploymentScenario.Service {
   private static final List<Integer> COUNTS = List.of(1, 2, 7, 12, 16);
   private static final Duration SAMPLE = Duration.ofMillis(20);
   private static final Duration BALANCED_WITHIN = Duration.ofMinutes(1);
+  private static final Duration NOTICED_WITHIN = Duration.ofSeconds(10);
   private static final int SINGLE_STEPS = 3;
   private static final long MAX_STOP_NANOS = 100_000_000;
 
@@ -150,7 +151,7 @@ public final class ShardScenario implements DeploymentScenario.Service {
     orchestrator.await(shutdown == null ? List.of() : List.of(shutdown));
     orchestrator.destroyAbandoned();
     // The lease of a node that had no shards may still run, and a silent voter may still count.
-    world.advance(needed == 0 || kind > 2 ? lease.multipliedBy(2) : SAMPLE);
+    world.advance(needed == 0 ? NOTICED_WITHIN : kind > 2 ? lease.multipliedBy(2) : SAMPLE);
   }
 
   private void awaitBalance() {
