@@ -23,7 +23,7 @@ class PlantedLockBugsTest {
     NO_MINIMUM(0, "lock/LockServer", "Action.RELEASE ? entry.minMillis() : 0", "null ? 1 : 0"),
 
     /** A new commander counts leases from their last stored change. */
-    RENEWALS_FORGOTTEN(1, "lock/Replication", "table.renew(now, entry)", "{}"),
+    RENEWALS_FORGOTTEN(5, "lock/Replication", "table.renew(now, entry)", "{}"),
 
     /** The holder takes its clock for as fast as the commander's. */
     NO_MARGIN(6, "lock/LockTable", "return millis * 10 / 11;", "return millis;"),
