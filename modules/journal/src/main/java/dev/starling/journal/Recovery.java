@@ -185,7 +185,7 @@ final class Recovery {
         return name;
       }
       FileName log = FileName.of(FileKind.LOG, name.generation());
-      if (names.contains(log)) {
+      if (names.remove(log)) {
         dropLogWithoutSnapshot(log);
       }
       Fault fault = contents.fault();

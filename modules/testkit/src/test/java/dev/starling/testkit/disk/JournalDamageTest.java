@@ -188,6 +188,16 @@ class JournalDamageTest {
   }
 
   @Test
+  void aDamagedSnapshotWithAnEmptyLogIsSetAside() throws Exception {
+    open(disk).journal().checkpoint(bytes(SNAPSHOT));
+    Map<String, byte[]> files = disk.files();
+    OpenedJournal opened =
+        openWith(files, SNAPSHOT_FILE, Arrays.copyOf(files.get(SNAPSHOT_FILE), 60));
+    assertEquals(List.of("snapshot-2.damaged-1"), opened.report().setAside());
+    expectUsable(opened, List.of());
+  }
+
+  @Test
   void missingFilesAreReported() throws Exception {
     Map<String, byte[]> files = store(true);
     for (String name : FILES) {
