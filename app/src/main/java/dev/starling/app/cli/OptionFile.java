@@ -48,12 +48,22 @@ final class OptionFile {
     } catch (IOException e) {
       throw new IOException("@" + e.getMessage(), e);
     }
+    return parse(file, lines, command);
+  }
+
+  /** As {@link #read}, for the lines of the file. */
+  static List<Setting> parse(String file, List<TextFile.Line> lines, CommandLine command)
+      throws IOException {
     OptionFile options = new OptionFile(command);
     for (TextFile.Line line : lines) {
       if (line.text().length() > MAX_LINE_CHARACTERS) {
         throw line.problem("has more than " + MAX_LINE_CHARACTERS + " characters");
       }
+      int before = options.settings.size();
       options.add(line.text(), line.origin());
+      for (Setting setting : options.settings.subList(before, options.settings.size())) {
+        line.requireText(setting.value()); // It may include what looks like a comment.
+      }
     }
     if (options.open != null) {
       throw new IllegalArgumentException(

@@ -130,6 +130,19 @@ class SavedFilesTest {
   }
 
   @Test
+  void valuesInOptionFilesAreTextAlsoAfterANumberSign() throws IOException {
+    for (String text : List.of("\n--data-dir=/d #Büro", "--data-dir\n#Büro")) {
+      Path file = save(text.getBytes(ISO_8859_1));
+      String error =
+          assertThrows(
+                  CommandLine.ParameterException.class,
+                  () -> parsed("node", "@" + file, "--data-dir"))
+              .getMessage();
+      assertTrue(error.contains(file + ", line 2: is not text"), error);
+    }
+  }
+
+  @Test
   void gossipSecretsKeepTheirMeaningOrCauseAWarning() throws IOException {
     String option = "--gossip-secret-file";
     inEachForm(

@@ -54,6 +54,13 @@ public final class TextFile {
       return new IOException(origin() + ": " + reason);
     }
 
+    /** Throws if a part of this line has bytes that are not text, which only a comment may have. */
+    public void requireText(String part) throws IOException {
+      if (!isText(part)) {
+        throw problem("is not text in UTF-8 or UTF-16; save the file as UTF-8");
+      }
+    }
+
     @Override
     public String toString() {
       return origin();
@@ -129,7 +136,7 @@ public final class TextFile {
   public String text() throws IOException {
     if (!isText(text)) {
       for (Line line : split()) {
-        requireText(line);
+        line.requireText(line.text());
       }
     }
     return text;
@@ -148,7 +155,7 @@ public final class TextFile {
   public List<Line> lines() throws IOException {
     List<Line> lines = split();
     for (Line line : lines) {
-      requireText(line.text().contains("\0") ? line : withoutComment(line));
+      line.requireText(line.text().contains("\0") ? line.text() : withoutComment(line).text());
     }
     return lines;
   }
@@ -178,11 +185,5 @@ public final class TextFile {
 
   private static boolean isText(String text) {
     return !text.contains(UNDECODED) && !text.contains("\0");
-  }
-
-  private static void requireText(Line line) throws IOException {
-    if (!isText(line.text())) {
-      throw line.problem("is not text in UTF-8 or UTF-16; save the file as UTF-8");
-    }
   }
 }
