@@ -34,6 +34,7 @@
     <module>tests/beam</module>
     <module>tests/deployment</module>
     <module>tests/compat</module>
+    <module>tests/fuzz</module>
   </modules>
 
   <properties>
@@ -189,7 +190,7 @@
             <!-- The default contains the year of the build. -->
             <bottom>Apache License 2.0</bottom>
             <!-- Programs, tests and the library, which have no API, and the starter, which is not a Java module. -->
-            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-compat-tests,starling-deployment-tests,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
+            <skippedModules>starling,starling-app,starling-beam-tests,starling-browser-tests,starling-compat-tests,starling-deployment-tests,starling-fuzz-tests,starling-lint,starling-simulator-tests,starling-spring-boot-starter</skippedModules>
           </configuration>
         </plugin>
         <plugin>

@@ -53,11 +53,20 @@ public final class BackupWriter {
    */
   public static void write(Swarm swarm, OutputStream out) throws IOException {
     OverlaySnapshot snapshot = swarm.overlay().snapshot();
-    BackupWriter writer = new BackupWriter(new BufferedOutputStream(out), snapshot.store());
-    writer.writeHeading(swarm.self().name());
+    write(swarm.self().name(), snapshot.store(), swarm.overlay().raw().counters(snapshot), out);
+  }
+
+  static void write(
+      String node,
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      Map<String, Long> counters,
+      OutputStream out)
+      throws IOException {
+    BackupWriter writer = new BackupWriter(new BufferedOutputStream(out), store);
+    writer.writeHeading(node);
     writer.writeHistory();
     writer.writeEntries();
-    writer.writeCounters(swarm.overlay().raw().counters(snapshot));
+    writer.writeCounters(counters);
     writer.writeEnd();
   }
 
