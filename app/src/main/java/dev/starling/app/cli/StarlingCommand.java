@@ -7,6 +7,7 @@ import dev.starling.app.cli.admin.EventsCommand;
 import dev.starling.app.cli.admin.LinksCommand;
 import dev.starling.app.cli.admin.NodesCommand;
 import dev.starling.app.cli.admin.PromoteCommand;
+import dev.starling.app.cli.admin.TagCommand;
 import dev.starling.app.cli.admin.TopCommand;
 import dev.starling.app.cli.admin.TopologyCommand;
 import dev.starling.app.cli.admin.VotersCommand;
@@ -24,6 +25,7 @@ import dev.starling.app.cli.data.TopicCommand;
 import dev.starling.app.cli.data.WaypointCommand;
 import dev.starling.app.cli.lock.LockCommand;
 import dev.starling.app.cli.lock.LocksCommand;
+import dev.starling.app.cli.lock.ShardsCommand;
 import dev.starling.app.cli.node.DemoCommand;
 import dev.starling.app.cli.node.NodeCommand;
 import dev.starling.app.cli.node.SimCommand;
@@ -55,6 +57,7 @@ final class StarlingCommand extends CommandGroup {
           DemoCommand.class,
           CertsCommand.class,
           NodesCommand.class,
+          TagCommand.class,
           ConnectCommand.class,
           DoctorCommand.class,
           TopologyCommand.class,
@@ -69,6 +72,7 @@ final class StarlingCommand extends CommandGroup {
           CounterCommand.class,
           LockCommand.class,
           LocksCommand.class,
+          ShardsCommand.class,
           RecoverCommand.class,
           BackupCommand.class,
           RestoreCommand.class,

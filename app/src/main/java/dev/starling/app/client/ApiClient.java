@@ -31,6 +31,7 @@ import tools.jackson.databind.node.MissingNode;
 public final class ApiClient {
   private static final String JSON = "application/json";
   private static final byte[] NO_BODY = {};
+  private static final int NOT_FOUND = 404;
   private static final int MAX_SHORT_BYTES = 1 << 20;
 
   /** Statuses that mean the same from a proxy as from a node. */
@@ -167,6 +168,25 @@ public final class ApiClient {
    */
   public void requirePath(String path) throws NotReachableException, ApiException {
     send("OPTIONS", path, NO_BODY);
+  }
+
+  /**
+   * Returns a refusal, or says that the node is too old for a feature if that is the cause.
+   *
+   * @param path answers a GET request on each node that has the feature
+   */
+  public ApiException explained(ApiException refusal, String path, String feature)
+      throws NotReachableException {
+    try {
+      if (refusal.status() == NOT_FOUND) {
+        get(path);
+      }
+    } catch (ApiException e) {
+      if (e.status() == NOT_FOUND) {
+        return new ApiException("the node runs an earlier release, which has no " + feature);
+      }
+    }
+    return refusal;
   }
 
   private HttpCall open(String path) throws NotReachableException, ApiException {

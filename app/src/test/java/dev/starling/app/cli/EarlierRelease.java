@@ -15,7 +15,13 @@ import java.util.Set;
  * A proxy that makes a node look like the first release: it lacks routes and ignores parameters.
  */
 final class EarlierRelease implements AutoCloseable {
-  private static final Set<String> LATER = Set.of("/api/v1/restore", "/api/v1/voters");
+  private static final Set<String> LATER =
+      Set.of(
+          "/api/v1/restore",
+          "/api/v1/voters",
+          "/api/v1/tags",
+          "/api/v1/node/tags",
+          "/api/v1/shards");
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -37,7 +43,7 @@ final class EarlierRelease implements AutoCloseable {
     try (exchange) {
       String path = exchange.getRequestURI().getRawPath();
       String query = String.valueOf(exchange.getRequestURI().getRawQuery());
-      String target = LATER.contains(path) ? "/none" : path;
+      String target = LATER.stream().anyMatch(path::startsWith) ? "/none" : path;
       byte[] body = exchange.getRequestBody().readAllBytes();
       HttpRequest request =
           HttpRequest.newBuilder(

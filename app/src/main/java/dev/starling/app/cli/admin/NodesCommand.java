@@ -11,27 +11,32 @@ import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 @Command(
     name = "nodes",
-    description = "Lists the other nodes of a running node's swarm with their health.")
+    description = "Lists the other nodes of a running node's swarm with their health and tags.")
 public final class NodesCommand extends AppCommand {
   @Mixin private final ClientOptions client = new ClientOptions();
 
   @Mixin private final JsonOption json = new JsonOption();
 
+  @Mixin private final TagFilter filter = new TagFilter();
+
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    JsonNode nodes = client.client().get("/api/v1/nodes");
+    JsonNode nodes = matching();
     PrintWriter out = out();
     if (json.isSet()) {
       out.println(nodes);
     } else if (nodes.isEmpty()) {
-      out.println("no other nodes yet");
+      out.println(filter.isSet() ? "no other node has these tags" : "no other nodes yet");
     } else {
       print(nodes, out);
     }
@@ -40,6 +45,20 @@ public final class NodesCommand extends AppCommand {
       printProblems(client.client().get("/api/v1/node").path("problems"));
     }
     return ExitCode.DONE;
+  }
+
+  private JsonNode matching() throws NotReachableException, ApiException {
+    if (filter.isSet()) {
+      try {
+        client.client().get(TagCommand.PATH);
+      } catch (ApiException e) {
+        throw client.client().explained(e, TagCommand.PATH, TagCommand.FEATURE);
+      }
+    }
+    JsonNode all = client.client().get("/api/v1/nodes");
+    return JsonNodeFactory.instance
+        .arrayNode()
+        .addAll(all.valueStream().filter(node -> filter.matches(node.path("tags"))).toList());
   }
 
   /** Prints problems to standard error, so that standard output has only the table. */
@@ -60,9 +79,13 @@ public final class NodesCommand extends AppCommand {
   }
 
   private void print(JsonNode nodes, PrintWriter out) {
-    TextTable table =
-        new TextTable(
-            ansi(), "NODE", "KIND", "STATUS", "LAST", "AVG", "P50", "P99", "LOSS", "SEEN");
+    List<String> headings =
+        new ArrayList<>(
+            List.of("NODE", "KIND", "STATUS", "LAST", "AVG", "P50", "P99", "LOSS", "SEEN"));
+    if (nodes.valueStream().anyMatch(node -> !node.path("tags").isEmpty())) {
+      headings.add("TAGS");
+    }
+    TextTable table = new TextTable(ansi(), headings.toArray(String[]::new));
     long now = System.currentTimeMillis();
     for (JsonNode node : nodes) {
       String status = node.path("status").asString();
@@ -75,7 +98,8 @@ public final class NodesCommand extends AppCommand {
           millis(node.path("p50RttMs")),
           millis(node.path("p99RttMs")),
           "%.0f %%".formatted(node.path("loss").asDouble() * 100),
-          ago(now - node.path("lastSeenMs").asLong()));
+          ago(now - node.path("lastSeenMs").asLong()),
+          TagFilter.text(node.path("tags")));
       table.paint(2, Colors.of(status));
     }
     table.print(out);

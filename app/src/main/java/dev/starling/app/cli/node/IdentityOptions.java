@@ -3,6 +3,7 @@ package dev.starling.app.cli.node;
 import dev.starling.app.cli.options.EnumNames;
 import dev.starling.app.cli.options.PortNumber;
 import dev.starling.app.cli.options.Secret;
+import dev.starling.app.cli.options.TagText;
 import dev.starling.app.cli.options.Word;
 import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.EpmdMode;

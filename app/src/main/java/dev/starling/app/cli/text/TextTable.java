@@ -39,6 +39,7 @@ public final class TextTable {
     row(headings);
   }
 
+  /** Adds a row. Cells without a heading are not printed. */
   public void row(String... cells) {
     rows.add(new Row(Stream.of(cells).map(Printable::of).toList()));
   }

@@ -31,7 +31,9 @@ public final class Endpoints {
         new JsonEndpoint(PREFIX + "/topology", () -> TopologyJson.of(node.swarm().topology())));
     endpoints.add(new PromoteEndpoint(PREFIX + "/topology/promote", node));
     endpoints.addAll(VotersEndpoint.all(node));
+    endpoints.addAll(TagsEndpoint.all(node, events));
     endpoints.addAll(LocksEndpoint.all(node));
+    endpoints.addAll(ShardsEndpoint.all(node));
     endpoints.add(new OverlayEndpoint(node));
     endpoints.addAll(OverlayWriteEndpoint.all(node));
     endpoints.addAll(SharedEndpoint.all(node));

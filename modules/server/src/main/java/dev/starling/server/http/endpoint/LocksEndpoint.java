@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +91,7 @@ final class LocksEndpoint {
   }
 
   private void list(Exchange exchange) throws InterruptedException {
-    exchange.json(await(node.swarm().locks()).stream().map(LocksEndpoint::json).toList());
+    exchange.json(read(node.swarm().locks()).stream().map(LocksEndpoint::json).toList());
   }
 
   private static LockJson json(HeldLock lock) {
@@ -179,12 +181,22 @@ final class LocksEndpoint {
     return one.compareTo(other) > 0 ? one : other;
   }
 
+  /** Waits for a list from the commander. The node would wait for a lease, which can be longer. */
+  static <T> T read(CompletionStage<T> list) throws InterruptedException {
+    return await(list.toCompletableFuture().orTimeout(MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS));
+  }
+
   /** Waits for a request. The node ends each one by itself. */
   private static <T extends @Nullable Object> T await(CompletionStage<T> request)
       throws InterruptedException {
     try {
       return request.toCompletableFuture().get();
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof TimeoutException) {
+        throw new ApiError(
+            HttpStatus.SERVICE_UNAVAILABLE,
+            "No commander has answered; \"starling voters\" and /api/v1/voters say why.");
+      }
       if (!(e.getCause() instanceof LockException refused)) {
         throw WriteRequests.refusal(e.getCause());
       }

@@ -6,6 +6,7 @@ import dev.starling.server.json.JsonNames;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.Swarm;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,8 @@ public record NodeView(
     boolean hidden,
     List<ProblemView> problems,
     List<StrategyView> discovery,
-    ProcessInfo process) {
+    ProcessInfo process,
+    Map<String, String> tags) {
 
   /** A current problem of this node. */
   record ProblemView(long since, String kind, String subject, String text) {
@@ -55,6 +57,7 @@ public record NodeView(
         self.hidden(),
         swarm.problems().stream().map(ProblemView::of).toList(),
         swarm.strategies().stream().map(StrategyView::of).toList(),
-        ProcessInfo.of(swarm));
+        ProcessInfo.of(swarm),
+        PeerView.tagsOf(swarm, self.name()));
   }
 }

@@ -30,7 +30,8 @@ public record PeerView(
     @Nullable String quality,
     @Nullable String incarnation,
     @Nullable String via,
-    @Nullable ProcessInfo process) {
+    @Nullable ProcessInfo process,
+    Map<String, String> tags) {
 
   /** Returns all other nodes. */
   public static List<PeerView> all(Swarm swarm, PeerProcesses processes) {
@@ -45,12 +46,26 @@ public record PeerView(
                     health,
                     roles.get(health.node()),
                     JsonNames.of(swarm.comms().quality(health.node())),
-                    known.get(health.node())))
+                    known.get(health.node()),
+                    tagsOf(swarm, health.node())))
         .toList();
   }
 
+  /** A program may serve its own implementation of the first release's {@link Swarm}. */
+  static Map<String, String> tagsOf(Swarm swarm, String node) {
+    try {
+      return swarm.monitor().tags(node);
+    } catch (UnsupportedOperationException e) {
+      return Map.of();
+    }
+  }
+
   private static PeerView of(
-      NodeHealth health, @Nullable String role, String quality, @Nullable ProcessInfo process) {
+      NodeHealth health,
+      @Nullable String role,
+      String quality,
+      @Nullable ProcessInfo process,
+      Map<String, String> tags) {
     Rtt rtt = health.rtt();
     return new PeerView(
         health.node(),
@@ -68,7 +83,8 @@ public record PeerView(
         quality,
         health.incarnation().isPresent() ? Long.toString(health.incarnation().getAsLong()) : null,
         health.via(),
-        process);
+        process,
+        tags);
   }
 
   private static @Nullable Double figure(Rtt rtt, long nanos) {

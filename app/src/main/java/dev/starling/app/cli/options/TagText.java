@@ -1,4 +1,4 @@
-package dev.starling.app.cli.node;
+package dev.starling.app.cli.options;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -6,9 +6,9 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads tags that are separated by commas, since an environment variable cannot be repeated. */
-final class TagText implements ITypeConverter<TagText.Tags> {
+public final class TagText implements ITypeConverter<TagText.Tags> {
   /** The tags in one value of the option. */
-  record Tags(Map<String, String> values) {}
+  public record Tags(Map<String, String> values) {}
 
   @Override
   public Tags convert(String text) {
