@@ -12,12 +12,15 @@ import dev.starling.beam.Await;
 import dev.starling.testkit.support.HttpProgram;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the dashboard with three real nodes. */
@@ -342,6 +345,87 @@ class DashboardTest {
 
     assertEquals(360, page.evaluate("document.documentElement.scrollWidth"));
     assertThat(row(page, "b@127.0.0.1").locator("[data-label=p99]")).isVisible();
+  }
+
+  @Test
+  void showsTagsAndTopicsAsText() {
+    Page page = open();
+    nodes.c().put("/api/v1/node/tags?segment=%3Cb%3EZone%3C/b%3E", "\"<i>eu\"");
+    nodes.b().put("/api/v1/node/tags/rack", "\"7\"");
+    page.evaluate("() => { window.reader = new EventSource('api/v1/topics/<img>'); }");
+
+    assertThat(row(page, "c@127.0.0.1").locator(".tag")).hasText("<b>Zone</b>=<i>eu");
+    assertThat(row(page, "b@127.0.0.1").locator(".tag")).hasText("rack=7");
+    assertThat(page.locator("#topics-rows tr > *")).hasText(new String[] {"<img>", "b"});
+    page.locator("#nodes-filter").fill("zone</b>=");
+    assertThat(page.locator("#nodes-rows tr")).hasCount(1);
+    page.locator("#nodes-rows button").click();
+    assertThat(fact(page, "Tags")).hasText("<b>Zone</b>=<i>eu");
+  }
+
+  @Test
+  void asksForShardsOnlyWhileTheyAreInView() throws Exception {
+    try (StubNode stub = new StubNode(Scene.pods(3))) {
+      stub.shards =
+          """
+          [{"name":"<b>","count":8,"participants":{"a@h":[0,1,2,5],"b@h":[]},"unowned":[3,4,6,7]}]""";
+      Page page = chromium.open(stub.url(), 1500, 400, ColorScheme.LIGHT, 1);
+      AtomicInteger asked = new AtomicInteger();
+      page.onRequest(request -> asked.addAndGet(request.url().endsWith("/shards") ? 1 : 0));
+      assertThat(page.locator("#shards-rows tr"))
+          .hasText(new String[] {"<b>no owner4 of 83–4, 6–7", "<b>a4 of 80–2, 5", "<b>b0 of 8"});
+
+      int before = asked.get();
+      for (int second = 0; second < 3; second++) {
+        page.waitForRequest("**/links", () -> {});
+      }
+      assertEquals(before, asked.get());
+      stub.shards = "[]";
+      page.locator("#shards").scrollIntoViewIfNeeded();
+      assertThat(page.locator("#shards-note")).containsText("No node takes part");
+    }
+  }
+
+  /** Returns what is cut off or covered. */
+  private static final String FLAWS =
+      """
+      async () => {
+        for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
+        const all = (selector) => [...document.querySelectorAll(selector)];
+        const flaws = all("html, .stats, .scroller, .cell-name, .node-link:not(#data *)")
+          .filter((box) => box.scrollWidth > box.clientWidth + 1)
+          .map((box) => `too wide: ${box.textContent.trim().slice(0, 40)}`);
+        const graph = document.querySelector(".graph").getBoundingClientRect();
+        const parts = all(".g-name, .g-what, .g-shape, .g-crown, .g-line-label rect")
+          .map((part) => [part.closest(".g-node, .g-link"), part.getBoundingClientRect(), part.matches("text, rect")])
+          .filter(([, box]) => box.width > 0);
+        for (const [one, a] of parts.filter(([, , isLabel]) => isLabel)) {
+          if (a.left < graph.left || a.right > graph.right) flaws.push(`outside: ${one.textContent}`);
+          for (const [other, b] of parts) {
+            if (one !== other && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom) {
+              flaws.push(`${one.textContent} covers ${other.textContent}`);
+            }
+          }
+        }
+        const names = all(".g-name").map((name) => name.textContent);
+        return new Set(names).size === names.length ? flaws : [...flaws, `ambiguous: ${names}`];
+      }""";
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 7, 12})
+  void nothingIsCutOffOrCoveredWithLongNames(int size) throws Exception {
+    try (StubNode stub = new StubNode(Scene.pods(size))) {
+      stub.topics = "{\"%s\":[\"%s\"]}".formatted("t".repeat(64), Scene.pod(1));
+      Page page = chromium.open(stub.url());
+      assertThat(page.locator("#topics")).isVisible();
+      for (int width : List.of(1500, 1280, 1920, 1000, 700, 360)) {
+        page.setViewportSize(width, 1000);
+        assertEquals(List.of(), page.evaluate(FLAWS), width + " px");
+        assertThat(page.locator(".is-commander .g-name")).isVisible();
+      }
+      page.setViewportSize(1500, 1000);
+      assertThat(page.locator(".g-line-label:visible")).not().hasCount(0);
+    }
   }
 
   @Test

@@ -131,6 +131,21 @@ final class Scene {
     return scene;
   }
 
+  /** Replicas with the long names of pods, which differ only in their middle. */
+  static Scene pods(int nodes) {
+    List<Peer> peers = new ArrayList<>();
+    for (int i = 1; i < nodes; i++) {
+      String via = i == 3 ? pod(1) : null;
+      peers.add(new Peer(pod(i), "starling", "healthy", "wingmate", "excellent", i, 0, via));
+    }
+    return new Scene(pod(0), peers, 0, 0, 0);
+  }
+
+  static String pod(int number) {
+    return "orders@orders-api-7d9f8b6c5d-x2k%02d.orders.production.svc.cluster.local"
+        .formatted(number);
+  }
+
   ObjectNode node() {
     return JSON.objectNode()
         .put("name", self)
@@ -142,6 +157,7 @@ final class Scene {
         .put("incarnation", "1795406071580073")
         .put("creation", 7)
         .put("hidden", false)
+        .<ObjectNode>set("tags", JSON.objectNode().put("zone", "eu-1"))
         .set("process", process(1, System.currentTimeMillis() - startedAt));
   }
 
@@ -184,6 +200,9 @@ final class Scene {
       json.put("incarnation", peer.kind().equals("beam") ? null : "1795406071580111");
       boolean isKnown = answers && peer.kind().equals("starling") && peer.via() == null;
       json.set("process", isKnown ? process(all.size() + 2, now - startedAt - 2_000) : null);
+      if (answers && peer.kind().equals("starling")) {
+        json.putObject("tags").put("zone", "eu-" + (1 + all.size() % 3));
+      }
       all.add(json.put("via", peer.via()));
     }
     return all;

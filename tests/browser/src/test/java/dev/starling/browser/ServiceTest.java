@@ -39,6 +39,7 @@ class ServiceTest {
       assertThat(page.locator("#locks-rows tr > *"))
           .hasText(new String[] {"<b>job</b>", "a", "cron", "at minimum", "42 s"});
       assertThat(page.locator("#locks")).isVisible();
+      page.locator("#locks").scrollIntoViewIfNeeded();
       stub.locks = "[]";
       assertThat(page.locator("#locks-note")).hasText("No lock is taken.");
 
@@ -65,8 +66,12 @@ class ServiceTest {
           """
           {"wanted":3,"advice":"<b>c@h</b> is missing","seats":[{"node":"a@h","state":"present"},
            {"node":"b@h","state":"present"},{"node":"c@h","state":"missing"}]}""";
-      assertThat(page.locator("#voters-advice")).hasText("voters <b>c@h</b> is missing");
+      assertThat(page.locator("#voters-advice")).hasText("election <b>c@h</b> is missing");
       assertThat(page.locator("#quorum-detail")).hasText("2 of 3 voters present");
+      assertThat(page.locator("#voters-rows tr[data-alarm] > *"))
+          .hasText(new String[] {"c", "missing"});
+      stub.voters = "{\"wanted\":0,\"seats\":[],\"advice\":\"no commander: no lease\"}";
+      assertThat(page.locator("#voters-advice")).containsText("no commander: no lease");
       assertEquals(360, page.evaluate("document.documentElement.scrollWidth"));
     }
   }

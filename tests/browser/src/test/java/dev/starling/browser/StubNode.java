@@ -40,6 +40,12 @@ final class StubNode implements AutoCloseable {
   /** The answer of {@code /locks}. */
   volatile String locks = "[]";
 
+  /** The answer of {@code /shards}. */
+  volatile String shards = "[]";
+
+  /** The answer of {@code /topics}. */
+  volatile String topics = "{}";
+
   StubNode(Scene scene) throws IOException {
     this.scene = scene;
     server =
@@ -66,6 +72,8 @@ final class StubNode implements AutoCloseable {
       case "/api/v1/topology" -> json(exchange, scene.topology());
       case "/api/v1/voters" -> json(exchange, voters);
       case "/api/v1/locks" -> json(exchange, locks);
+      case "/api/v1/shards" -> json(exchange, shards);
+      case "/api/v1/topics" -> json(exchange, topics);
       case "/api/v1/entries" -> json(exchange, entries(exchange.getRequestURI().getQuery()));
       case "/metrics" -> send(exchange, "text/plain", scene.metrics());
       default -> file(exchange, path.substring(path.lastIndexOf('/') + 1));

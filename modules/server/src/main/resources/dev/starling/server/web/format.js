@@ -46,7 +46,7 @@ const CLOCK = new Intl.DateTimeFormat("en-GB", {
 
 export const clock = (epochMs) => CLOCK.format(epochMs);
 
-const HOST_LENGTH = 22;
+const ALIAS_LENGTH = 28;
 
 /** The known nodes by the part of their name before the host. */
 let families = new Map();
@@ -66,22 +66,27 @@ export const areReplicas = () => families.size === 1 && [...families.values()][0
 const familyOf = (node) => (node.indexOf("@") > 0 ? node.slice(0, node.indexOf("@")) : node);
 
 /**
- * Returns the shortest name that tells a node apart from the others: "jvm1" for "jvm1@127.0.0.1",
- * "10.0.0.5" for "shop@10.0.0.5" if all nodes are called "shop", and otherwise the full name.
+ * Returns a short name that tells a node apart from the others: "jvm1" for "jvm1@127.0.0.1",
+ * "web-0" for "shop@web-0.web.svc" if all nodes are called "shop", and otherwise both parts.
  */
 export function alias(node) {
   const family = familyOf(node);
-  const relatives = families.get(family);
-  const isAlone = !relatives || relatives.size - (relatives.has(node) ? 1 : 0) === 0;
-  if (isAlone) return family;
-  return areReplicas() ? middle(node.slice(family.length + 1), HOST_LENGTH) : node;
+  const relatives = [...(families.get(family) ?? [])].filter((other) => other !== node);
+  if (relatives.length === 0) return middle(family, ALIAS_LENGTH);
+  const [label] = node.slice(family.length + 1).split(".");
+  const needsDomain = /^\d*$/.test(label) || relatives.some((other) => other.startsWith(`${family}@${label}.`));
+  const host = needsDomain ? node.slice(family.length + 1) : label;
+  return middle(areReplicas() ? host : `${family}@${host}`, ALIAS_LENGTH);
 }
 
-/** Shortens text in the middle, since names of hosts often differ at their ends. */
-function middle(text, length) {
+/** Shortens text in the middle, since names of pods and hosts often differ at their ends. */
+export function middle(text, length) {
   const half = (length - 1) >> 1;
   return text.length > length ? `${text.slice(0, half)}…${text.slice(-half)}` : text;
 }
+
+/** Returns the tags of a node, each as "key=value". */
+export const tagTexts = (node) => Object.entries(node.tags ?? {}).map(([key, value]) => `${key}=${value}`);
 
 /** Formats a number of bytes: "212 MB", "1.5 GB". */
 export function bytes(value) {

@@ -2,16 +2,18 @@
 // is connected to, and from relays to the nodes behind them.
 
 import { h, keyed, magnification, setAttribute, setText, svg } from "./dom.js";
-import { alias, millis, short } from "./format.js";
+import { alias, middle, millis } from "./format.js";
 import { place, relayOf } from "./graph-layout.js";
+import { Room } from "./graph-room.js";
 import { store } from "./store.js";
 import { rolePaths } from "./symbols.js";
 
 /** With more nodes, only the selected link is labeled. */
 const LABELED_LINKS = 12;
 const LABELED_NODES = 40;
-/** Relative position of a label on its link. */
-const LABEL_AT = 0.56;
+/** Relative positions of a label on its link, the best first. */
+const LABEL_AT = [0.56, 0.64, 0.48, 0.72, 0.4, 0.8];
+const LINE_HEIGHT = 15;
 
 const SHAPES = {
   commander: (r) => `M0 ${-r}A${r} ${r} 0 1 1 0 ${r}A${r} ${r} 0 1 1 0 ${-r}z`,
@@ -65,11 +67,13 @@ export class Graph {
     const isDense = members.length > LABELED_NODES;
     setAttribute(this.#root, "data-dense", isDense);
     const labelLinks = members.length <= LABELED_LINKS + 1 && width > 420;
-    this.#drawLinks(members, layout, labelLinks);
+    const room = new Room(width, height);
     this.#drawNodes(members, layout, isDense);
+    this.#placeWords(members, layout, room);
+    this.#drawLinks(members, layout, labelLinks, room);
   }
 
-  #drawLinks(members, layout, labelLinks) {
+  #drawLinks(members, layout, labelLinks, room) {
     const byName = new Map(members.map((member) => [member.node, member]));
     keyed(
       this.#links,
@@ -87,27 +91,26 @@ export class Graph {
         setAttribute(group, "data-peer", member.node);
         const [line, label] = group.children;
         setAttribute(line, "d", `M${from.x} ${from.y}L${to.x} ${to.y}`);
-        this.#labelLink(label, member, relay, from, to, labelLinks && !relay);
+        this.#labelLink(label, member, relay, from, to, labelLinks, room);
       },
     );
   }
 
-  #labelLink(label, member, relay, from, to, isShown) {
+  #labelLink(label, member, relay, from, to, isShown, room) {
     const text = linkText(member);
-    const half = text.length * 2.85 + 8;
-    const isWanted =
-      member.status !== "down" && !relay &&
-      (store.isSelected("node", member.node) || (isShown && fits(from, to, half)));
-    label.style.display = isWanted ? "" : "none";
-    if (!isWanted) return;
+    const half = text.length * 3 + 8;
+    const isWanted = member.status !== "down" && !relay && (isShown || store.isSelected("node", member.node));
+    const along = (part) => ({ x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part, width: 2 * half, height: 16 });
+    const spot = isWanted && room.take(LABEL_AT.map(along));
+    label.style.display = spot ? "" : "none";
+    if (!spot) return;
     const [box, words] = label.children;
     if (words.textContent !== text) {
       setText(words, text);
       setAttribute(box, "x", -half);
       setAttribute(box, "width", half * 2);
     }
-    const at = (one, other) => one + (other - one) * LABEL_AT;
-    setAttribute(label, "transform", `translate(${at(from.x, to.x)} ${at(from.y, to.y)})`);
+    setAttribute(label, "transform", `translate(${spot.x} ${spot.y})`);
   }
 
   #drawNodes(members, layout, isDense) {
@@ -132,6 +135,7 @@ export class Graph {
       svg("g", { class: "g-badge" }, svg("circle", { r: 7 }), svg("text", { dy: "0.36em" })),
       svg("text", { class: "g-name" }),
       svg("text", { class: "g-what" }),
+      svg("title", {}, node),
     );
     const look = () => {
       store.select({ kind: "node", id: node });
@@ -171,7 +175,7 @@ export class Graph {
     const scale = at.r / 13;
     setAttribute(icon, "transform", `scale(${scale}) translate(-8 -8)`);
     icon.style.display = at.r < 9 || role === "commander" ? "none" : "";
-    const crownScale = Math.max(0.9, at.r / 15);
+    const crownScale = scaleOfCrown(at);
     setAttribute(
       crown,
       "transform",
@@ -187,20 +191,46 @@ export class Graph {
     const isNamed = !isDense || isCommander || isSelected || member.isSelf || member.status !== "healthy";
     name.style.display = isNamed ? "" : "none";
     what.style.display = isNamed && !isDense ? "" : "none";
-    setText(name, short(alias(member.node), 18));
+    setText(name, middle(alias(member.node), this.#size.width < 420 ? 16 : 24));
     setText(what, facts(member, this.#size.width < 420));
-    this.#placeWords(name, what, at, member, isCommander ? 16 * crownScale : 0);
   }
 
-  /** Places the name where no link passes: outward, or to the side. */
-  #placeWords(name, what, at, member, crownRoom) {
-    const isAbove = at.y < this.#size.height * 0.4 && !member.isSelf;
-    const lines = at.side ? [-2, 12] : isAbove ? [-at.r - 22 - crownRoom, -at.r - 8 - crownRoom] : [at.r + 16, at.r + 31];
-    [name, what].forEach((words, i) => {
-      setAttribute(words, "y", lines[i]);
-      setAttribute(words, "x", at.side ? at.side * (at.r * 1.2 + 7) : 0);
-      setAttribute(words, "data-side", at.side || null);
+  /** Places the words of all nodes, the important ones first. Leaves out what finds no room. */
+  #placeWords(members, layout, room) {
+    const rank = ({ node, isSelf, status }) =>
+      [node === store.commander(), store.isSelected("node", node), isSelf, status !== "healthy", true].indexOf(true);
+    const labels = members.map((member, i) => {
+      const at = layout.get(member.node);
+      const crown = member.node === store.commander() ? 16 * scaleOfCrown(at) : 0;
+      const side = 2 * at.r * (member.role === "relay" ? 1.2 : 1);
+      const shape = { x: at.x, y: at.y - crown / 2, width: side, height: side + crown };
+      room.reserve(shape);
+      const lines = [...this.#nodes.children[i].querySelectorAll(".g-name, .g-what")].filter((line) => line.style.display === "");
+      return { member, at, shape, lines, widths: lines.map((line) => line.getComputedTextLength()) };
     });
+    for (const { member, at, shape, lines, widths } of labels.sort((a, b) => rank(a.member) - rank(b.member))) {
+      const boxes = lines.flatMap((_, left) => this.#spots(member, at, shape, widths.slice(0, lines.length - left)));
+      // The commander is named even between other nodes.
+      const box = room.take(boxes) ?? (rank(member) === 0 ? room.reserve(boxes[0]) : null);
+      lines.forEach((line, i) => {
+        if (!box || i * LINE_HEIGHT >= box.height) {
+          line.style.display = "none";
+          return;
+        }
+        setAttribute(line, "x", box.x - at.x);
+        setAttribute(line, "y", box.y - at.y - box.height / 2 + (i + 0.78) * LINE_HEIGHT);
+      });
+    }
+  }
+
+  /** Returns the places around a node for lines of these widths, first where no link passes. */
+  #spots(member, at, shape, widths) {
+    const [width, height] = [Math.max(...widths) + 4, widths.length * LINE_HEIGHT];
+    const x = Math.max(width / 2 + 4, Math.min(at.x, this.#size.width - width / 2 - 4));
+    const vertical = (sign) => ({ x, y: shape.y + sign * ((shape.height + height) / 2 + 4), width, height });
+    const beside = (sign) => ({ x: at.x + sign * ((shape.width + width) / 2 + 5), y: at.y, width, height });
+    const outward = at.y < this.#size.height * 0.48 && !member.isSelf ? -1 : 1;
+    return [...(at.side ? [beside(at.side)] : []), vertical(outward), vertical(-outward), beside(1), beside(-1)];
   }
 
   #onKey(event) {
@@ -223,13 +253,7 @@ function linkText(member) {
   return `${member.quality ?? "unknown"}${rtt}`;
 }
 
-/** Returns whether a label fits on its link without covering the nodes. */
-function fits(from, to, half) {
-  const [dx, dy] = [Math.abs(to.x - from.x), Math.abs(to.y - from.y)];
-  const length = Math.hypot(dx, dy);
-  const along = (2 * half * dx + 16 * dy) / length;
-  return along < 2 * ((1 - LABEL_AT) * length - to.r - 3);
-}
+const scaleOfCrown = (at) => Math.max(0.9, at.r / 15);
 
 /** Returns the text below a name. */
 function facts(member, isNarrow) {
@@ -239,7 +263,7 @@ function facts(member, isNarrow) {
   if (member.role && member.status !== "down" && !isSaid) parts.push(member.role);
   if (member.kind !== "starling") parts.push(member.kind.toUpperCase());
   if (member.isSelf) parts.push("this node");
-  if (member.via && member.status !== "down") parts.push(`via ${alias(member.via)}`);
+  if (member.via && member.status !== "down") parts.push(`via ${middle(alias(member.via), 16)}`);
   return parts.join(" · ");
 }
 

@@ -90,7 +90,7 @@ function drawVoters(voters, problems) {
   }
   setAttribute(byId("quorum-detail"), "title", seats.map(({ node, state }) => `${node}: ${state}`).join("\n") || null);
   const isKnown = problems.some(({ text }) => text === voters?.whyNoCommander);
-  const advice = voters?.wanted > 0 && !isKnown ? (voters.advice ?? "") : "";
+  const advice = isKnown ? "" : (voters?.advice ?? "");
   byId("voters-advice").hidden = advice === "";
   setText(byId("voters-advice-words"), advice);
 }

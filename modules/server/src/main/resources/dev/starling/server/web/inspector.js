@@ -3,7 +3,7 @@
 import * as drawer from "./drawer.js";
 import { byId, h, setText } from "./dom.js";
 import { filterBy } from "./events.js";
-import { age, bytes, clock, count, millis, percent } from "./format.js";
+import { age, bytes, clock, count, millis, percent, tagTexts } from "./format.js";
 import { messageForm, moveForm, removeForm, roleForm } from "./forms.js";
 import { ageWords, placeWords } from "./map.js";
 import { activity } from "./overlay.js";
@@ -61,7 +61,7 @@ function factList(rows) {
 }
 
 const NODE_FACTS = [
-  ["Name", "node"], ["Status", "status"], ["Role", "role"], ["Kind", ""], ["Link", "quality"], ["Via", "via"],
+  ["Name", "node"], ["Status", "status"], ["Role", "role"], ["Kind", ""], ["Tags", "tag"], ["Link", "quality"], ["Via", "via"],
   ["RTT", "rtt"], ["p50", "p50"], ["p99", "p99"], ["Loss", "loss"], ["Queued", "queue"], ["Sent", "sent"],
   ["Dropped", "dropped"], ["Last seen", ""], ["Joined", ""], ["Version", ""], ["Running for", ""],
   ["Memory", "memory"], ["Processor", "cpu"], ["Incarnation", "incarnation"],
@@ -87,7 +87,7 @@ function ofNode(id) {
     const { self } = store;
     const load = node.process;
     set([
-      id, status.element, role.element, node.kind,
+      id, status.element, role.element, node.kind, tagTexts(node).join("\n") || null,
       isSelf || node.status === "down" ? null : quality.element, node.via,
       isSelf ? null : h("span", { class: "num" }, `${millis(node.lastRttMs)} (${millis(node.avgRttMs)} on average)`),
       isSelf ? null : millis(node.p50RttMs), isSelf ? null : millis(node.p99RttMs),

@@ -11,8 +11,8 @@ import * as glossary from "./glossary.js";
 import { Graph, legend } from "./graph.js";
 import * as header from "./header.js";
 import * as inspector from "./inspector.js";
+import * as lists from "./lists.js";
 import * as live from "./live.js";
-import * as locks from "./locks.js";
 import { summarize, TacticalMap } from "./map.js";
 import * as nodes from "./nodes-table.js";
 import { store } from "./store.js";
@@ -90,4 +90,4 @@ onTokenNeeded(
 );
 
 live.start();
-locks.start();
+lists.start();

@@ -1,12 +1,14 @@
 // Sortable and filterable table of all nodes.
 
 import { byId, h, keyed, setAttribute, setText } from "./dom.js";
-import { age, alias, bytes, count, millis, percent } from "./format.js";
+import { age, alias, bytes, count, middle, millis, percent, tagTexts } from "./format.js";
 import { store } from "./store.js";
 import { badge, nodeName, sparkline } from "./symbols.js";
 
 const STATUS_ORDER = { down: 0, suspect: 1, healthy: 2 };
 const QUALITY_ORDER = { disconnected: 0, poor: 1, degraded: 2, good: 3, excellent: 4 };
+
+const SHOWN_TAGS = 6;
 
 const COLUMNS = {
   node: (node) => node.node,
@@ -45,7 +47,7 @@ function draw() {
   const figure = COLUMNS[sortedBy];
   const nodes = store
     .members()
-    .filter((node) => `${node.node} ${node.status} ${node.role} ${node.quality} ${node.kind} ${node.process?.version}`.includes(wanted))
+    .filter((node) => [node.node, node.status, node.role, node.quality, node.kind, node.process?.version, ...tagTexts(node)].join(" ").toLowerCase().includes(wanted))
     .sort((a, b) => compare(figure(a), figure(b)) || compare(a.node, b.node));
   if (isReversed) nodes.reverse();
   keyed(byId("nodes-rows"), nodes, (node) => node.node, create, update);
@@ -68,6 +70,7 @@ function create(node) {
     via: h("span", { class: "via", "data-term": "via" }),
     kind: h("span", { class: "kind-tag", "data-term": node.kind }),
     version: h("span", { class: "dim" }),
+    tags: h("span", { class: "tags" }),
     uptime: h("span", { class: "second", "data-term": "uptime" }),
     heap: h("span", {}),
     cpu: h("span", { class: "second" }),
@@ -92,7 +95,7 @@ function create(node) {
       "th",
       { role: "rowheader", scope: "row", class: "cell-name" },
       name,
-      h("div", { class: "under-name" }, parts.role.element, parts.kind, parts.version),
+      h("div", { class: "under-name" }, parts.role.element, parts.kind, parts.version, parts.tags),
     ),
     h("td", { role: "cell", class: "cell-status" }, parts.status.element, parts.uptime),
     h("td", { role: "cell", class: "cell-quality" }, parts.quality.element, parts.via),
@@ -127,8 +130,11 @@ function update(row, node) {
       : `last ${history.length} round trips, ${millis(Math.min(...history))} to ${millis(Math.max(...history))}`,
   );
   setText(parts.last, millis(node.lastRttMs));
-  setText(parts.via, node.via ? `via ${alias(node.via)}` : "");
+  setText(parts.via, node.via ? `via ${middle(alias(node.via), 14)}` : "");
   setText(parts.kind, node.kind === "starling" ? "" : node.kind.toUpperCase());
+  const tags = tagTexts(node);
+  if (tags.length > SHOWN_TAGS) tags.push(`${tags.splice(SHOWN_TAGS - 1).length} more`);
+  keyed(parts.tags, tags, (tag) => tag, (tag) => h("span", { class: "tag", title: tag }, tag), () => {});
   const load = node.process;
   setText(parts.version, load?.version ?? "");
   setText(parts.heap, bytes(load?.heapUsed));

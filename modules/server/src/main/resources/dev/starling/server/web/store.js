@@ -85,6 +85,7 @@ class Store {
         quality: null,
         link: null,
         process: this.self.process ?? null,
+        tags: this.self.tags,
         rttHistoryMs: [],
         loss: null,
       });
