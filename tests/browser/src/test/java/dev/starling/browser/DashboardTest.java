@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the dashboard with three real nodes. */
@@ -411,8 +411,12 @@ class DashboardTest {
         return new Set(names).size === names.length ? flaws : [...flaws, `ambiguous: ${names}`];
       }""";
 
+  static List<Integer> sizes() {
+    return Boolean.getBoolean("starling.long") ? List.of(3, 7, 12) : List.of(7);
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {3, 7, 12})
+  @MethodSource("sizes")
   void nothingIsCutOffOrCoveredWithLongNames(int size) throws Exception {
     try (StubNode stub = new StubNode(Scene.pods(size))) {
       stub.topics = "{\"%s\":[\"%s\"]}".formatted("t".repeat(64), Scene.pod(1));
