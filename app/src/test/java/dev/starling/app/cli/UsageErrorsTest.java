@@ -85,9 +85,9 @@ class UsageErrorsTest {
   @Test
   void reportsMissingAndUnknownArguments() {
     assertUsageError(
-        "starling: a command is missing: node, demo, certs, nodes, connect, doctor, topology, voters,"
-            + " promote, overlay, entity, waypoint, annotation, map, set, counter, lock, locks,"
-            + " recover, backup, restore, links, send, events, top, sim, generate-completion; see starling --help",
+        "starling: a command is missing: node, demo, certs, nodes, tag, connect, doctor, topology, voters,"
+            + " promote, overlay, entity, waypoint, annotation, map, set, counter, lock, locks, shards,"
+            + " recover, backup, restore, links, send, topic, events, top, sim, generate-completion; see starling --help",
         Run.of());
     assertUsageError(
         "starling: Unmatched argument at index 0: 'nodez'; did you mean node or nodes or demo?",
