@@ -61,6 +61,9 @@ class ServiceTest {
         assertEquals(true, box.x >= 0 && box.x + box.width <= 360, shown);
       }
       assertThat(page.locator("#voters-advice")).isHidden();
+      assertThat(page.locator("#data-rows tr")).hasCount(18);
+      assertEquals(
+          0, page.locator("#data .panel-head").evaluate("e => e.scrollHeight - e.clientHeight"));
 
       stub.voters =
           """
