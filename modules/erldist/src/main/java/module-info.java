@@ -31,6 +31,7 @@ module dev.starling.erldist {
       dev.starling.spring,
       dev.starling.swarm;
   exports dev.starling.erldist.internal to
+      dev.starling.discovery,
       dev.starling.server,
       dev.starling.swarm;
   exports dev.starling.erldist.node;

@@ -1,6 +1,6 @@
 package dev.starling.app;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.SystemErrors;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

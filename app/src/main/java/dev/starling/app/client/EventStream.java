@@ -1,6 +1,6 @@
 package dev.starling.app.client;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package dev.starling.app.client;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.SystemErrors;
 import java.io.IOException;
 import java.net.ConnectException;

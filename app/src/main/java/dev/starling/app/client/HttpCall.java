@@ -1,7 +1,7 @@
 package dev.starling.app.client;
 
 import dev.starling.discovery.internal.HttpAnswer;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;

@@ -2,7 +2,7 @@ package dev.starling.app.demo;
 
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

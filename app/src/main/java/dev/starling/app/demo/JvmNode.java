@@ -4,7 +4,7 @@ import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.EventStream;
 import dev.starling.app.client.NotReachableException;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.server.json.PathId;
 import java.io.IOException;
 import java.net.URI;

@@ -10,7 +10,7 @@ import dev.starling.app.top.model.ModelReader;
 import dev.starling.app.top.model.NodeStatusReport;
 import dev.starling.app.top.model.SwarmModel;
 import dev.starling.app.top.screen.Text;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;

@@ -1,7 +1,7 @@
 package dev.starling.discovery;
 
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import java.lang.System.Logger;

@@ -7,7 +7,7 @@ import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.ProgressLine;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
 import dev.starling.server.backup.BackupReader;
 import dev.starling.server.backup.BackupWriter;

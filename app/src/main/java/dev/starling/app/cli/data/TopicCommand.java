@@ -15,7 +15,7 @@ import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SharedKey;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import java.io.IOException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

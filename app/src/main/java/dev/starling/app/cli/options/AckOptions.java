@@ -5,7 +5,7 @@ import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;

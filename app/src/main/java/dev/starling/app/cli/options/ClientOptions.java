@@ -2,8 +2,8 @@ package dev.starling.app.cli.options;
 
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.NodeUrl;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.input.TypedValues;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;

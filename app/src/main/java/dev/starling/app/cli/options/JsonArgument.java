@@ -1,8 +1,8 @@
 package dev.starling.app.cli.options;
 
 import dev.starling.core.api.OverlayLimits;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.input.Encodings;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.server.json.JsonValueReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

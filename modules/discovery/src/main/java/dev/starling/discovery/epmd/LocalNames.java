@@ -1,10 +1,10 @@
 package dev.starling.discovery.epmd;
 
 import dev.starling.discovery.Poller;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.epmd.EpmdClient;
 import dev.starling.erldist.epmd.RegisteredName;
+import dev.starling.erldist.internal.Causes;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;

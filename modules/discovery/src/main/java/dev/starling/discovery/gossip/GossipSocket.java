@@ -1,6 +1,6 @@
 package dev.starling.discovery.gossip;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.discovery.DiscoveryException;
 import java.io.Closeable;
 import java.io.IOException;

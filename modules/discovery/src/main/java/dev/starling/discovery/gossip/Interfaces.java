@@ -1,7 +1,7 @@
 package dev.starling.discovery.gossip;
 
 import dev.starling.erldist.bytes.Addresses;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.discovery.DiscoveryException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;

@@ -1,7 +1,7 @@
 package dev.starling.discovery.gossip;
 
 import dev.starling.erldist.bytes.BoundedMap;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryStrategy;

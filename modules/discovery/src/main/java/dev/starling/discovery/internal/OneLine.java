@@ -1,6 +1,6 @@
 package dev.starling.discovery.internal;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutionException;
 

@@ -1,6 +1,6 @@
 package dev.starling.discovery.tailscale;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package dev.starling.discovery.tailscale;
 
 import dev.starling.discovery.internal.BoundedInput;
 import dev.starling.discovery.internal.OneLine;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

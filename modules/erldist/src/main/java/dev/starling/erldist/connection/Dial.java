@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.PatientTimeout;
 import dev.starling.erldist.internal.SystemErrors;
 import io.netty.channel.Channel;

@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

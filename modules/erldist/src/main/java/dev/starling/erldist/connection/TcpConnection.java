@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.MemoryBudget;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.LogLimiter;
 import dev.starling.erldist.internal.SystemErrors;
 import dev.starling.erldist.term.Pid;

@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.Causes;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.nio.channels.ClosedChannelException;

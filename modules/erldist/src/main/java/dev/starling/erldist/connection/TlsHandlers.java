@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.Causes;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,8 +1,8 @@
 package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.bytes.Addresses;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.epmd.EpmdException.Kind;
+import dev.starling.erldist.internal.Causes;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,9 +1,9 @@
 package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.bytes.Addresses;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.epmd.EpmdException.Kind;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -2,11 +2,11 @@ package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.bytes.BoundedMap;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.NodeResolver;
+import dev.starling.erldist.internal.Causes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

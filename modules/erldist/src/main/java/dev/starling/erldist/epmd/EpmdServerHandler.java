@@ -1,7 +1,7 @@
 package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

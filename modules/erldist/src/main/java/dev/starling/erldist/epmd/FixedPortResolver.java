@@ -1,10 +1,10 @@
 package dev.starling.erldist.epmd;
 
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.NodeResolver;
+import dev.starling.erldist.internal.Causes;
 import java.net.InetSocketAddress;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;

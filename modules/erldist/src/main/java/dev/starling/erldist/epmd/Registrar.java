@@ -2,8 +2,8 @@ package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.epmd.EpmdException.Kind;
+import dev.starling.erldist.internal.Causes;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.lang.System.Logger;

@@ -1,7 +1,7 @@
 package dev.starling.erldist.tls;
 
 import dev.starling.erldist.callback.InputFiles;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

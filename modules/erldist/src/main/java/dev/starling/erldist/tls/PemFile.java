@@ -1,7 +1,7 @@
 package dev.starling.erldist.tls;
 
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.input.TextFile;
+import dev.starling.erldist.internal.Causes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;

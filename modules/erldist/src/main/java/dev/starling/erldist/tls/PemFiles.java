@@ -1,6 +1,6 @@
 package dev.starling.erldist.tls;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

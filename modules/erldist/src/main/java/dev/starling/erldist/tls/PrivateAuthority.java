@@ -1,6 +1,6 @@
 package dev.starling.erldist.tls;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.InputStream;

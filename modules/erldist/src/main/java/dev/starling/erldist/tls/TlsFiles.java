@@ -2,9 +2,9 @@ package dev.starling.erldist.tls;
 
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.RetryLog;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
+import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.NoRouteToHostException;

@@ -9,7 +9,7 @@ import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Swarm;
 import java.io.BufferedOutputStream;

@@ -18,6 +18,7 @@ import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.SwarmEvent.RoleChanged;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.SwarmEvent.StatusChange;
+import dev.starling.server.internal.JsonNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -11,7 +11,11 @@ import tools.jackson.core.JsonGenerator;
 /**
  * Converts responses and events to JSON: records, maps, lists, {@link Value}s, text, numbers and
  * null. Fields keep their order.
+ *
+ * @deprecated This helper is public only for other parts of Starling. Use a library for JSON, or
+ *     {@link JsonValueWriter} for values.
  */
+@Deprecated
 public final class Json {
   private static final ClassValue<RecordComponent[]> COMPONENTS =
       new ClassValue<>() {

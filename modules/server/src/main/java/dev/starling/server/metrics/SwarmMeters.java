@@ -9,7 +9,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rtt;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

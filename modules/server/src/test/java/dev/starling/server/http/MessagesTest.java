@@ -8,7 +8,7 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
 import java.net.http.HttpResponse;

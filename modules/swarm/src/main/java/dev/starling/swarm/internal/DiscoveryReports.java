@@ -2,8 +2,8 @@ package dev.starling.swarm.internal;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.bytes.BoundedMap;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.loop.CoreLoop;

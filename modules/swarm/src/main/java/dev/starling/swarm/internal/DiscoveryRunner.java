@@ -1,6 +1,6 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.swarm.Discovery;
 import dev.starling.swarm.SwarmException;

@@ -1,10 +1,10 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.EpmdService;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.erldist.tls.TlsFiles;

@@ -12,7 +12,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.callback.OffloadedFuture;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.Beam;
 import dev.starling.swarm.Comms;

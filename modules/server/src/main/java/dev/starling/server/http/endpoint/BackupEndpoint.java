@@ -10,7 +10,7 @@ import dev.starling.server.backup.BackupWriter;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.Query;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Swarm;
 import java.io.BufferedWriter;

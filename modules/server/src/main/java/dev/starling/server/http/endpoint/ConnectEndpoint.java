@@ -1,6 +1,6 @@
 package dev.starling.server.http.endpoint;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;

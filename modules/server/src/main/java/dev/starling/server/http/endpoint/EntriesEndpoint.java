@@ -4,7 +4,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.Query;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Swarm;
 import java.util.EnumSet;

@@ -7,7 +7,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Query;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.Page;

@@ -4,7 +4,7 @@ import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import org.jspecify.annotations.Nullable;
 
 /** Returns the latest messages that this node received, newest first. */

@@ -8,7 +8,7 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.Overlay;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.starling.server.http.endpoint;
 import dev.starling.core.api.Value;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.Json;
-import dev.starling.server.json.JsonNames;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Streams the messages of a topic as server-sent events. The thread of the request runs the
  * subscriber, so a slow client is a slow subscriber like any other.
  */
+@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 record SubscribeEndpoint(NodeHandle node, EventsEndpoint streams) implements Endpoint {
   private record Message(long at, String type, String from, String priority, Value value) {}
 

@@ -6,7 +6,7 @@ import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A request and its response. A response is either sent as a whole when the request was handled, or
  * in pieces through {@link #output}. Used by one thread at a time.
  */
+@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 public final class Exchange {
   private static final int PIECE_BYTES = 1 << 15;
   private static final int MAX_WARNINGS = 3;

@@ -2,7 +2,7 @@ package dev.starling.server.http.transport;
 
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.tls.PemFiles;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;

@@ -1,7 +1,7 @@
 package dev.starling.server.http.transport;
 
 import dev.starling.erldist.input.TypedValues;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Collectors;

@@ -1,7 +1,7 @@
 package dev.starling.server.http.view;
 
 import dev.starling.core.api.Link;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import org.jspecify.annotations.Nullable;
 
 /** An element of {@code GET /links}. Durations are in milliseconds. Unknown values are null. */

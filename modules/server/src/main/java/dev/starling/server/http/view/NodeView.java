@@ -2,7 +2,7 @@ package dev.starling.server.http.view;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.StrategyStatus;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.Swarm;
 import java.util.List;

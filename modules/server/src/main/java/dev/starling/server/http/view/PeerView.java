@@ -2,7 +2,7 @@ package dev.starling.server.http.view;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Rtt;
-import dev.starling.server.json.JsonNames;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.starling.swarm.internal.beam;
 
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ProcessExitException;
 import dev.starling.erldist.node.RemoteErrorException;
 import dev.starling.erldist.term.Atom;

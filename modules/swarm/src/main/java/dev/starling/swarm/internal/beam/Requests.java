@@ -3,7 +3,7 @@ package dev.starling.swarm.internal.beam;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.Right;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.From;
 import dev.starling.erldist.node.RemoteCall;

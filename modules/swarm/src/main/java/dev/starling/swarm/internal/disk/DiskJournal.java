@@ -10,7 +10,7 @@ import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.JournalException;
 import dev.starling.journal.OpenedJournal;

@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal.leader;
 
 import dev.starling.core.api.Token;
-import dev.starling.erldist.connection.Causes;
 import dev.starling.erldist.input.TextFile;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.Fence;
 import dev.starling.swarm.StaleTokenException;
 import dev.starling.swarm.SwarmException;

@@ -2,7 +2,7 @@ package dev.starling.swarm.internal.leader;
 
 import dev.starling.core.api.StoredLease;
 import dev.starling.core.port.LeasePort;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import java.time.Duration;

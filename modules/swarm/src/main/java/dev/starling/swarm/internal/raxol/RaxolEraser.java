@@ -2,7 +2,7 @@ package dev.starling.swarm.internal.raxol;
 
 import dev.starling.core.api.OverlayKind;
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;

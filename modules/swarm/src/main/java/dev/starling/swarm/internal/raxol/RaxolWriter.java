@@ -6,7 +6,7 @@ import dev.starling.core.api.Value;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.connection.Causes;
+import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.internal.beam.RaxolRecords;
