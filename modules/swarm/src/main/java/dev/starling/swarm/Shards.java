@@ -46,7 +46,8 @@ public interface Shards {
    *
    * @return ends the task when closed, without waiting for it. Once its last task is closed, or
    *     when it leaves, the node hands its shards over
-   * @throws IllegalStateException if this node takes part in the group with another count
+   * @throws IllegalStateException if this node takes part in the group with another count, or in 64
+   *     other groups
    */
   Subscription whileOwner(ShardTask task);
 
