@@ -29,6 +29,18 @@ record FileName(FileKind kind, long generation, String suffix) {
     return new FileName(kind, Long.parseLong(matcher.group(2)), matcher.group(3));
   }
 
+  /** Returns this name for a new file, unless the next recovery would ignore that file. */
+  FileName checked(Storage storage) throws JournalException {
+    if (parse(toString()) == null) {
+      throw new JournalException(
+          JournalException.Reason.IO,
+          storage.path(toString()),
+          "cannot be created, because another file has the highest possible number",
+          null);
+    }
+    return this;
+  }
+
   FileName temporary() {
     return new FileName(kind, generation, suffix + TEMPORARY);
   }

@@ -294,7 +294,7 @@ public final class Journal implements AutoCloseable {
    * @return the name of the file
    */
   public String writeAside(Iterable<byte[]> records) throws JournalException {
-    FileName name = FileName.of(FileKind.SNAPSHOT, nextGeneration++);
+    FileName name = FileName.of(FileKind.SNAPSHOT, nextGeneration++).checked(storage);
     FileName aside = name.setAside("superseded", 1);
     try {
       try (RecordWriter writer = RecordWriter.create(storage, name, aside.temporary())) {

@@ -15,9 +15,9 @@ final class NewGeneration {
   private long snapshotBytes;
   private boolean inDoubt;
 
-  NewGeneration(Storage storage, long generation) {
+  NewGeneration(Storage storage, long generation) throws JournalException {
     this.storage = storage;
-    this.snapshot = FileName.of(FileKind.SNAPSHOT, generation);
+    this.snapshot = FileName.of(FileKind.SNAPSHOT, generation).checked(storage);
     this.logName = FileName.of(FileKind.LOG, generation);
   }
 

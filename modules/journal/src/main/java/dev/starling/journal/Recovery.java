@@ -310,9 +310,9 @@ final class Recovery {
     return target;
   }
 
-  private FileName nextSetAside(FileName name, String why) {
+  private FileName nextSetAside(FileName name, String why) throws JournalException {
     FileName last = last(name, why);
-    return name.setAside(why, last == null ? 1 : last.numberSetAside(why) + 1);
+    return name.setAside(why, last == null ? 1 : last.numberSetAside(why) + 1).checked(storage);
   }
 
   /**

@@ -17,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * The files of a journal, as {@link Parts}: the name of each, and its content. A directory of a
- * later release is refused and unchanged. Any other opens, and then keeps its records and new ones.
+ * later release is refused and unchanged. Any other opens if a number is left for its next file,
+ * and then keeps its records and new ones.
  *
  * <p>If a name begins with {@link #REPAIR}, each checksum in the input is the difference to the
  * right one. So a changed record stays valid, and its checksum can still be damaged.
@@ -67,8 +68,10 @@ public final class JournalFilesTarget implements Target {
     try {
       first = Journal.open(disk, Options.DEFAULT);
     } catch (JournalException e) {
-      assertEquals(JournalException.Reason.NEWER_FORMAT, e.reason(), e.getMessage());
-      assertEquals(text(files), text(disk.files()));
+      if (!e.getMessage().contains("highest possible number")) {
+        assertEquals(JournalException.Reason.NEWER_FORMAT, e.reason(), e.getMessage());
+        assertEquals(text(files), text(disk.files()));
+      }
       return false;
     }
     List<byte[]> expected = new ArrayList<>(first.records());

@@ -9,10 +9,12 @@ import static dev.starling.testkit.disk.Records.texts;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.journal.Finding;
 import dev.starling.journal.Finding.Kind;
+import dev.starling.journal.JournalException;
 import dev.starling.journal.OpenedJournal;
 import java.util.Arrays;
 import java.util.List;
@@ -195,6 +197,20 @@ class JournalDamageTest {
         openWith(files, SNAPSHOT_FILE, Arrays.copyOf(files.get(SNAPSHOT_FILE), 60));
     assertEquals(List.of("snapshot-2.damaged-1"), opened.report().setAside());
     expectUsable(opened, List.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"log-999999999999999999", "log-2.torn-999999999"})
+  void createsNoFileThatTheNextRecoveryWouldIgnore(String highest) throws Exception {
+    Map<String, byte[]> files = new TreeMap<>(store(false));
+    files.put(highest, new byte[100]);
+    byte[] log = files.get(LOG_FILE);
+    JournalException refusal =
+        assertThrows(
+            JournalException.class,
+            () -> openWith(files, LOG_FILE, Arrays.copyOf(log, log.length - 1)));
+    assertTrue(refusal.getMessage().contains("highest possible number"), refusal.getMessage());
+    assertArrayEquals(files.get(SNAPSHOT_FILE), disk.files().get(SNAPSHOT_FILE));
   }
 
   @Test
