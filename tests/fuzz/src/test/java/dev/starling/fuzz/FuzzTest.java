@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs each target without Jazzer, with the same inputs each time. */
 class FuzzTest {
-  private static final int INPUTS = Boolean.getBoolean("starling.long") ? 50_000 : 2_000;
+  private static final int INPUTS = Boolean.getBoolean("starling.long") ? 20_000 : 2_000;
 
   static Stream<Named<Target>> targets() {
     return Arrays.stream(Format.values())

@@ -16,7 +16,7 @@ import java.util.Locale;
  * selects one of the targets of a format.
  */
 public final class JazzerEntry {
-  /** A hundred times the processor time that a usual input takes at most. */
+  /** Processor time for one input; most need less than a millisecond. */
   private static final Duration MAX_TIME = Duration.ofSeconds(1);
 
   private static List<Target> targets = List.of();

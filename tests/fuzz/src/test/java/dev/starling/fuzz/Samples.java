@@ -42,7 +42,7 @@ public final class Samples {
     CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
     for (int i = 0; i <= VALUES.size(); i++) {
       Replica replica = Replica.of(i % 2 == 0 ? "a@h" : "b@h", 5);
-      OverlayKey key = new OverlayKey(OverlayKind.values()[i % 3], "k" + i % 3);
+      OverlayKey key = new OverlayKey(List.of(OverlayKind.values()).get(i % 3), "k" + i % 3);
       long stamp = (NOW_MILLIS << 16) + i;
       Change<OverlayKey, Value.Dictionary> change =
           i < VALUES.size()

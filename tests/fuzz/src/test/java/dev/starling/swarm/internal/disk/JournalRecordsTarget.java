@@ -2,17 +2,25 @@ package dev.starling.swarm.internal.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Token;
+import dev.starling.core.api.Value;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.Vote;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.StateJournal.Image;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Change;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Replica;
 import dev.starling.fuzz.Parts;
 import dev.starling.fuzz.Samples;
 import dev.starling.fuzz.Target;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The records of a node, as {@link Parts}. Replay throws only {@link IllegalArgumentException}, and
@@ -41,6 +49,13 @@ public final class JournalRecordsTarget implements Target {
     records.encode(replay(log)).forEach(checkpoint::add);
     checkpoint.addAll(records.encode(new StateJournal.Changes(Samples.changes().subList(4, 10))));
     seeds.add(Parts.join(checkpoint));
+    Replica implausible = Replica.of("a@h", Long.MAX_VALUE - 1);
+    CausalStore<OverlayKey, Value.Dictionary> store = replay(log).store();
+    OverlayKey key = new OverlayKey(OverlayKind.ENTITY, "k");
+    Change<OverlayKey, Value.Dictionary> change =
+        store.put(implausible, 1, key, Value.map(Map.of()));
+    log.addAll(records.encode(new StateJournal.Changes(List.of(Delta.of(change)))));
+    seeds.add(Parts.join(log));
     return seeds;
   }
 
