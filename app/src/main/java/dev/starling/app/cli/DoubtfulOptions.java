@@ -63,6 +63,8 @@ final class DoubtfulOptions {
       doubt = Doubts.aboutPath(Secret.withoutLineEnd(setting.value()));
     } else if (value instanceof String text && (isSetting || isContent)) {
       doubt = Doubts.about(text);
+    } else if (option.longestName().equals("--tag")) {
+      doubt = Doubts.about(Secret.withoutLineEnd(setting.value()));
     }
     String subject = option.longestName() + (isContent ? ": the secret" : ": the value");
     return doubt.map(each -> Doubts.warning(subject, each));

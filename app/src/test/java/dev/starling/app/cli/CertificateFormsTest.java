@@ -17,6 +17,7 @@ import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,22 @@ class CertificateFormsTest {
       Run run = Run.of("nodes", "--url=" + https.url(), "--cacert=" + root);
       assertEquals(0, run.exitCode(), run.err());
     }
+  }
+
+  @Test
+  void whatIsAppendedInAnotherFormIsReadOrRefused() throws Exception {
+    byte[] narrow = text("root.crt").getBytes(UTF_8);
+    byte[] wide = ("\uFEFF" + text("middle.crt").replace("\n", "\r\n")).getBytes(UTF_16LE);
+    for (List<byte[]> parts : List.of(List.of(narrow, wide), List.of(wide, narrow))) {
+      Path both = Files.write(file("both"), parts.get(0));
+      Files.write(both, parts.get(1), StandardOpenOption.APPEND);
+      assertEquals(2, PemFiles.certificates(both).size());
+    }
+
+    run("cat root.crt >both; openssl x509 -in middle.crt -outform DER >>both");
+    IOException refusal =
+        assertThrows(IOException.class, () -> PemFiles.certificates(file("both")));
+    assertTrue(refusal.getMessage().contains("from DER to PEM"), refusal.getMessage());
   }
 
   @Test

@@ -16,6 +16,7 @@ public final class Doubts {
           doubt("^\uFEFF", "starts with a byte order mark"),
           doubt("\\x00", "has zero bytes, as UTF-16 has"),
           doubt("[\\r\\n]", "has several lines"),
+          doubt("\\h--[a-z]", "has another option after a blank"),
           doubt("\\h#", "has a comment after \" #\""),
           doubt("\\$[({]\\w+[)}]", "has a variable that was not expanded"),
           doubt("^=\\h", "starts with \"= \""),

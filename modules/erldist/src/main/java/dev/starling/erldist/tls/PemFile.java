@@ -4,6 +4,7 @@ import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -37,6 +38,7 @@ final class PemFile {
 
   private static final Pattern PKCS12 = Pattern.compile("30(80|82....|83......)020103.*");
   private static final Pattern JKS = Pattern.compile("(feedfeed|cececece).*");
+  private static final Pattern DER_TAG = Pattern.compile("[\\x02\\x06]");
   private static final int START_BYTES = 8;
 
   private final Path file;
@@ -50,7 +52,7 @@ final class PemFile {
   PemFile(Path file) throws IOException {
     this.file = file;
     this.content = TextFile.bytes(file, TextFile.MAX_BYTES);
-    this.text = TextFile.of(file.toString(), content).lenientText();
+    this.text = decodeText();
     Matcher begin = BEGIN.matcher(text);
     for (int at = 0; begin.find(at); ) {
       String label = begin.group(1);
@@ -60,6 +62,21 @@ final class PemFile {
       }
       blocks.add(new Block(label, text.substring(begin.end(), at)));
     }
+    if (!blocks.isEmpty() && DER_TAG.matcher(text).find()) {
+      throw new IOException(
+          file + " has binary data beside its PEM; convert what was appended from DER to PEM");
+    }
+  }
+
+  /** PowerShell appends in UTF-16 whatever the file has. Without its zero bytes, PEM is ASCII. */
+  private String decodeText() throws IOException {
+    String whole = TextFile.of(file.toString(), content).lenientText();
+    String ascii =
+        new String(content, StandardCharsets.ISO_8859_1)
+            .replaceAll("\\x00|\\xff\\xfe|\\xfe\\xff|\\xef\\xbb\\xbf", "");
+    boolean isMixed =
+        BEGIN.matcher(ascii).results().count() > BEGIN.matcher(whole).results().count();
+    return isMixed ? ascii : whole;
   }
 
   /** Encodes one block. */

@@ -59,6 +59,24 @@ class RequestInputTest {
   }
 
   @Test
+  void aConditionalChangeIsRefused() throws Exception {
+    assertEquals(204, send("PUT", "/maps/conditions/k", "1").statusCode());
+    for (String header : List.of("If-Match", "If-None-Match", "If-Unmodified-Since")) {
+      for (String method : List.of("PUT", "DELETE")) {
+        String path = "/api/v1/maps/conditions/k";
+        assertEquals(
+            422, api.send(method, path, "2", "Authorization", TOKEN, header, "*").statusCode());
+      }
+    }
+    assertEquals("1", send("GET", "/maps/conditions/k", "").body());
+  }
+
+  @Test
+  void namesARepeatedPrefix() throws Exception {
+    assertTrue(send("GET", "/api/v1/node", "").body().contains("has /api/v1 twice"));
+  }
+
+  @Test
   void theQueryCarriesAnyNameAndKey() throws Exception {
     Set<String> keys =
         Set.of("", ".", "..", "a/", "/", "a//b", "%2F", "+ ;?#&=", "ü😀", "\0\n\u009b");

@@ -68,6 +68,11 @@ public final class Endpoints {
 
   /** Creates the error for a path without endpoints. */
   public ApiError unknownPath(Target target) {
+    if (target.sentPath().startsWith(PREFIX + PREFIX)) {
+      return new ApiError(
+          HttpStatus.BAD_REQUEST,
+          "The path has " + PREFIX + " twice; remove it from the URL of the node.");
+    }
     int start = target.sentPath().indexOf(PREFIX + "/");
     if (start > 0) {
       // Not 404, by which clients recognize a call that this release lacks.

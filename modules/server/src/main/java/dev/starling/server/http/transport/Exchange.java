@@ -37,6 +37,9 @@ public final class Exchange {
   private static final Pattern GUARANTEE =
       Pattern.compile("(?i)(ttl|expir).*|(ack|ack.?timeout|wait|at.?least)(.?ms)?");
 
+  private static final List<String> CONDITIONS =
+      List.of("If-Match", "If-None-Match", "If-Unmodified-Since");
+
   private static final List<String> PROXY_HEADERS =
       List.of(
           "Forwarded",
@@ -113,6 +116,12 @@ public final class Exchange {
    * @throws ApiError if the request is refused
    */
   public void passTo(Endpoint endpoint) throws Exception {
+    if (!onlyReads() && CONDITIONS.stream().anyMatch(request.headers()::contains)) {
+      throw new ApiError(
+          HttpStatus.UNPROCESSABLE_CONTENT,
+          "A change cannot depend on %s; take a lock instead. Nothing was changed."
+              .formatted(String.join(" or ", CONDITIONS)));
+    }
     parameters = Parameters.of(this, endpoint.parameters());
     ignoresBody =
         HttpUtil.getContentLength(request, 0L) > 0 || HttpUtil.isTransferEncodingChunked(request);

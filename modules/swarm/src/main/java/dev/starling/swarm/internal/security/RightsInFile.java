@@ -9,12 +9,21 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The rights in a file that may change. */
 public final class RightsInFile {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
+
+  /** Networks, character classes, regular expressions and negations, in the first word. */
+  private static final Pattern FOREIGN_SYNTAX =
+      Pattern.compile("\\h*(!|[^\\h#@]*@[^\\h,=]*[/\\[?\\\\^$(|{]).*");
+
+  private static final int MAX_WARNINGS = 10;
 
   private final Path file;
   private String text;
@@ -27,17 +36,36 @@ public final class RightsInFile {
    */
   public RightsInFile(Path file) {
     this.file = file;
+    this.text = read(file);
+    warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+  }
+
+  private static String read(Path file) {
     try {
-      this.text =
+      String text =
           TextFile.read(file, TextFile.MAX_BYTES).lines().stream()
               .map(TextFile.Line::text)
               .collect(Collectors.joining("\n"));
       Rights.parse(text);
+      return text;
     } catch (IOException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ", " + e.getMessage(), e);
     }
+  }
+
+  /** Names the rules whose pattern has a syntax that does not exist, so that it matches no node. */
+  synchronized List<String> warnings() {
+    List<String> lines = text.lines().toList();
+    return IntStream.range(0, lines.size())
+        .filter(index -> FOREIGN_SYNTAX.matcher(lines.get(index)).matches())
+        .limit(MAX_WARNINGS)
+        .mapToObj(
+            index ->
+                "%s, line %s: the pattern hardly matches a node; * is its only special character"
+                    .formatted(file, index + 1))
+        .toList();
   }
 
   /** Returns the rights in the file. */
@@ -51,9 +79,10 @@ public final class RightsInFile {
       return;
     }
     try {
-      RightsInFile now = new RightsInFile(file);
-      if (!now.text.equals(text)) {
-        text = now.text;
+      String now = read(file);
+      if (!now.equals(text)) {
+        text = now;
+        warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         LOG.log(Level.INFO, "the rights in {0} have changed and are in use", file);
         changed.accept(rights());
       }

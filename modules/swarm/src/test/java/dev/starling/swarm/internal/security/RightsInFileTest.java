@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
@@ -13,6 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RightsInFileTest {
+  @Test
+  void namesPatternsInTheSyntaxOfOtherPrograms(@TempDir Path folder) throws Exception {
+    Path rules = folder.resolve("rules");
+    for (String pattern : List.of("a@10.0.0.0/24", "a@h[1-4]", "a@h?", "a@.*\\.org", "!a@h")) {
+      Files.writeString(rules, "# a@x/y\n*@*.org [send]\na@::1 all # why?\n" + pattern + " all\n");
+      List<String> warnings = new RightsInFile(rules).warnings();
+      assertEquals(1, warnings.size(), pattern);
+      assertTrue(warnings.get(0).startsWith(rules + ", line 4: "), warnings.get(0));
+    }
+  }
+
   @Test
   void passesOnChangesThatAreUsable(@TempDir Path directory) throws Exception {
     Path file = Files.writeString(directory.resolve("rights"), "a@* send");
