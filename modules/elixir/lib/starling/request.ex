@@ -16,16 +16,35 @@ defmodule Starling.Request do
     end
   end
 
-  @spec call(Starling.nodes(), term(), non_neg_integer()) :: term()
-  def call(nodes, request, duration_ms \\ 0) do
-    with {:ok, node} <- connect(nodes) do
-      try do
-        GenServer.call({:starling, node}, request, duration_ms + @margin_ms)
-      catch
-        :exit, {:noproc, _} -> {:error, :noproc}
-        :exit, {why, _} -> {:error, {:outcome_unknown, "no answer from #{node}: #{inspect(why)}"}}
+  # Uses one node, and the next if its release is too old for the request.
+  @spec on_any(Starling.nodes(), (node() -> term())) :: term()
+  def on_any(nodes, fun) do
+    with {:ok, node} <- connect(nodes),
+         {:error, {:unknown_request, _}} = too_old <- fun.(node) do
+      case on_any(List.delete(List.wrap(nodes), node), fun) do
+        {:error, :noconnection} -> too_old
+        answer -> answer
       end
     end
+  end
+
+  @spec call(Starling.nodes(), term(), non_neg_integer()) :: term()
+  def call(nodes, request, duration_ms \\ 0),
+    do: on_any(nodes, &ask(&1, request, duration_ms + @margin_ms))
+
+  @spec ask(node(), term(), non_neg_integer()) :: term()
+  defp ask(node, request, timeout) do
+    case {request, GenServer.call({:starling, node}, request, timeout)} do
+      # The first release knows only atoms there.
+      {{:subscribe, topic, _}, {:error, "argument 1 is one of data" <> _}} when is_tuple(topic) ->
+        {:error, {:unknown_request, request}}
+
+      {_, answer} ->
+        answer
+    end
+  catch
+    :exit, {:noproc, _} -> {:error, :noproc}
+    :exit, {why, _} -> {:error, {:outcome_unknown, "no answer from #{node}: #{inspect(why)}"}}
   end
 
   @spec read(Starling.nodes(), term()) :: {:ok, term()} | {:error, Starling.reason()}

@@ -79,7 +79,7 @@ defmodule Starling.Shards do
   @spec init(map()) :: {:ok, map()}
   def init(settings) do
     Process.flag(:trap_exit, true)
-    state = %{node: nil, request: nil, stale: false, lease: 0, running: %{}, problem: nil}
+    state = %{node: nil, request: nil, stale: false, lease: 0, running: %{}, problems: []}
     {:ok, settings |> Map.merge(state) |> Map.put(:timer, Process.send_after(self(), :tick, 0))}
   end
 
@@ -151,7 +151,7 @@ defmodule Starling.Shards do
 
   @spec granted(map(), map(), integer(), non_neg_integer()) :: map()
   defp granted(before, shards, sent, millis) do
-    state = %{before | request: nil, problem: nil, lease: max(before.lease, millis)}
+    state = %{before | request: nil, problems: [], lease: max(before.lease, millis)}
     state = if tick(state) < tick(before), do: schedule(state), else: state
     state = stop_unless(state, fn shard, runner -> shards[shard] == runner.token end)
     state = Enum.reduce(shards, state, &keep(&2, &1, sent + millis))
@@ -207,11 +207,12 @@ defmodule Starling.Shards do
   end
 
   @spec report(map(), term()) :: map()
-  defp report(%{problem: reason} = state, reason), do: state
-
   defp report(state, reason) do
-    Logger.warning("no shards of #{inspect(state.name)} run here: #{inspect(reason)}")
-    %{state | problem: reason}
+    # Each node may have another reason.
+    unless reason in state.problems,
+      do: Logger.warning("no shards of #{inspect(state.name)} run here: #{inspect(reason)}")
+
+    %{state | problems: Enum.take(Enum.uniq([reason | state.problems]), 8)}
   end
 
   @spec schedule(map()) :: map()

@@ -53,7 +53,7 @@ defmodule Starling.Subscription do
 
   @spec subscribe(map()) :: :ok | {:error, Starling.reason()}
   defp subscribe(state) do
-    with {:ok, node} <- Request.connect(state.nodes) do
+    Request.on_any(state.nodes, fn node ->
       # Monitors first: a connection that is replaced after the request must not go unnoticed.
       monitor = Process.monitor({:starling, node})
 
@@ -61,7 +61,7 @@ defmodule Starling.Subscription do
         Process.demonitor(monitor, [:flush])
         error
       end
-    end
+    end)
   end
 
   @spec retry(map()) :: map()

@@ -135,6 +135,8 @@ class TypedOptionsTest {
             "ends with a blank",
             "hush # x",
             "has a comment",
+            "hush --voters=3",
+            "has another option",
             "${hush}",
             "expanded");
     CommandSpec node = starling.getSubcommands().get("node").getCommandSpec();
@@ -150,6 +152,13 @@ class TypedOptionsTest {
         }
       }
     }
+  }
+
+  @Test
+  void aTagKeepsDoubtfulPartsWithAWarning() {
+    assertTrue(warningsOf("--tag=zone=eu --voters=3").contains("has another option"));
+    assertTrue(warningsOf("--tag=\"zone=eu\"").contains("is in quotes"));
+    assertEquals("", warningsOf("--tag=zone=eu west"));
   }
 
   @Test

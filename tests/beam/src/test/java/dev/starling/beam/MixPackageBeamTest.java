@@ -341,6 +341,34 @@ class MixPackageBeamTest {
     }
   }
 
+  /** A process stands in for a node of the first release. */
+  @Test
+  void aRequestSkipsANodeThatIsTooOldForIt() {
+    elixir.eval(
+        """
+        old = spawn(fn ->
+          for _ <- 1..100 do
+            receive do
+              {:"$gen_call", from, {:subscribe, _, _}} ->
+                GenServer.reply(from, {:error, "argument 1 is one of data, commander"})
+              {:"$gen_call", from, request} ->
+                GenServer.reply(from, {:error, {:unknown_request, request}})
+            end
+          end
+        end)
+        Process.register(old, :starling)
+        mixed = [node(), :"%s"]
+        {:error, {:unknown_request, _}} = Starling.Topic.publish(node(), "mixed", 1)
+        {:ok, subscription} = Starling.Topic.subscribe(mixed, "mixed")
+        {:ok, _} = Starling.Topic.publish(mixed, "mixed", 1)
+        Process.unregister(:starling)
+        Process.exit(old, :kill)
+        """
+            .formatted(jvm.self().name()));
+    check("1", "receive do: ({:starling, {:topic, \"mixed\", _, value}} -> value)");
+    elixir.eval("Starling.unsubscribe(subscription)");
+  }
+
   @Test
   void topicsAndShardsNeedRights() {
     Rights rights = Rights.NONE.grant("strict@*", Right.values());
