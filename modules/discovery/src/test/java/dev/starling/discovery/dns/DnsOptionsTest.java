@@ -53,7 +53,7 @@ class DnsOptionsTest {
     "query, ''",
     "query, a..b",
     "query, mx:app.internal",
-    "query, app internal",
+    "query, app/internal",
     "query, [::1]",
     "node-basename, a@b",
     "node-basename, ''",

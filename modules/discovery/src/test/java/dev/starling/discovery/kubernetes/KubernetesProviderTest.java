@@ -44,8 +44,8 @@ class KubernetesProviderTest {
         List.of(new PodQuery.Service("starling"), new PodQuery.Pods("app=starling,tier=back")),
         kubernetes.queries());
     assertEquals(
-        "Dns[DnsQuery[name=starling.fleet.svc.cluster.local, types=[A(1), AAAA(28)]]] beam"
-            + " ConfiguredServer[host=127.0.0.1, port=5353] PT1M",
+        "Dns[DnsQuery[name=starling.fleet.svc.cluster.local, isAbsolute=false,"
+            + " types=[A(1), AAAA(28)]]] beam ConfiguredServer[host=127.0.0.1, port=5353] PT1M",
         String.valueOf(kubernetes.dns()));
     assertTrue(kubernetes.useDnsNames());
     assertEquals("other", kubernetes.namespace());
