@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Runs Starling nodes, stock {@code erl} and Debian's {@code epmd} on one host, and kills the
@@ -38,6 +39,7 @@ class EpmdTakeoverBeamTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void realEpmdCannotStartWhileAStarlingNodeServes() throws Exception {
     epmdPort = Epmd.freePort();
     StarlingProcess owner = jvm("owner");
@@ -54,6 +56,7 @@ class EpmdTakeoverBeamTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void nodesRegisterAtARealEpmdThatTakesOverFirst() throws Exception {
     epmdPort = Epmd.freePort();
     StarlingProcess owner = jvm("owner");

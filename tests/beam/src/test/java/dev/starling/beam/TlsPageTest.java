@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs all blocks of {@code docs/operations/tls.md}, in their order. */
@@ -26,6 +27,7 @@ class TlsPageTest {
   private final Queue<String> blocks = new ArrayDeque<>();
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void everyBlockWorks() throws Exception {
     epmdPort = Epmd.freePort();
     httpPort = Epmd.freePort();

@@ -80,6 +80,7 @@ class TopologyProcessesTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void resumedCommanderSeesAtOnceThatItWasReplaced(int size) throws Exception {
     List<Long> failovers = new ArrayList<>();
     for (int run = 0; run < RUNS; run++) {
@@ -110,6 +111,7 @@ class TopologyProcessesTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void restartedCommanderIsLastInTheJoinOrder() throws Exception {
     start(3, false, 1);
     OverlayProcess first = commander();

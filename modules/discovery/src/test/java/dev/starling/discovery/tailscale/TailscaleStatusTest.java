@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TailscaleStatusTest {
-  private static final int INPUTS = Boolean.getBoolean("starling.long") ? 1_000_000 : 100_000;
+  private static final int INPUTS = Boolean.getBoolean("starling.long") ? 1_000_000 : 20_000;
 
   @Test
   void readsAStatusOfTailscale() throws IOException {

@@ -27,7 +27,7 @@ class OtherClientsTest {
       for (Api any : List.of(api, starting)) {
         for (Endpoint endpoint : Api.endpoints(any.handle).all()) {
           String path = endpoint.path().replace("{file}", "app.js").replaceAll("\\{[a-z]+}", "any");
-          boolean endless = path.endsWith("/events");
+          boolean endless = path.endsWith(any == api ? "/events" : "/v1/events");
           if (endpoint.method() == HttpMethod.GET && !(endless && any == api)) {
             HttpResponse<String> head = any.send("HEAD", path);
             HttpResponse<String> get = endless ? head : any.get(path);
