@@ -11,6 +11,7 @@ import dev.starling.discovery.kubernetes.FakeApiServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Responses and failures of the Kubernetes API must not affect existing connections. */
@@ -20,6 +21,7 @@ class KubernetesConnectionsTest {
   @TempDir private Path directory;
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void keepsConnections() throws Exception {
     Authority authority = new Authority(directory, "cluster", "127.0.0.1");
     disconnectsNobody(

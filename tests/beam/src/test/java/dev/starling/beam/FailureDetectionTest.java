@@ -42,6 +42,7 @@ class FailureDetectionTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void killedNodeThatServedEpmdIsDownAtOnce() throws Exception {
     int epmdPort = Epmd.freePort();
     int gossip = Epmd.freePort();

@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Runs real processes in locales in which the C library translates its messages. */
 class LanguageTest {
-  private static final Duration BOUND = Duration.ofSeconds(120);
+  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String COOKIE = "language";
 
   @TempDir static Path directory;

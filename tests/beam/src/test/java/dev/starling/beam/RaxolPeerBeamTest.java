@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -257,6 +258,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void waypointChangesRightAfterTheStateWasReadAreShared() throws Exception {
     try (Elixir z =
         raxolWithOutdatedAnswer(
@@ -273,6 +275,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void aRestartRightAfterTheStateWasReadRemovesNoWaypoints() throws Exception {
     try (Elixir z = raxolWithOutdatedAnswer("{:add_waypoint, %{id: :kept}}", "")) {
       z.eval(
@@ -304,6 +307,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void anEntityThatWasRemovedDuringADisconnectIsMarkedAfterwards() {
     a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
     awaitView("{%{\"truck\" => %{\"speed\" => 1}}, [], %{}}");
@@ -452,6 +456,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void anOutdatedStateDoesNotReplaceWhatAnotherNodeHasSharedSince() throws Exception {
     List<Value> speeds = new CopyOnWriteArrayList<>();
     a.overlay().subscribe(change -> speeds.add(speedOf(change.after())));

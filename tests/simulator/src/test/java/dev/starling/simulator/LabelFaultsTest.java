@@ -94,7 +94,7 @@ class LabelFaultsTest {
 
     private void change(String node) {
       SimulatedProcess process = world.process(node);
-      LabelKind kind = LabelKind.values()[random.nextInt(LabelKind.values().length)];
+      LabelKind kind = List.of(LabelKind.values()).get(random.nextInt(LabelKind.values().length));
       String value = random.nextInt(3) == 0 ? null : "v" + random.nextInt();
       if (process != null) {
         process.input(

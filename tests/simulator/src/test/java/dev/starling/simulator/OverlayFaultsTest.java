@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Under all faults, every node has the state that the log of operations requires. Afterwards all
@@ -95,6 +96,7 @@ class OverlayFaultsTest {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
   void sameSeedGivesSameRun() {
     for (long seed = 0; seed < 5; seed++) {
       assertEquals(fingerprint(seed), fingerprint(seed), "seed " + seed);

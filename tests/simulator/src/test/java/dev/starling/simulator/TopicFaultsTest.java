@@ -90,7 +90,7 @@ class TopicFaultsTest {
         act(world.process(any()), step < 12 || random.nextInt(12) == 0);
       }
       faults.end();
-      assertTrue(world.advanceUntil(this::allKnowEachOther, Duration.ofSeconds(120)));
+      assertTrue(world.advanceUntil(this::allKnowEachOther, Duration.ofMinutes(2)));
       world.advance(Duration.ofSeconds(30));
       checker.checkFinalState();
       return checker;
