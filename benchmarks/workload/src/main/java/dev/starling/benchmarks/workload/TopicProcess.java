@@ -1,5 +1,6 @@
 package dev.starling.benchmarks.workload;
 
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -16,6 +17,7 @@ public final class TopicProcess {
   private static final int MESSAGE_CHARS = 100;
   private static final String PADDING = " ".repeat(MESSAGE_CHARS);
   private static final String CONFIRMED = "confirmed by ";
+  private static final Duration WARM_UP_PERIOD = Duration.ofSeconds(2);
   private static final long TIMEOUT_SECONDS = 60;
 
   private final Broadcast topic;
@@ -71,12 +73,12 @@ public final class TopicProcess {
     int batches = Math.max(1, Integer.parseInt(words[0]) / BATCH);
     int rounds = Integer.parseInt(words[1]);
     try {
-      // The first two are the warm-up.
-      for (int round = -1; round <= rounds; round++) {
-        double perSecond = round(batches);
-        if (round > 0) {
-          Output.result("per_second", perSecond);
-        }
+      JitWarmUp warm = new JitWarmUp(WARM_UP_PERIOD);
+      while (!warm.isOver(System.nanoTime())) {
+        round(batches);
+      }
+      for (int round = 0; round < rounds; round++) {
+        Output.result("per_second", round(batches));
       }
       Output.result(MapProcess.DONE, batches);
     } catch (Exception e) {

@@ -37,7 +37,18 @@ final class Streams implements Timed {
 
   private long checkedNanos;
 
-  private record Key(String topic, Priority priority) {}
+  /** Generated methods of records are slow until the JIT compiler has inlined them. */
+  private record Key(String topic, Priority priority) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Key that && priority == that.priority && topic.equals(that.topic);
+    }
+
+    @Override
+    public int hashCode() {
+      return topic.hashCode();
+    }
+  }
 
   private static final class Stream {
     final long id;

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes to the subscribers of topics, and receives for those of this node. See {@code
@@ -74,7 +75,21 @@ public final class TopicManager implements Timed {
     boolean released;
   }
 
-  private record Received(String from, long to, long stream) {}
+  /** Generated methods of records are slow until the JIT compiler has inlined them. */
+  private record Received(String from, long to, long stream) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Received that
+          && stream == that.stream
+          && to == that.to
+          && from.equals(that.from);
+    }
+
+    @Override
+    public int hashCode() {
+      return Long.hashCode(stream);
+    }
+  }
 
   /** The subscribers of this process. Called within an input, so they must only queue. */
   public interface Subscribers {

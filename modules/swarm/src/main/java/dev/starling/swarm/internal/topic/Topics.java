@@ -22,6 +22,7 @@ import dev.starling.swarm.TopicException;
 import dev.starling.swarm.TopicException.Reason;
 import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -38,7 +39,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Topic} for one group of users. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
@@ -115,19 +118,7 @@ public final class Topics {
     Publication message =
         new Publication(
             topic, value, priority, timeoutNanos, left, outcomes -> complete(receipt, outcomes));
-    boolean accepted =
-        loop.input(
-            (core, now) -> {
-              loop.backlog().leave(bytes);
-              if (core.sessions().ownRights().contains(Right.SEND)) {
-                hub.published.increment();
-                core.topics().publish(now, message);
-              } else {
-                left.run();
-                loop.afterInput(() -> refuse(topic, "publish", receipt));
-              }
-            });
-    if (!accepted) {
+    if (!loop.input(new Publish(topic, message, bytes, left, receipt))) {
       loop.backlog().leave(bytes);
       left.run();
       calls.fail(receipt);
@@ -135,9 +126,62 @@ public final class Topics {
     return receipt;
   }
 
+  /** Publications that wait behind each other are one input, so the core does its chores once. */
+  private final class Publish implements BiConsumer<SwarmCore, Now>, InputQueue.Mergeable {
+    private final String topic;
+    private final Publication message;
+    private final long bytes;
+    private final Runnable left;
+    private final CompletableFuture<Receipt> receipt;
+    private @Nullable Publish next;
+    private Publish last = this;
+
+    Publish(
+        String topic,
+        Publication message,
+        long bytes,
+        Runnable left,
+        CompletableFuture<Receipt> receipt) {
+      this.topic = topic;
+      this.message = message;
+      this.bytes = bytes;
+      this.left = left;
+      this.receipt = receipt;
+    }
+
+    @Override
+    public boolean merge(Object other) {
+      if (other instanceof Publish following) {
+        last.next = following;
+        last = following;
+        return true;
+      }
+      return false;
+    }
+
+    @Override
+    public void accept(SwarmCore core, Now now) {
+      boolean allowed = core.sessions().ownRights().contains(Right.SEND);
+      for (Publish each = this; each != null; each = each.next) {
+        each.publish(core, now, allowed);
+      }
+    }
+
+    private void publish(SwarmCore core, Now now, boolean allowed) {
+      loop.backlog().leave(bytes);
+      if (allowed) {
+        hub.published.increment();
+        core.topics().publish(now, message);
+      } else {
+        left.run();
+        loop.afterInput(() -> refuse(topic, "publish", receipt));
+      }
+    }
+  }
+
   private void complete(CompletableFuture<Receipt> receipt, SortedMap<String, SendOutcome> all) {
     for (SendOutcome outcome : all.values()) {
-      if (outcome.reason() != null || outcome.equals(SendOutcome.QUEUED)) {
+      if (outcome.reason() != null || outcome.kind() == SendOutcome.Kind.QUEUED) {
         hub.undelivered.increment();
       }
     }
