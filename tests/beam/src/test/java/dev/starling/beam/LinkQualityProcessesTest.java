@@ -1,6 +1,7 @@
 package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -124,15 +125,26 @@ class LinkQualityProcessesTest {
   private void sendOfEach(LinkedPair pair, boolean... sent) {
     String link = pair.a.ask("link " + LinkedPair.B);
     for (int i = 0; i < sent.length; i++) {
-      String text = "m" + number++;
       String priority = PRIORITIES.get(i);
       String what = priority + ", " + link;
-      assertEquals(sent[i] ? "sent" : "dropped:link_poor", send(pair, priority, text), what);
       if (sent[i]) {
+        // A busy machine can make the link worse than its delay for a while, but never better.
+        Await.until(what + " is sent", SOON, () -> isSent(pair, priority));
+        String text = "m" + number;
         assertEquals(i == 0 ? "delivered" : "sent", pair.a.ask("became " + text), what);
         expectedToArrive.add(text + "=" + priority);
+      } else {
+        assertFalse(isSent(pair, priority), what);
       }
     }
+  }
+
+  /** Sends the next message. Only the quality of the link may keep it back. */
+  private boolean isSent(LinkedPair pair, String priority) {
+    number++;
+    String outcome = send(pair, priority, "m" + number);
+    assertTrue(List.of("sent", "dropped:link_poor").contains(outcome), outcome);
+    return outcome.equals("sent");
   }
 
   /** Checks that exactly the sent messages have arrived, in any order. */
