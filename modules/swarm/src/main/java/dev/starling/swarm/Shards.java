@@ -48,6 +48,7 @@ public interface Shards {
    *     when it leaves, the node hands its shards over
    * @throws IllegalStateException if this node takes part in the group with another count, or in 64
    *     other groups
+   * @throws SwarmException if the swarm is closed
    */
   Subscription whileOwner(ShardTask task);
 

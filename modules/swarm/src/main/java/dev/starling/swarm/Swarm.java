@@ -73,12 +73,17 @@ public interface Swarm extends AutoCloseable {
    * @param value 0 to 1,024 bytes of UTF-8
    * @throws IllegalArgumentException if one of them is not usable, or the node would have more than
    *     64 tags or 32 KiB of them; nothing changes then
+   * @throws SwarmException if the swarm is closed
    */
   default void setTag(String key, String value) {
     throw new UnsupportedOperationException(getClass().getName() + " has no tags");
   }
 
-  /** Removes a tag of this node, if it has one with this key. */
+  /**
+   * Removes a tag of this node, if it has one with this key.
+   *
+   * @throws SwarmException if the swarm is closed
+   */
   default void removeTag(String key) {
     throw new UnsupportedOperationException(getClass().getName() + " has no tags");
   }

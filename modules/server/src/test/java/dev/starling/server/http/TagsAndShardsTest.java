@@ -73,6 +73,22 @@ class TagsAndShardsTest {
   }
 
   @Test
+  void aClosedNodeRefusesChangesOfTags() throws Exception {
+    Swarm closed =
+        Swarm.builder().name("c@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).tag("k", "v").start();
+    try (Api its = Api.of(closed, TOKEN)) {
+      closed.close();
+      for (String method : new String[] {"PUT", "DELETE"}) {
+        String body = method.equals("PUT") ? "\"w\"" : "";
+        HttpResponse<String> answer =
+            its.send(method, "/api/v1/node/tags/k", body, "Authorization", "Bearer " + TOKEN);
+        assertEquals(503, answer.statusCode(), answer.body());
+        assertTrue(answer.body().contains("is closed"), answer.body());
+      }
+    }
+  }
+
+  @Test
   void shardsNeedACommander() throws Exception {
     String refusal = read(503, "shards/devices/7");
     assertTrue(refusal.contains("commander"), refusal);

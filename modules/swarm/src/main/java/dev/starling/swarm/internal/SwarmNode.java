@@ -283,11 +283,13 @@ public final class SwarmNode implements Swarm {
 
   @Override
   public void setTag(String key, String value) {
+    views.calls.requireOpen();
     parts.labels.set(LabelKind.TAG, key, value);
   }
 
   @Override
   public void removeTag(String key) {
+    views.calls.requireOpen();
     parts.labels.remove(LabelKind.TAG, key);
   }
 

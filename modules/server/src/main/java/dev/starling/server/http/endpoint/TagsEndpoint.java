@@ -149,7 +149,7 @@ final class TagsEndpoint {
         }
         WriteRequests.check(() -> swarm.setTag(key, text.value()));
       } else if (swarm.monitor().tags(swarm.self().name()).containsKey(key)) {
-        swarm.removeTag(key);
+        WriteRequests.check(() -> swarm.removeTag(key));
       } else {
         throw new ApiError(HttpStatus.NOT_FOUND, "This node has no tag with this key.");
       }

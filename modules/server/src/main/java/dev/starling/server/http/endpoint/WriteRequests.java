@@ -188,12 +188,12 @@ final class WriteRequests {
    * Returns the result of an action that throws an {@link IllegalArgumentException} if its
    * arguments are not accepted.
    *
-   * @throws ApiError if they are not accepted
+   * @throws ApiError if they are not accepted, or the node is closed
    */
   static <T> T checked(Supplier<T> action) {
     try {
       return action.get();
-    } catch (OverlayException | TopicException e) {
+    } catch (OverlayException | TopicException | SwarmException e) {
       throw refusal(e);
     } catch (IllegalArgumentException e) {
       throw new ApiError(HttpStatus.UNPROCESSABLE_CONTENT, sentence(e));

@@ -76,6 +76,7 @@ public final class ShardGroups {
   }
 
   private Subscription add(String name, int count, ShardTask task) {
+    locks.calls.requireOpen();
     OwnedShards own;
     OwnedShards.Registration registration;
     boolean first;

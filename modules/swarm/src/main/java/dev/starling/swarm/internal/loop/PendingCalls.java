@@ -51,6 +51,13 @@ public final class PendingCalls {
     return call;
   }
 
+  /** Refuses a call that has no future through which it could fail, if the node has ended. */
+  public void requireOpen() {
+    if (ended) {
+      throw why.get();
+    }
+  }
+
   /** Returns the executor for functions that depend on the calls. */
   public Executor callbacks() {
     return callbacks;
