@@ -19,6 +19,10 @@
  * <p>The swarm also checks the health monitor of each node continuously. If a node violates a rule,
  * {@code advance} throws an {@link AssertionError}.
  *
+ * <p>What a listener, handler or task throws is only logged, as on a real node, even if it is an
+ * {@code AssertionError}. Let it collect what it receives, and assert on that after {@code
+ * advance}.
+ *
  * <p>{@link dev.starling.testkit.Simulation} is a test of Starling itself. It writes to the shared
  * state under random faults, and compares each node with a log of all operations.
  *
