@@ -38,16 +38,10 @@ import tools.jackson.databind.JsonNode;
     })
 public final class TopicCommand extends CommandGroup {
   private static final String TOPICS = "topics";
+  private static final String PATH = SharedCommand.path(TOPICS);
   private static final String NAME = "Name of the topic.";
-  private static final int NOT_FOUND = 404;
   private static final int BAD_GATEWAY = 502;
   private static final int GATEWAY_TIMEOUT = 504;
-
-  private static ApiException explained(ApiException refusal) {
-    return refusal.status() == NOT_FOUND
-        ? new ApiException("the node runs an earlier release, which has no topics")
-        : refusal;
-  }
 
   static final class Name implements ITypeConverter<String> {
     @Override
@@ -70,9 +64,9 @@ public final class TopicCommand extends CommandGroup {
     public Integer call() throws NotReachableException, ApiException {
       JsonNode topics;
       try {
-        topics = client.client().get(SharedCommand.path(TOPICS));
+        topics = client.client().get(PATH);
       } catch (ApiException e) {
-        throw explained(e);
+        throw client.client().explained(e, PATH, TOPICS);
       }
       if (json.isSet()) {
         out().println(topics);
@@ -153,7 +147,7 @@ public final class TopicCommand extends CommandGroup {
         if (e.status() == BAD_GATEWAY || e.status() == GATEWAY_TIMEOUT) {
           throw unknown("the answer has the status " + e.status());
         }
-        throw explained(e);
+        throw client.client().explained(e, PATH, TOPICS);
       } catch (NotReachableException e) {
         if (e.mayHaveArrived()) {
           throw unknown(e.reason());
@@ -211,7 +205,7 @@ public final class TopicCommand extends CommandGroup {
       } catch (IOException e) {
         tell("the connection broke: " + e.getMessage());
       } catch (ApiException e) {
-        throw explained(e);
+        throw client.client().explained(e, PATH, TOPICS);
       }
       return ExitCode.NOT_REACHABLE;
     }

@@ -24,7 +24,7 @@ public final class LocksCommand extends AppCommand {
     try {
       locks = client.client().get(RemoteLease.PATH);
     } catch (ApiException e) {
-      throw RemoteLease.explained(e);
+      throw client.client().explained(e, RemoteLease.PATH, RemoteLease.FEATURE);
     }
     if (json.isSet()) {
       out().println(locks);

@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
 /** A lease that a node holds for this process. Thread-safe. */
 final class RemoteLease {
   static final String PATH = "/api/v1/locks";
+  static final String FEATURE = "locks";
   static final int NOT_FOUND = 404;
   static final int TAKEN = 409;
 
@@ -72,17 +73,10 @@ final class RemoteLease {
         }
         left = wait.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         if (left <= 0 || !(e.isTemporary() || e.status() == TAKEN)) {
-          throw explained(e);
+          throw client.explained(e, PATH, FEATURE);
         }
       }
     }
-  }
-
-  /** Explains the answer of a node without locks. */
-  static ApiException explained(ApiException refusal) {
-    return refusal.status() == NOT_FOUND
-        ? new ApiException("the node runs an earlier release, which has no locks")
-        : refusal;
   }
 
   String token() {
