@@ -53,6 +53,13 @@ defmodule Starling.Lock do
   @spec release(t()) :: :ok | {:error, Starling.reason()}
   def release(%__MODULE__{node: node, name: name}), do: Request.call(node, {:unlock, name})
 
+  @doc """
+  Returns a token as Java, HTTP and the command line write it: `"<term>.<birth>.<node>"`. Java reads
+  it with `Token.parse`. Compare the tokens themselves, since their texts have another order.
+  """
+  @spec token_to_string(token()) :: String.t()
+  def token_to_string({term, birth, node}), do: "#{term}.#{birth}.#{node}"
+
   @doc "Calls `fun` with the token while the calling process holds a lock, and returns its result."
   @spec run(Starling.nodes(), String.t(), [option()], (token() -> result)) ::
           {:ok, result} | {:error, Starling.reason()}

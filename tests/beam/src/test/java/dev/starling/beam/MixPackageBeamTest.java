@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
@@ -393,6 +394,12 @@ class MixPackageBeamTest {
     }
     elixir.eval("{:ok, lock} = Starling.Lock.acquire(jvm, \"invoice\", wait: 30_000)");
     assertEquals(Optional.empty(), jvm.lock("invoice").tryAcquire());
+    HeldLock held =
+        jvm.locks().toCompletableFuture().join().stream()
+            .filter(each -> each.name().equals("invoice"))
+            .findFirst()
+            .orElseThrow();
+    check("\"" + held.token() + "\"", "Starling.Lock.token_to_string(lock.token)");
     elixir.eval(
         "{:error, \"\" <> _} = GenServer.call({:starling, jvm}, {:extend, \"invoice\", 1})");
     check(":ok", "Starling.Lock.release(lock)");
