@@ -79,8 +79,15 @@ final class TopicChecker {
     }
 
     @Override
-    public boolean take(String topic, String from, Priority priority, Value value) {
-      int index = value.as(Integer.class);
+    public boolean take(String topic, String from, Priority priority, List<Value> values) {
+      boolean taken = true;
+      for (Value value : values) {
+        taken &= take(topic, from, priority, value.as(Integer.class));
+      }
+      return taken;
+    }
+
+    private boolean take(String topic, String from, Priority priority, int index) {
       Sent message = sent.get(index);
       assertEquals(message.from, from);
       assertEquals(new Stream(message.stream.publisher(), topic, priority), message.stream);
@@ -126,28 +133,27 @@ final class TopicChecker {
     process.core().labels().announce(now, own.with(LabelKind.TOPIC, topic, label));
   }
 
-  /** Call within an input. */
-  void publish(SimulatedProcess process, Now now, String topic, Priority priority) {
-    Sent message =
-        new Sent(
-            new Stream(process.creation(), topic, priority),
-            process.node(),
-            Set.copyOf(
-                process.core().labels().snapshot().holders(LabelKind.TOPIC, topic).values()));
-    Value index = Value.of(sent.size());
-    sent.add(message);
-    process
-        .core()
-        .topics()
-        .publish(
-            now,
-            new Publication(
-                topic,
-                index,
-                priority,
-                Publication.NO_TIMEOUT,
-                () -> {},
-                all -> done(message, all)));
+  /** Publishes {@code count} values together. Call within an input. */
+  void publish(SimulatedProcess process, Now now, String topic, Priority priority, int count) {
+    Stream stream = new Stream(process.creation(), topic, priority);
+    Set<String> known =
+        Set.copyOf(process.core().labels().snapshot().holders(LabelKind.TOPIC, topic).values());
+    List<Sent> messages = new ArrayList<>();
+    List<Value> indexes = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      indexes.add(Value.of(sent.size() + i));
+      messages.add(new Sent(stream, process.node(), known));
+    }
+    sent.addAll(messages);
+    Publication batch =
+        new Publication(
+            topic,
+            indexes,
+            priority,
+            Publication.NO_TIMEOUT,
+            () -> {},
+            all -> messages.forEach(message -> done(message, all)));
+    process.core().topics().publish(now, batch);
   }
 
   private void done(Sent message, Map<String, SendOutcome> outcomes) {

@@ -119,8 +119,9 @@ class TopicFaultsTest {
                 checker.toggle(process, now, topic);
               }
               for (int i = 0; i < count; i++) {
-                checker.publish(
-                    process, now, topic, List.of(Priority.values()).get(random.nextInt(4)));
+                Priority priority = List.of(Priority.values()).get(random.nextInt(4));
+                int together = priority == Priority.CRITICAL ? 1 : 1 + random.nextInt(3);
+                checker.publish(process, now, topic, priority, together);
               }
             });
       }

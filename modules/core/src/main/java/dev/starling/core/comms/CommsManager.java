@@ -134,7 +134,7 @@ public final class CommsManager implements Timed {
    * @return the first outcome
    */
   public SendOutcome send(Now now, String node, Value body, Priority priority, Completion last) {
-    return admission.send(now, node, body, priority, false, outcomes.count(priority, last));
+    return admission.send(now, node, body, 1, priority, false, outcomes.count(priority, last));
   }
 
   /**

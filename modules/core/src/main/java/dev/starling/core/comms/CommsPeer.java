@@ -107,7 +107,7 @@ final class CommsPeer {
 
   /** Adds a message to the queue for its priority, and sets until when it waits. */
   void enqueue(long nowNanos, QueuedMessage message, Priority priority, CommsConfig config) {
-    queued++;
+    queued += message.count;
     queuedBytes += message.bytes;
     ofAll.bytes += message.bytes;
     if (priority == Priority.CRITICAL) {
@@ -139,7 +139,7 @@ final class CommsPeer {
   }
 
   void left(QueuedMessage message) {
-    left(new ReleasedSpace(1, message.bytes));
+    left(new ReleasedSpace(message.count, message.bytes));
   }
 
   void left(ReleasedSpace released) {
@@ -196,7 +196,7 @@ final class CommsPeer {
 
   void drop(QueuedMessage message, Reason reason) {
     left(message);
-    dropped++;
+    dropped += message.count;
     message.complete(SendOutcome.dropped(reason));
   }
 

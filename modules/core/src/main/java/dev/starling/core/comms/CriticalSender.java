@@ -24,7 +24,7 @@ final class CriticalSender {
   static final long MAX_IN_FLIGHT_BYTES = 256 << 10;
 
   /** Maximum size of several messages that are sent as one. Other messages cannot overtake it. */
-  static final long MAX_BATCH_BYTES = 8 << 10;
+  private static final long MAX_BATCH_BYTES = 8 << 10;
 
   private static final long FIRST_PAUSE_NANOS = 1_000_000_000;
   private static final long LONGEST_PAUSE_NANOS = 8_000_000_000L;

@@ -3,14 +3,11 @@ package dev.starling.core.comms;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
-import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.port.CommsTransport;
 import dev.starling.core.port.Now;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -184,52 +181,28 @@ final class Outbound {
 
   private boolean sendNext(CommsPeer peer) {
     for (Priority priority : UNACKNOWLEDGED) {
-      Queue<QueuedMessage> queue = peer.queue(priority);
-      QueuedMessage message = queue.poll();
+      QueuedMessage message = peer.queue(priority).poll();
       if (message == null) {
         continue;
       }
-      if (message.topical) {
-        sendTopical(peer, priority, message);
-        return true;
-      }
-      if (peer.kind == PeerKind.BEAM) {
-        transport.sendPlain(peer.node, message.body, false);
+      if (peer.kind == PeerKind.STARLING) {
+        CommsMessage.Ordinary payload = new CommsMessage.Ordinary(priority, message.body);
+        relays.send(peer, incarnation, message.topical ? new CommsMessage.Topical(payload) : payload);
+        sent(peer, message);
+      } else if (message.topical) {
+        peer.drop(message, SendOutcome.Reason.NOT_TAKEN);
       } else {
-        relays.send(peer, incarnation, new CommsMessage.Ordinary(priority, message.body));
+        transport.sendPlain(peer.node, message.body, false);
+        sent(peer, message);
       }
-      sent(peer, message);
       return true;
     }
     return false;
   }
 
-  /** Sends a message of a topic together with the small ones that wait behind it. */
-  private void sendTopical(CommsPeer peer, Priority priority, QueuedMessage first) {
-    if (peer.kind == PeerKind.BEAM) {
-      peer.drop(first, SendOutcome.Reason.NOT_TAKEN);
-      return;
-    }
-    Queue<QueuedMessage> queue = peer.queue(priority);
-    List<Value> more = new ArrayList<>();
-    long bytes = first.bytes;
-    sent(peer, first);
-    while (!queue.isEmpty()
-        && queue.element().topical
-        && more.size() + 1 < CommsMessage.Critical.MAX_BODIES
-        && bytes + queue.element().bytes <= CriticalSender.MAX_BATCH_BYTES) {
-      QueuedMessage next = queue.remove();
-      more.add(next.body);
-      bytes += next.bytes;
-      sent(peer, next);
-    }
-    CommsMessage.Ordinary payload = new CommsMessage.Ordinary(priority, first.body);
-    relays.send(peer, incarnation, new CommsMessage.Topical(payload, more));
-  }
-
   private static void sent(CommsPeer peer, QueuedMessage message) {
     peer.left(message);
-    peer.sent++;
+    peer.sent += message.count;
     message.wasSent = true;
     message.complete(SendOutcome.SENT);
   }

@@ -8,6 +8,10 @@ final class QueuedMessage {
   static final long NEVER = Long.MAX_VALUE;
 
   final Value body;
+
+  /** Above 1 for a body with several messages of a topic. */
+  final int count;
+
   final long bytes;
   final boolean topical;
   private final Completion completion;
@@ -32,8 +36,9 @@ final class QueuedMessage {
 
   boolean wasSent;
 
-  QueuedMessage(Value body, long bytes, boolean topical, Completion completion) {
+  QueuedMessage(Value body, int count, long bytes, boolean topical, Completion completion) {
     this.body = body;
+    this.count = count;
     this.bytes = bytes;
     this.topical = topical;
     this.completion = completion;

@@ -42,21 +42,21 @@ final class SendAdmission {
 
   /** See {@link CommsManager#send}. */
   SendOutcome send(
-      Now now, String node, Value body, Priority priority, boolean topical, Completion last) {
+      Now now, String node, Value body, int count, Priority priority, boolean topical, Completion last) {
     Reason refusal = refusal(body);
     CommsPeer peer = node.equals(self) || refusal != null ? null : peers.member(node);
     if (refusal == null && peer == null && !node.equals(self)) {
       refusal = Reason.UNKNOWN_NODE;
     }
     if (refusal != null) {
-      return end(null, SendOutcome.rejected(refusal), last);
+      return end(null, count, SendOutcome.rejected(refusal), last);
     }
     long bytes = OverlayLimits.size(body);
     if (peer == null) {
       return inbound.sendToSelf(now, body, bytes, priority, last);
     }
-    if (!hasRoom(peer, bytes, topical)) {
-      return end(peer, SendOutcome.rejected(Reason.QUEUE_FULL), last);
+    if (!hasRoom(peer, count, bytes, topical)) {
+      return end(peer, count, SendOutcome.rejected(Reason.QUEUE_FULL), last);
     }
     relays.distant().connect(now, node);
     if (!peer.connected
@@ -70,10 +70,10 @@ final class SendAdmission {
         && (!peer.connected || !peer.quality().carries(priority))) {
       effects.measureAgain(peer.node);
       Reason reason = peer.connected ? Reason.LINK_POOR : Reason.NOT_CONNECTED;
-      return end(peer, SendOutcome.dropped(reason), last);
+      return end(peer, count, SendOutcome.dropped(reason), last);
     }
     QueuedMessage message =
-        new QueuedMessage(body, bytes, topical, topical ? counted(peer, last) : last);
+        new QueuedMessage(body, count, bytes, topical, topical ? counted(peer, count, last) : last);
     peer.enqueue(now.nanos(), message, priority, config);
     outbound.handleQueued(now, peer);
     return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;
@@ -83,18 +83,19 @@ final class SendAdmission {
    * Topics send to many nodes at once. They use at most half of the free space for each, so that
    * nodes that do not answer leave room for the others, and for other messages.
    */
-  private boolean hasRoom(CommsPeer peer, long bytes, boolean topical) {
+  private boolean hasRoom(CommsPeer peer, int count, long bytes, boolean topical) {
     long freeBytes = config.maxTotalQueuedBytes() - peers.queuedBytes();
-    return (topical ? peer.queuedTopical : peer.queued - peer.queuedTopical) < config.maxQueued()
+    int queued = topical ? peer.queuedTopical : peer.queued - peer.queuedTopical;
+    return queued + count <= config.maxQueued()
         && peer.queuedBytes + bytes <= config.maxQueuedBytes()
         && bytes <= freeBytes
         && !(topical && peer.queuedBytes > freeBytes / 2);
   }
 
-  private static Completion counted(CommsPeer peer, Completion last) {
-    peer.queuedTopical++;
+  private static Completion counted(CommsPeer peer, int count, Completion last) {
+    peer.queuedTopical += count;
     return outcome -> {
-      peer.queuedTopical--;
+      peer.queuedTopical -= count;
       last.complete(outcome);
     };
   }
@@ -120,9 +121,9 @@ final class SendAdmission {
     }
   }
 
-  private SendOutcome end(@Nullable CommsPeer peer, SendOutcome outcome, Completion last) {
+  private SendOutcome end(@Nullable CommsPeer peer, int count, SendOutcome outcome, Completion last) {
     if (peer != null) {
-      peer.dropped++;
+      peer.dropped += count;
       peers.changed();
     }
     last.complete(outcome);

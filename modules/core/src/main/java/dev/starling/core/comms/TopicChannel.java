@@ -53,9 +53,13 @@ public final class TopicChannel {
     receiver = topics;
   }
 
-  /** Sends a value to another node, as {@link CommsManager#send} does. */
-  public void send(Now now, String node, Value body, Priority priority, Completion last) {
-    admission.send(now, node, body, priority, true, last);
+  /**
+   * Sends a body to another node, as {@link CommsManager#send} does.
+   *
+   * @param count the messages that it stands for in limits and counters; 1 if it is critical
+   */
+  public void send(Now now, String node, Value body, int count, Priority priority, Completion last) {
+    admission.send(now, node, body, count, priority, true, last);
   }
 
   /** Sends at once if there is a path, and opens no connection. */
@@ -85,7 +89,6 @@ public final class TopicChannel {
     CommsMessage.Relayable message = topical.payload();
     if (message instanceof CommsMessage.Ordinary ordinary) {
       receiver.take(from, ordinary.priority(), ordinary.body());
-      topical.more().forEach(body -> receiver.take(from, ordinary.priority(), body));
     } else if (message instanceof CommsMessage.Critical critical) {
       handleCritical(from, critical);
     } else if (message instanceof CommsMessage.CriticalProbe probe) {

@@ -173,20 +173,8 @@ public sealed interface CommsMessage extends Message {
   /**
    * A message, probe or acknowledgement for topics. Their critical messages have a session of their
    * own, so they neither wait for the handlers of other messages nor delay them.
-   *
-   * @param more if the payload is {@link Ordinary}, the bodies of following messages with its
-   *     priority
    */
-  record Topical(Relayable payload, List<Value> more) implements Relayable {
-    public Topical {
-      more = List.copyOf(more);
-    }
-
-    /** Wraps a single message. */
-    public Topical(Relayable payload) {
-      this(payload, List.of());
-    }
-
+  record Topical(Relayable payload) implements Relayable {
     @Override
     public Feature feature() {
       return Feature.TOPICS;
@@ -195,7 +183,6 @@ public sealed interface CommsMessage extends Message {
     @Override
     public void check(MessageCheck check) {
       payload.check(check);
-      more.forEach(check::body);
     }
 
     @Override

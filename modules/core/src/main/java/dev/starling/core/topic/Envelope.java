@@ -2,33 +2,35 @@ package dev.starling.core.topic;
 
 import dev.starling.core.api.Value;
 import dev.starling.core.message.MessageCheck;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a message of a topic.
+ * The body that carries consecutive messages of a topic.
  *
  * @param to identifies the subscription of the receiving process
  * @param stream identifies the messages of one publisher with one topic and priority
  * @param settled the receiver need not account for messages up to this number
- * @param number counts the messages of the stream, from 1
- * @param value null for a <i>mark</i>, which only tells the number of the last message
+ * @param number of the last of these messages. A stream counts from 1
+ * @param values empty for a <i>mark</i>, which only tells the number of the last message
  */
 record Envelope(
-    String topic, long to, long stream, long settled, long number, @Nullable Value value) {
+    String topic, long to, long stream, long settled, long number, List<Value> values) {
+  private static final int HEAD = 5;
 
   Value toValue() {
-    Value name = Value.of(topic);
-    return value == null
-        ? Value.tuple(name, Value.of(to), Value.of(stream), Value.of(settled), Value.of(number))
-        : Value.tuple(
-            name, Value.of(to), Value.of(stream), Value.of(settled), Value.of(number), value);
+    List<Value> parts = new ArrayList<>(HEAD + values.size());
+    parts.add(Value.of(topic));
+    parts.addAll(List.of(Value.of(to), Value.of(stream), Value.of(settled), Value.of(number)));
+    parts.addAll(values);
+    return new Value.Tuple(parts);
   }
 
-  /** Returns null if the body is malformed. Ignores further elements, which releases may add. */
+  /** Returns null if the body is malformed. */
   static @Nullable Envelope of(Value body) {
     List<Value> parts = body instanceof Value.Tuple tuple ? tuple.elements() : List.of();
-    if (parts.size() < 5 || !(parts.get(0) instanceof Value.Text topic)) {
+    if (parts.size() < HEAD || !(parts.get(0) instanceof Value.Text topic)) {
       return null;
     }
     long to = natural(parts.get(1));
@@ -39,11 +41,12 @@ record Envelope(
         || stream < 0
         || settled < 0
         || number < settled
+        || number < parts.size() - HEAD
         || number > MessageCheck.MAX_COUNT) {
       return null;
     }
     return new Envelope(
-        topic.value(), to, stream, settled, number, parts.size() > 5 ? parts.get(5) : null);
+        topic.value(), to, stream, settled, number, parts.subList(HEAD, parts.size()));
   }
 
   /** Returns a negative number for anything else. */

@@ -4,17 +4,18 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.Completion;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** One published value. Collects the outcomes of its copies. */
+/** Published values that travel together. Collects the outcomes of their copies. */
 public final class Publication {
   /** Waits for all outcomes. */
   public static final long NO_TIMEOUT = -1;
 
   final String topic;
-  final Value value;
+  final List<Value> values;
   final Priority priority;
   final long timeoutNanos;
   private final Runnable left;
@@ -28,21 +29,22 @@ public final class Publication {
   private Runnable stopTimer = () -> {};
 
   /**
-   * Describes a value to publish. Each callback is called once, within an input.
+   * Describes values to publish. Each callback is called once, within an input.
    *
+   * @param values exactly one if the priority is critical, since a subscriber can refuse each
    * @param timeoutNanos after this time, outcomes that are not final are reported as queued
    * @param left called when no copy waits for a link that was healthy
    * @param done called with the outcome for each node
    */
   public Publication(
       String topic,
-      Value value,
+      List<Value> values,
       Priority priority,
       long timeoutNanos,
       Runnable left,
       Consumer<SortedMap<String, SendOutcome>> done) {
     this.topic = topic;
-    this.value = value;
+    this.values = values;
     this.priority = priority;
     this.timeoutNanos = timeoutNanos;
     this.left = left;

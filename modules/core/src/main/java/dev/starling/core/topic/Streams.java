@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers what this node publishes, and sends it to the other subscribers.
@@ -37,18 +36,7 @@ final class Streams implements Timed {
 
   private long checkedNanos;
 
-  /** Generated methods of records are slow until the JIT compiler has inlined them. */
-  private record Key(String topic, Priority priority) {
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Key that && priority == that.priority && topic.equals(that.topic);
-    }
-
-    @Override
-    public int hashCode() {
-      return topic.hashCode();
-    }
-  }
+  private record Key(String topic, Priority priority) {}
 
   private static final class Stream {
     final long id;
@@ -108,12 +96,12 @@ final class Streams implements Timed {
     Key key = new Key(message.topic, message.priority);
     Stream stream = streams.computeIfAbsent(key, none -> new Stream(random.getAsLong() >>> 1));
     stream.follow(subscribers);
-    stream.number++;
+    stream.number += message.values.size();
     for (Reader reader : stream.readers) {
       if (reader.subscriber.live()) {
         String node = reader.subscriber.node();
         Completion last = message.copyFor(node, channel.isHealthy(node));
-        send(now, key, stream, reader, message.value, last);
+        send(now, key, stream, reader, message.values, last);
       }
     }
     if (!unchecked) {
@@ -123,16 +111,17 @@ final class Streams implements Timed {
   }
 
   private void send(
-      Now now, Key key, Stream stream, Reader reader, @Nullable Value value, Completion last) {
+      Now now, Key key, Stream stream, Reader reader, List<Value> values, Completion last) {
     long number = stream.number;
-    Priority priority = value == null ? Priority.CRITICAL : key.priority();
+    Priority priority = values.isEmpty() ? Priority.CRITICAL : key.priority();
     Envelope envelope =
-        new Envelope(key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, value);
+        new Envelope(key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, values);
     reader.open++;
     channel.send(
         now,
         reader.subscriber.node(),
         envelope.toValue(),
+        Math.max(1, values.size()),
         priority,
         outcome -> {
           reader.open--;
@@ -164,7 +153,7 @@ final class Streams implements Timed {
         if (reader.subscriber.live() && reader.settled < stream.number) {
           unchecked = true;
           if (reader.open == 0) {
-            send(now, entry.getKey(), stream, reader, null, Completion.IGNORED);
+            send(now, entry.getKey(), stream, reader, List.of(), Completion.IGNORED);
           }
         }
       }

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes to the subscribers of topics, and receives for those of this node. See {@code
@@ -75,26 +74,12 @@ public final class TopicManager implements Timed {
     boolean released;
   }
 
-  /** Generated methods of records are slow until the JIT compiler has inlined them. */
-  private record Received(String from, long to, long stream) {
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Received that
-          && stream == that.stream
-          && to == that.to
-          && from.equals(that.from);
-    }
-
-    @Override
-    public int hashCode() {
-      return Long.hashCode(stream);
-    }
-  }
+  private record Received(String from, long to, long stream) {}
 
   /** The subscribers of this process. Called within an input, so they must only queue. */
   public interface Subscribers {
-    /** Returns whether the topic has subscribers, and each has taken the message. */
-    default boolean take(String topic, String from, Priority priority, Value value) {
+    /** Returns whether the topic has subscribers, and each has taken all values. */
+    default boolean take(String topic, String from, Priority priority, List<Value> values) {
       return false;
     }
 
@@ -137,7 +122,7 @@ public final class TopicManager implements Timed {
     subscribers = local;
   }
 
-  /** Sends a value that is within the {@link #LIMITS} to all subscribers. */
+  /** Sends values that are together within the {@link #LIMITS} to all subscribers. */
   public void publish(Now now, Publication message) {
     if (!newcomers.isEmpty()) {
       awaitNewcomers(now);
@@ -181,7 +166,7 @@ public final class TopicManager implements Timed {
   private void send(Now now, Publication message) {
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
-      boolean taken = subscribers.take(message.topic, self, message.priority, message.value);
+      boolean taken = subscribers.take(message.topic, self, message.priority, message.values);
       SendOutcome ifCritical =
           taken ? SendOutcome.DELIVERED : SendOutcome.dropped(SendOutcome.Reason.NOT_TAKEN);
       message
@@ -271,19 +256,19 @@ public final class TopicManager implements Timed {
       }
       Received stream = new Received(from, message.to(), message.stream());
       long last = received.getOrDefault(stream, message.settled());
-      if (message.number() <= last) {
+      List<Value> values = message.values();
+      long lost = message.number() - values.size() - last;
+      if (message.number() <= last || lost < 0) {
         return false; // A duplicate, or it was overtaken on another path and counted as lost.
       }
       received.put(stream, message.number());
       if (received.size() > MAX_STREAMS) {
         received.remove(received.keySet().iterator().next());
       }
-      Value value = message.value();
-      long lost = message.number() - last - (value == null ? 0 : 1);
       if (lost > 0) {
         subscribers.lost(message.topic(), lost);
       }
-      return value == null || subscribers.take(message.topic(), from, priority, value);
+      return values.isEmpty() || subscribers.take(message.topic(), from, priority, values);
     }
 
     @Override

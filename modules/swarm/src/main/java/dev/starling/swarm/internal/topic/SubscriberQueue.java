@@ -1,22 +1,29 @@
 package dev.starling.swarm.internal.topic;
 
 import dev.starling.core.api.Codec;
+import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueMemory;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicEvent.Cause;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The messages that wait for one subscriber, with the gaps between them. Thread-safe. */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class SubscriberQueue<T> {
   static final int MAX_WAITING = 100_000;
 
   /** A queue holds this many bytes, however much the others hold. */
   private static final int OWN_BYTES = 16 << 10;
+
+  /** Estimated size of a waiting message without its value. */
+  private static final int MESSAGE_BYTES = 64;
 
   final String topic;
   private final Codec<T> codec;
@@ -31,7 +38,7 @@ final class SubscriberQueue<T> {
 
   private sealed interface Item {}
 
-  private record Waiting(TopicEvent.Message<Value> message, long bytes) implements Item {}
+  private record Waiting(String from, Priority priority, Value value, long bytes) implements Item {}
 
   /** All messages that were missed in a row. Changed only while it is in the queue. */
   private static final class Gap implements Item {
@@ -53,25 +60,33 @@ final class SubscriberQueue<T> {
   }
 
   /**
-   * Adds a message, or counts it as missed and returns false. All queues share their memory, and
+   * Adds messages. Counts those that do not fit as missed, and then returns false. All queues share their memory, and
    * each grows only while it holds less than is free. So slow subscribers leave room for others.
    */
-  synchronized boolean offer(TopicEvent.Message<Value> message, long size) {
+  synchronized boolean offer(String from, Priority priority, List<Value> values) {
     if (closed) {
       return false;
     }
-    boolean fits = waiting < MAX_WAITING && bytes < Math.max(OWN_BYTES, hub.freeBytes.get());
-    if (fits) {
-      items.add(new Waiting(message, size));
+    int added = 0;
+    while (added < values.size() && hasRoom()) {
+      Value value = values.get(added++);
+      long size = MESSAGE_BYTES + ValueMemory.bytes(value);
+      items.add(new Waiting(from, priority, value, size));
       waiting++;
       bytes += size;
       hub.freeBytes.addAndGet(-size);
-    } else {
-      gap().slow++;
-      hub.count(Cause.SLOW, 1);
+    }
+    int missed = values.size() - added;
+    if (missed > 0) {
+      gap().slow += missed;
+      hub.count(Cause.SLOW, missed);
     }
     wake();
-    return fits;
+    return missed == 0;
+  }
+
+  private boolean hasRoom() {
+    return waiting < MAX_WAITING && bytes < Math.max(OWN_BYTES, hub.freeBytes.get());
   }
 
   synchronized void lost(long count) {
@@ -119,7 +134,7 @@ final class SubscriberQueue<T> {
   private void run() {
     for (Item item = next(); item != null; item = next()) {
       if (item instanceof Waiting taken) {
-        deliver(taken.message());
+        deliver(taken);
       } else if (item instanceof Gap gap) {
         miss(gap.lost, Cause.LOST, "dropped by their publisher's node, or lost on the way");
         miss(gap.slow, Cause.SLOW, "the subscriber is too slow, and its queue was full");
@@ -127,7 +142,7 @@ final class SubscriberQueue<T> {
     }
   }
 
-  private void deliver(TopicEvent.Message<Value> message) {
+  private void deliver(Waiting message) {
     T value;
     try {
       value = Objects.requireNonNull(codec.decode(message.value()), "the codec returned null");

@@ -2,7 +2,6 @@ package dev.starling.swarm.internal.topic;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.erldist.callback.BackgroundLogger;
@@ -25,14 +24,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The subscribers of one process, their labels, and the counters of its topics. Thread-safe. */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class TopicHub implements TopicManager.Subscribers {
   private static final int MAX_SUBSCRIPTIONS = ListenerExecutor.MAX_SUBSCRIBERS;
 
   static final Logger LOG = BackgroundLogger.of("dev.starling.topics");
-
-  /** Estimated size of a waiting message without its value. */
-  private static final int MESSAGE_BYTES = 64;
 
   final Labels labels;
   final Pace pace;
@@ -104,14 +99,12 @@ public final class TopicHub implements TopicManager.Subscribers {
   }
 
   @Override
-  public boolean take(String topic, String from, Priority priority, Value value) {
-    received.increment();
-    TopicEvent.Message<Value> message = new TopicEvent.Message<>(from, priority, value);
-    long bytes = MESSAGE_BYTES + ValueMemory.bytes(value);
+  public boolean take(String topic, String from, Priority priority, List<Value> values) {
+    received.add(values.size());
     List<SubscriberQueue<?>> all = of(topic);
     boolean taken = !all.isEmpty();
     for (SubscriberQueue<?> queue : all) {
-      taken &= queue.offer(message, bytes);
+      taken &= queue.offer(from, priority, values);
     }
     return taken;
   }

@@ -26,6 +26,8 @@ import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,11 +43,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Topic} for one group of users. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class Topics {
+  /** The heap of the values of one batch. A more urgent message waits for at most one batch. */
+  private static final long BATCH_BYTES = 16 << 10;
+
   private final CoreAccess loop;
   private final TopicHub hub;
   private final Executor executor;
@@ -115,10 +119,8 @@ public final class Topics {
     long bytes = ValueMemory.bytes(value);
     Runnable left = hub.pace.enter(bytes, loop.backlog().mayWait());
     loop.backlog().enter(bytes);
-    Publication message =
-        new Publication(
-            topic, value, priority, timeoutNanos, left, outcomes -> complete(receipt, outcomes));
-    if (!loop.input(new Publish(topic, message, bytes, left, receipt))) {
+    Call call = new Call(value, bytes, left, receipt);
+    if (!loop.input(new Batch(topic, priority, timeoutNanos, call))) {
       loop.backlog().leave(bytes);
       left.run();
       calls.fail(receipt);
@@ -126,34 +128,38 @@ public final class Topics {
     return receipt;
   }
 
-  /** Publications that wait behind each other are one input, so the core does its chores once. */
-  private final class Publish implements BiConsumer<SwarmCore, Now>, InputQueue.Mergeable {
-    private final String topic;
-    private final Publication message;
-    private final long bytes;
-    private final Runnable left;
-    private final CompletableFuture<Receipt> receipt;
-    private @Nullable Publish next;
-    private Publish last = this;
+  /** One call of {@code publish}. */
+  private record Call(Value value, long bytes, Runnable left, CompletableFuture<Receipt> receipt) {}
 
-    Publish(
-        String topic,
-        Publication message,
-        long bytes,
-        Runnable left,
-        CompletableFuture<Receipt> receipt) {
+  /**
+   * Calls that waited behind each other for the event loop. They travel together, and so have the
+   * same outcomes. Nothing waits for a batch to fill.
+   */
+  private final class Batch implements BiConsumer<SwarmCore, Now>, InputQueue.Mergeable {
+    private final String topic;
+    private final Priority priority;
+    private final long timeoutNanos;
+    private final List<Call> all = new ArrayList<>(1);
+    private long bytes;
+
+    Batch(String topic, Priority priority, long timeoutNanos, Call first) {
       this.topic = topic;
-      this.message = message;
-      this.bytes = bytes;
-      this.left = left;
-      this.receipt = receipt;
+      this.priority = priority;
+      this.timeoutNanos = timeoutNanos;
+      this.all.add(first);
+      this.bytes = first.bytes();
     }
 
     @Override
     public boolean merge(Object other) {
-      if (other instanceof Publish following) {
-        last.next = following;
-        last = following;
+      if (other instanceof Batch next
+          && next.topic.equals(topic)
+          && next.priority == priority
+          && next.timeoutNanos == timeoutNanos
+          && priority != Priority.CRITICAL
+          && bytes + next.bytes <= BATCH_BYTES) {
+        all.addAll(next.all);
+        bytes += next.bytes;
         return true;
       }
       return false;
@@ -161,31 +167,35 @@ public final class Topics {
 
     @Override
     public void accept(SwarmCore core, Now now) {
-      boolean allowed = core.sessions().ownRights().contains(Right.SEND);
-      for (Publish each = this; each != null; each = each.next) {
-        each.publish(core, now, allowed);
+      List<Value> values = new ArrayList<>(all.size());
+      for (Call call : all) {
+        loop.backlog().leave(call.bytes());
+        values.add(call.value());
       }
-    }
-
-    private void publish(SwarmCore core, Now now, boolean allowed) {
-      loop.backlog().leave(bytes);
-      if (allowed) {
-        hub.published.increment();
-        core.topics().publish(now, message);
+      if (core.sessions().ownRights().contains(Right.SEND)) {
+        hub.published.add(values.size());
+        core.topics()
+            .publish(
+                now, new Publication(topic, values, priority, timeoutNanos, this::left, this::done));
       } else {
-        left.run();
-        loop.afterInput(() -> refuse(topic, "publish", receipt));
+        left();
+        loop.afterInput(() -> all.forEach(call -> refuse(topic, "publish", call.receipt())));
       }
     }
-  }
 
-  private void complete(CompletableFuture<Receipt> receipt, SortedMap<String, SendOutcome> all) {
-    for (SendOutcome outcome : all.values()) {
-      if (outcome.reason() != null || outcome.kind() == SendOutcome.Kind.QUEUED) {
-        hub.undelivered.increment();
-      }
+    private void left() {
+      all.forEach(call -> call.left().run());
     }
-    loop.afterInput(() -> receipt.complete(new Receipt(all)));
+
+    private void done(SortedMap<String, SendOutcome> outcomes) {
+      for (SendOutcome outcome : outcomes.values()) {
+        if (outcome.reason() != null || outcome.kind() == SendOutcome.Kind.QUEUED) {
+          hub.undelivered.add(all.size());
+        }
+      }
+      Receipt receipt = new Receipt(outcomes);
+      loop.afterInput(() -> all.forEach(call -> call.receipt().complete(receipt)));
+    }
   }
 
   private void refuse(String topic, String action, CompletableFuture<?> call) {

@@ -102,10 +102,7 @@ final class CommsCodec {
               CommsMessage.Topical.class,
               "topic",
               Lane.ORDINARY,
-              (message, out) -> {
-                encodePayload(message.payload(), out);
-                encodeMore(message.more(), out);
-              },
+              (message, out) -> encodePayload(message.payload(), out),
               CommsCodec::topical),
           MessageType.of(
               CommsMessage.TopicSync.class,
@@ -237,7 +234,7 @@ final class CommsCodec {
     if (in.get("kind") instanceof Atom kind && kind.name().equals("topic")) {
       throw new FieldException("a topic message contains another");
     }
-    return new CommsMessage.Topical(payload(in), more(in));
+    return new CommsMessage.Topical(payload(in));
   }
 
   private static Set<Long> refused(FieldReader in) throws FieldException {
@@ -294,36 +291,22 @@ final class CommsCodec {
 
   private static void encodeBodies(List<Value> bodies, FieldWriter out) {
     out.put("body", ValueCodec.toExactTerm(bodies.get(0)));
-    encodeMore(bodies.subList(1, bodies.size()), out);
-  }
-
-  private static void encodeMore(List<Value> bodies, FieldWriter out) {
-    if (!bodies.isEmpty()) {
+    if (bodies.size() > 1) {
       List<Term> more = new ArrayList<>(bodies.size());
-      bodies.forEach(body -> more.add(ValueCodec.toExactTerm(body)));
+      bodies.subList(1, bodies.size()).forEach(body -> more.add(ValueCodec.toExactTerm(body)));
       out.put("more", new ListTerm(more));
     }
   }
 
   private static List<Value> bodies(FieldReader in) throws FieldException {
-    List<Value> more = more(in);
+    List<Term> more = in.get("more") == null ? List.of() : in.list("more");
+    count("the length of more", more.size(), CommsMessage.Critical.MAX_BODIES - 1);
     List<Value> bodies = new ArrayList<>(more.size() + 1);
     bodies.add(body(in));
-    bodies.addAll(more);
+    for (Term term : more) {
+      bodies.add(body(term));
+    }
     return bodies;
-  }
-
-  private static List<Value> more(FieldReader in) throws FieldException {
-    if (in.get("more") == null) {
-      return List.of();
-    }
-    List<Term> terms = in.list("more");
-    count("the length of more", terms.size(), CommsMessage.Critical.MAX_BODIES - 1);
-    List<Value> more = new ArrayList<>(terms.size());
-    for (Term term : terms) {
-      more.add(body(term));
-    }
-    return more;
   }
 
   private static Value body(FieldReader in) throws FieldException {

@@ -3,14 +3,11 @@ package dev.starling.swarm.internal.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import dev.starling.core.api.Priority;
-import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.CriticalAck;
 import dev.starling.core.message.CommsMessage.Topical;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -31,15 +28,6 @@ class TopicCodecTest {
     Message relayed = new CommsMessage.Relayed("a@h", 7, 1, "b@h", 1, ACK);
     assertEquals(new MessageCodec.Known(relayed), receive(relayed));
     assertEquals(Feature.TOPICS, relayed.feature());
-  }
-
-  @Test
-  void severalBodiesTravelInOneMessage() {
-    Message batch =
-        new Topical(
-            new CommsMessage.Ordinary(Priority.LOW, Value.of(1)),
-            List.of(Value.of(2), Value.of(3)));
-    assertEquals(new MessageCodec.Known(batch), receive(batch));
   }
 
   @Test
