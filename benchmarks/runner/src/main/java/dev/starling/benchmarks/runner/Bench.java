@@ -248,7 +248,10 @@ final class Bench implements AutoCloseable {
       throws IOException, MeasurementException, InterruptedException {
     Path data = Folders.recreate(folder.resolve("store"));
     return new StoreRun(
-            (step, entries) -> start(commands.store(step, entries, data), row + "-" + step), effort)
+            (step, entries, heap) ->
+                start(commands.store(step, entries, heap, data), row + "-" + step),
+            data,
+            effort)
         .measure(row);
   }
 

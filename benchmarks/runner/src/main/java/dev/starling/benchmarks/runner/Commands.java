@@ -212,12 +212,13 @@ record Commands(Path benchmarks, Path java) {
     return command;
   }
 
-  /** Returns the command of one step with a large store. A million entries need a larger heap. */
-  List<String> store(String step, int entries, Path folder) {
+  /** Returns the command of one step with a large store. */
+  List<String> store(String step, int entries, int heapMegabytes, Path folder) {
     Path target = benchmarks.resolve("store/target");
     return List.of(
         java.toString(),
-        "-Xmx4g",
+        "-Xmx" + heapMegabytes + "m",
+        "-XX:+ExitOnOutOfMemoryError",
         "-cp",
         target.resolve("benchmark.jar") + ":" + target.resolve("lib") + "/*",
         "dev.starling.benchmarks.store.StoreSteps",

@@ -137,7 +137,7 @@ record Effort(
               ? pairs
               : 1;
       case CLUSTER -> contender.isPeer() ? 1 : pairs;
-      default -> pairs;
+      default -> row == Row.RESTART_HEAP ? 1 : pairs;
     };
   }
 }

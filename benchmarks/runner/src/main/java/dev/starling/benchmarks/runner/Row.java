@@ -34,6 +34,7 @@ enum Row {
   LISTING(Kind.STORE),
   RESTORE(Kind.STORE),
   RESTART_AND_JOIN(Kind.STORE),
+  RESTART_HEAP(Kind.STORE),
   CLUSTER(Kind.CLUSTER),
   CLUSTER_OF_9(Kind.CLUSTER),
   NODE(Kind.NODE),
@@ -90,6 +91,7 @@ enum Row {
       case RESTORE -> List.of(Metric.RESTORE, Metric.RESTORE_SHARE);
       case RESTART_AND_JOIN ->
           List.of(Metric.STORE_WRITE, Metric.RESTART_SHARE, Metric.LATE_JOIN_SHARE);
+      case RESTART_HEAP -> List.of(Metric.WRITE_HEAP, Metric.RESTART_HEAP_SHARE);
       case CLUSTER -> List.of(Metric.JOIN, Metric.MEMBER_MEMORY, Metric.FORMATION, Metric.FAILOVER);
       case CLUSTER_OF_9 -> List.of(Metric.FAILOVER_OF_9);
       case NODE -> List.of(Metric.NODE_START, Metric.NODE_MEMORY, Metric.NODE_FORMATION);

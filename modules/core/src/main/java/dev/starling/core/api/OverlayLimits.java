@@ -89,9 +89,13 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
 
   /** Returns the length in bytes of UTF-8; -1 if the text is not valid Unicode. */
   static int utf8Length(String text) {
-    int bytes = 0;
     int length = text.length();
-    for (int i = 0; i < length; i++) {
+    int ascii = 0;
+    while (ascii < length && text.charAt(ascii) < 0x80) {
+      ascii++;
+    }
+    int bytes = ascii;
+    for (int i = ascii; i < length; i++) {
       char c = text.charAt(i);
       if (c < 0x80) {
         bytes++;

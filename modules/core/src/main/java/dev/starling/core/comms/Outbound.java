@@ -187,7 +187,8 @@ final class Outbound {
       }
       if (peer.kind == PeerKind.STARLING) {
         CommsMessage.Ordinary payload = new CommsMessage.Ordinary(priority, message.body);
-        relays.send(peer, incarnation, message.topical ? new CommsMessage.Topical(payload) : payload);
+        relays.send(
+            peer, incarnation, message.topical ? new CommsMessage.Topical(payload) : payload);
         sent(peer, message);
       } else if (message.topical) {
         peer.drop(message, SendOutcome.Reason.NOT_TAKEN);

@@ -42,8 +42,15 @@ final class SendAdmission {
 
   /** See {@link CommsManager#send}. */
   SendOutcome send(
-      Now now, String node, Value body, int count, Priority priority, boolean topical, Completion last) {
-    Reason refusal = refusal(body);
+      Now now,
+      String node,
+      Value body,
+      int count,
+      Priority priority,
+      boolean topical,
+      Completion last) {
+    // The values of a topic were checked once for all its subscribers.
+    Reason refusal = closed ? Reason.CLOSED : topical ? null : refusal(body);
     CommsPeer peer = node.equals(self) || refusal != null ? null : peers.member(node);
     if (refusal == null && peer == null && !node.equals(self)) {
       refusal = Reason.UNKNOWN_NODE;
@@ -110,9 +117,6 @@ final class SendAdmission {
   }
 
   private @Nullable Reason refusal(Value body) {
-    if (closed) {
-      return Reason.CLOSED;
-    }
     try {
       limits.checkValue(body);
       return null;
@@ -121,7 +125,8 @@ final class SendAdmission {
     }
   }
 
-  private SendOutcome end(@Nullable CommsPeer peer, int count, SendOutcome outcome, Completion last) {
+  private SendOutcome end(
+      @Nullable CommsPeer peer, int count, SendOutcome outcome, Completion last) {
     if (peer != null) {
       peer.dropped += count;
       peers.changed();

@@ -58,7 +58,8 @@ public final class TopicChannel {
    *
    * @param count the messages that it stands for in limits and counters; 1 if it is critical
    */
-  public void send(Now now, String node, Value body, int count, Priority priority, Completion last) {
+  public void send(
+      Now now, String node, Value body, int count, Priority priority, Completion last) {
     admission.send(now, node, body, count, priority, true, last);
   }
 

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param number of the last of these messages. A stream counts from 1
  * @param values empty for a <i>mark</i>, which only tells the number of the last message
  */
-record Envelope(
-    String topic, long to, long stream, long settled, long number, List<Value> values) {
+record Envelope(String topic, long to, long stream, long settled, long number, List<Value> values) {
   private static final int HEAD = 5;
 
   Value toValue() {

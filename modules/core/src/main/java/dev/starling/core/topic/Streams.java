@@ -115,7 +115,8 @@ final class Streams implements Timed {
     long number = stream.number;
     Priority priority = values.isEmpty() ? Priority.CRITICAL : key.priority();
     Envelope envelope =
-        new Envelope(key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, values);
+        new Envelope(
+            key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, values);
     reader.open++;
     channel.send(
         now,

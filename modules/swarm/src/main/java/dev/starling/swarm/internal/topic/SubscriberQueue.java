@@ -60,8 +60,9 @@ final class SubscriberQueue<T> {
   }
 
   /**
-   * Adds messages. Counts those that do not fit as missed, and then returns false. All queues share their memory, and
-   * each grows only while it holds less than is free. So slow subscribers leave room for others.
+   * Adds messages. Counts those that do not fit as missed, and then returns false. All queues share
+   * their memory, and each grows only while it holds less than is free. So slow subscribers leave
+   * room for others.
    */
   synchronized boolean offer(String from, Priority priority, List<Value> values) {
     if (closed) {

@@ -176,7 +176,8 @@ public final class Topics {
         hub.published.add(values.size());
         core.topics()
             .publish(
-                now, new Publication(topic, values, priority, timeoutNanos, this::left, this::done));
+                now,
+                new Publication(topic, values, priority, timeoutNanos, this::left, this::done));
       } else {
         left();
         loop.afterInput(() -> all.forEach(call -> refuse(topic, "publish", call.receipt())));
