@@ -14,11 +14,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,6 +94,48 @@ class TopicSwarmTest {
     assertInstanceOf(
         SwarmException.class,
         assertThrows(ExecutionException.class, () -> await(numbers.publish(0))).getCause());
+  }
+
+  @Test
+  void eachValueOfAMixedBurstKeepsItsTopicPriorityAndReceipt() throws Exception {
+    await(a.connect(B));
+    Map<Priority, List<String>> received = new ConcurrentHashMap<>();
+    AtomicInteger arrived = new AtomicInteger();
+    TopicSubscription subscription =
+        b.topic("heard", String.class)
+            .listen(
+                event -> {
+                  if (event instanceof TopicEvent.Message<String> message) {
+                    received
+                        .computeIfAbsent(message.priority(), none -> new ArrayList<>())
+                        .add(message.value());
+                    arrived.incrementAndGet();
+                  }
+                });
+    await(subscription.announced());
+
+    Map<Priority, List<String>> sent = new TreeMap<>();
+    IdentityHashMap<CompletionStage<Receipt>, Map<String, SendOutcome>> expected =
+        new IdentityHashMap<>();
+    for (int i = 0; i < 2_000; i++) {
+      boolean critical = i % 50 < 3;
+      Priority priority = critical ? Priority.CRITICAL : Priority.HIGH;
+      // Two of the large ones would exceed the size of a message.
+      String value = i + (i / 3 == 110 ? "x".repeat(600_000) : "");
+      sent.computeIfAbsent(priority, none -> new ArrayList<>()).add(value);
+      expected.put(
+          a.topic("heard", String.class).publish(value, priority),
+          Map.of(B, critical ? SendOutcome.DELIVERED : SendOutcome.SENT));
+      if (i % 20 == 0) {
+        expected.put(a.topic("unheard", String.class).publish(value, priority), Map.of());
+      }
+    }
+
+    for (var each : expected.entrySet()) {
+      assertEquals(each.getValue(), await(each.getKey()).outcomes());
+    }
+    until("all have arrived", () -> arrived.get() == 2_000);
+    assertEquals(sent, received);
   }
 
   @Test

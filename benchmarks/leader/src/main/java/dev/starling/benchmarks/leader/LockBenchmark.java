@@ -23,7 +23,7 @@ import org.apache.zookeeper.client.FourLetterWordMain;
 
 /**
  * Measures how long one client takes to lock and unlock. The argument is the number of seconds of
- * the warm-up, and of the measurement.
+ * the measurement.
  */
 final class LockBenchmark {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -31,6 +31,9 @@ final class LockBenchmark {
 
   /** That of ZooKeeper's sample settings. */
   private static final int TICK_MILLIS = 2_000;
+
+  /** Four JVMs that share two cores compile for most of this time. */
+  private static final long WARM_UP_SECONDS = 45;
 
   private interface Cycle {
     void run() throws Exception;
@@ -128,7 +131,7 @@ final class LockBenchmark {
 
   private void etcd() throws Exception {
     String url = new EtcdElection().leaderUrl();
-    Map<String, Long> ttl = Map.of("TTL", 2 * seconds + PATIENCE.toSeconds());
+    Map<String, Long> ttl = Map.of("TTL", WARM_UP_SECONDS + seconds + PATIENCE.toSeconds());
     String lease = EtcdElection.call(url, "lease/grant", ttl).join().path("ID").asString();
     Map<String, String> lock = Map.of("name", EtcdElection.base64("lock"), "lease", lease);
     measure(
@@ -140,8 +143,8 @@ final class LockBenchmark {
   }
 
   private void measure(String row, Cycle cycle) throws Exception {
-    long[] unused = repeat(cycle);
-    long[] nanos = repeat(cycle);
+    long[] unused = repeat(cycle, WARM_UP_SECONDS);
+    long[] nanos = repeat(cycle, seconds);
     System.out.printf(
         Locale.ROOT,
         "| %s | %.0f | %.2f ms | %.2f ms | %.1f |%n",
@@ -153,7 +156,7 @@ final class LockBenchmark {
   }
 
   /** Returns the time of each cycle in nanoseconds, sorted. */
-  private long[] repeat(Cycle cycle) throws Exception {
+  private static long[] repeat(Cycle cycle, long seconds) throws Exception {
     LongStream.Builder nanos = LongStream.builder();
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     do {

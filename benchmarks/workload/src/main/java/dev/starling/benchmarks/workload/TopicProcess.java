@@ -17,7 +17,10 @@ public final class TopicProcess {
   private static final int MESSAGE_CHARS = 100;
   private static final String PADDING = " ".repeat(MESSAGE_CHARS);
   private static final String CONFIRMED = "confirmed by ";
-  private static final Duration WARM_UP_PERIOD = Duration.ofSeconds(2);
+
+  /** Long enough for three JVMs that compile on the same processors. */
+  private static final Duration WARM_UP_PERIOD = Duration.ofSeconds(6);
+
   private static final long TIMEOUT_SECONDS = 60;
 
   private final Broadcast topic;

@@ -90,12 +90,15 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
   /** Returns the length in bytes of UTF-8; -1 if the text is not valid Unicode. */
   static int utf8Length(String text) {
     int length = text.length();
-    int ascii = 0;
-    while (ascii < length && text.charAt(ascii) < 0x80) {
-      ascii++;
+    int bits = 0;
+    for (int i = 0; i < length; i++) {
+      bits |= text.charAt(i); // Without a branch, since most text is ASCII.
     }
-    int bytes = ascii;
-    for (int i = ascii; i < length; i++) {
+    if (bits < 0x80) {
+      return length;
+    }
+    int bytes = 0;
+    for (int i = 0; i < length; i++) {
       char c = text.charAt(i);
       if (c < 0x80) {
         bytes++;

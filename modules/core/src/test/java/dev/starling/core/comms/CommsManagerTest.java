@@ -50,6 +50,21 @@ class CommsManagerTest {
         a.comms.send(world.now(), "c", Value.of(1), Priority.CRITICAL, Completion.IGNORED));
   }
 
+  @Test
+  void aBodyOfATopicCountsForAllItsMessages() {
+    List<SendOutcome> ended = new ArrayList<>();
+    for (int count : List.of(9_000, 1_001, 1_000, 1)) {
+      a.comms.topics().send(world.now(), "b", Value.of(1), count, Priority.HIGH, ended::add);
+    }
+    assertEquals(List.of(FULL, FULL), ended);
+    assertEquals(10_000, a.comms.links().get(0).queued());
+
+    world.advance(60_000);
+    assertEquals(List.of(FULL, FULL, EXPIRED, EXPIRED), ended);
+    assertEquals(0, a.comms.links().get(0).queued());
+    assertEquals(11_002, a.comms.links().get(0).dropped());
+  }
+
   @ParameterizedTest
   @CsvSource({"true, 2", "false, 100"})
   void criticalMessagesThatWaitAreSentTogetherIfTheReceiverSupportsIt(
