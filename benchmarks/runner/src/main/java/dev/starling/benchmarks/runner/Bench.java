@@ -111,8 +111,8 @@ final class Bench implements AutoCloseable {
         epmdPort,
         effort.warmUp(),
         effort.rounds(),
-        row.isCritical() ? effort.criticalMessages() : effort.messages(),
-        row.isCritical() ? effort.criticalMessages() : effort.pings());
+        effort.messages(),
+        row.isCritical() ? effort.criticalPings() : effort.pings());
   }
 
   private void codec(Row row, Contender contender, Measurements measurements)

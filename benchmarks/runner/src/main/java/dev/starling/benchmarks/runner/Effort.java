@@ -121,8 +121,8 @@ record Effort(
     return size * swarmPercent / 100;
   }
 
-  /** Returns the number of critical messages in each round, and of their round trips. */
-  int criticalMessages() {
+  /** Returns the number of round trips of critical messages. */
+  int criticalPings() {
     return messages / 20;
   }
 
