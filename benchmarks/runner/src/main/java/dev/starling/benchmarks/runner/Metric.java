@@ -58,7 +58,7 @@ enum Metric {
   STORE_WRITE("1M entries written, with a data directory", "s"),
   RESTART_SHARE("restart with them, against writing them", "times"),
   LATE_JOIN_SHARE("a new node gets them, against writing them", "times"),
-  WRITE_HEAP("smallest heap to write 200k entries", "MB"),
+  WRITE_HEAP("smallest heap to write 100k entries", "MB"),
   RESTART_HEAP_SHARE("smallest heap to restart with them, against that", "times"),
   JOIN("third member joins, with the start of its JVM", "s", "", 1e3, false),
   MEMBER_MEMORY("resident memory of a member after its start", "MB"),

@@ -39,10 +39,10 @@ record StoreRun(Starter starter, Path folder, Effort effort) {
         yield List.of(restored, restored / written);
       }
       case RESTART_HEAP -> {
-        double toWrite = smallestHeap("write", entries);
+        double toWrite = smallestHeap("write", entries / 2);
         Folders.recreate(folder);
-        seconds("write", entries);
-        yield List.of(toWrite, smallestHeap("restart", entries) / toWrite);
+        seconds("write", entries / 2);
+        yield List.of(toWrite, smallestHeap("restart", entries / 2) / toWrite);
       }
       default -> restartAndJoin(5 * entries);
     };
