@@ -86,7 +86,7 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--short",
       description =
-          "For daily use: the main rows, with one pair and less work, in under 15 minutes. Unless"
+          "For daily use: the main rows, with one pair and less work, in about 20 minutes. Unless"
               + " you name them, omits starling-c1, starling-warm, pekko-map, scalecube, bare,"
               + " and pekko in the rows on messages and clusters.")
   private boolean brief;
