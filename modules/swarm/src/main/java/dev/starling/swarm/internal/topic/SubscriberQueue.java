@@ -38,7 +38,12 @@ final class SubscriberQueue<T> {
 
   private sealed interface Item {}
 
-  private record Waiting(String from, Priority priority, Value value, long bytes) implements Item {}
+  /** A message with its size. All queues of its topic share it. */
+  record Waiting(String from, Priority priority, Value value, long bytes) implements Item {
+    Waiting(String from, Priority priority, Value value) {
+      this(from, priority, value, MESSAGE_BYTES + ValueMemory.bytes(value));
+    }
+  }
 
   /** All messages that were missed in a row. Changed only while it is in the queue. */
   private static final class Gap implements Item {
@@ -64,20 +69,19 @@ final class SubscriberQueue<T> {
    * their memory, and each grows only while it holds less than is free. So slow subscribers leave
    * room for others.
    */
-  synchronized boolean offer(String from, Priority priority, List<Value> values) {
+  synchronized boolean offer(List<Waiting> messages) {
     if (closed) {
       return false;
     }
     int added = 0;
-    while (added < values.size() && hasRoom()) {
-      Value value = values.get(added++);
-      long size = MESSAGE_BYTES + ValueMemory.bytes(value);
-      items.add(new Waiting(from, priority, value, size));
+    while (added < messages.size() && hasRoom()) {
+      Waiting message = messages.get(added++);
+      items.add(message);
       waiting++;
-      bytes += size;
-      hub.freeBytes.addAndGet(-size);
+      bytes += message.bytes();
+      hub.freeBytes.addAndGet(-message.bytes());
     }
-    int missed = values.size() - added;
+    int missed = messages.size() - added;
     if (missed > 0) {
       gap().slow += missed;
       hub.count(Cause.SLOW, missed);

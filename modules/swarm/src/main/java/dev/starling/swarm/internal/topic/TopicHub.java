@@ -101,10 +101,12 @@ public final class TopicHub implements TopicManager.Subscribers {
   @Override
   public boolean take(String topic, String from, Priority priority, List<Value> values) {
     received.add(values.size());
+    List<SubscriberQueue.Waiting> messages = new ArrayList<>(values.size());
+    values.forEach(value -> messages.add(new SubscriberQueue.Waiting(from, priority, value)));
     List<SubscriberQueue<?>> all = of(topic);
     boolean taken = !all.isEmpty();
     for (SubscriberQueue<?> queue : all) {
-      taken &= queue.offer(from, priority, values);
+      taken &= queue.offer(messages);
     }
     return taken;
   }
