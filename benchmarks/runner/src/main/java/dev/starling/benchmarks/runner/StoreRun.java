@@ -39,10 +39,10 @@ record StoreRun(Starter starter, Path folder, Effort effort) {
         yield List.of(restored, restored / written);
       }
       case RESTART_HEAP -> {
-        double toWrite = smallestHeap("write", entries / 2);
+        double toWrite = smallestHeap("write", effort.manyEntities());
         Folders.recreate(folder);
-        seconds("write", entries / 2);
-        yield List.of(toWrite, smallestHeap("restart", entries / 2) / toWrite);
+        seconds("write", effort.manyEntities());
+        yield List.of(toWrite, smallestHeap("restart", effort.manyEntities()) / toWrite);
       }
       default -> restartAndJoin(5 * entries);
     };
