@@ -157,7 +157,7 @@ class MixPackageBeamTest {
     check("{:ok, %{\"s1\" => %{user_name: \"ada\"}}}", "Starling.Map.all(jvm, \"sessions\")");
     check(":ok", "Starling.Map.delete(jvm, \"sessions\", \"s1\")");
     check(":error", "Starling.Map.fetch(jvm, \"sessions\", \"s1\")");
-    check(":ok", "Starling.Map.put(jvm, \"sessions\", \"s2\", 1, ttl: 1)");
+    check(":ok", "Starling.Map.put(jvm, \"sessions\", \"s2\", %{user_name: \"bob\"}, ttl: 1)");
     Await.until("the entry expires", BUILD, () -> sessions.get("s2").isEmpty());
   }
 
