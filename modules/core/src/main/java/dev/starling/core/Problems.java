@@ -6,6 +6,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,6 +19,9 @@ import java.util.TreeMap;
  * <p>Some failures have no end that a component could detect, such as a refused message or a
  * restart. Report each of them with {@link #occurred}. Such a problem ends when it has not occurred
  * again for {@link #QUIET}.
+ *
+ * <p>{@link Kind} gets no new constants. Declare a new cause as a constant {@link Cause}, pass that
+ * in place of the kind, and add its code to the table in {@code docs/operations/running.md}.
  *
  * <p>Not thread-safe: like the rest of the core, it belongs to the event loop. Other threads report
  * through an input: {@code loop.input((core, now) -> core.problems().report(now.epochMillis(),
@@ -35,7 +39,38 @@ public final class Problems implements Timed {
   /** Maximum number of subjects with recent occurrences. */
   private static final int MAX_OCCURRENCES = 1_024;
 
+  /**
+   * A cause with a {@linkplain Problem#code code} of its own. Its problems begin and end
+   * independently of others with the same kind and subject.
+   *
+   * @param kind the nearest kind
+   * @param code lower-case letters, digits and hyphens, beginning with a letter
+   */
+  public record Cause(Kind kind, String code) {
+    public Cause {
+      if (!new Problem(0, kind, withCode("", code), "").code().equals(code)) {
+        throw new IllegalArgumentException("not a code of a problem: " + code);
+      }
+    }
+  }
+
+  private static String withCode(String subject, String code) {
+    return subject + " [" + code + "]";
+  }
+
   private record Key(Kind kind, String subject) implements Comparable<Key> {
+    static Key of(Cause cause, String subject) {
+      return new Key(cause.kind(), withCode(subject, cause.code()));
+    }
+
+    /** The name of a collection can end like a code, and must not be read as one. */
+    static Key of(Kind kind, String subject) {
+      boolean looksCoded =
+          subject.endsWith("]") && !new Problem(0, kind, subject, "").about().equals(subject);
+      return new Key(
+          kind, looksCoded ? withCode(subject, kind.name().toLowerCase(Locale.ROOT)) : subject);
+    }
+
     @Override
     public int compareTo(Key other) {
       int order = kind.compareTo(other.kind);
@@ -59,7 +94,15 @@ public final class Problems implements Timed {
    * @param text the cause, and how to fix it, in one line
    */
   public void report(long nowMillis, Kind kind, String subject, String text) {
-    Key key = new Key(kind, subject);
+    report(nowMillis, Key.of(kind, subject), text);
+  }
+
+  /** Like {@link #report(long, Kind, String, String)}, for a cause with a code. */
+  public void report(long nowMillis, Cause cause, String subject, String text) {
+    report(nowMillis, Key.of(cause, subject), text);
+  }
+
+  private void report(long nowMillis, Key key, String text) {
     occurrences.remove(key);
     put(nowMillis, key, text);
   }
@@ -73,7 +116,15 @@ public final class Problems implements Timed {
    * @param text the cause, and how to fix it, in one line
    */
   public void occurred(Now now, Kind kind, String subject, int times, String text) {
-    Key key = new Key(kind, subject);
+    occurred(now, Key.of(kind, subject), times, text);
+  }
+
+  /** Like {@link #occurred(Now, Kind, String, int, String)}, for a cause with a code. */
+  public void occurred(Now now, Cause cause, String subject, int times, String text) {
+    occurred(now, Key.of(cause, subject), times, text);
+  }
+
+  private void occurred(Now now, Key key, int times, String text) {
     Occurrences before = occurrences.get(key);
     if (before == null && (problems.containsKey(key) || occurrences.size() >= MAX_OCCURRENCES)) {
       return;
@@ -95,7 +146,7 @@ public final class Problems implements Timed {
         .filter(last -> now.nanos() - last.getValue().lastNanos() >= QUIET.toNanos())
         .map(Map.Entry::getKey)
         .toList()
-        .forEach(over -> solved(over.kind(), over.subject()));
+        .forEach(this::solved);
   }
 
   @Override
@@ -121,7 +172,15 @@ public final class Problems implements Timed {
 
   /** Removes a problem, if there is one with that kind and subject. */
   public void solved(Kind kind, String subject) {
-    Key key = new Key(kind, subject);
+    solved(Key.of(kind, subject));
+  }
+
+  /** Removes a problem, if there is one with that cause and subject. */
+  public void solved(Cause cause, String subject) {
+    solved(Key.of(cause, subject));
+  }
+
+  private void solved(Key key) {
     occurrences.remove(key);
     if (problems.remove(key) != null) {
       all = List.copyOf(problems.values());
@@ -129,7 +188,7 @@ public final class Problems implements Timed {
   }
 
   boolean has(Kind kind, String subject) {
-    return problems.containsKey(new Key(kind, subject));
+    return problems.containsKey(Key.of(kind, subject));
   }
 
   /** Returns all problems, sorted by kind and subject. Immutable. */

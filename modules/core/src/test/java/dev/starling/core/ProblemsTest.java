@@ -2,6 +2,7 @@ package dev.starling.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Problem.Kind;
@@ -33,6 +34,42 @@ class ProblemsTest {
     problems.solved(Kind.PEER, "c@h");
 
     assertSame(before, problems.all());
+  }
+
+  @Test
+  void aCauseWithACodeBeginsAndEndsOnItsOwn() {
+    Problems.Cause slow = new Problems.Cause(Kind.PEER, "slow-link");
+    problems.report(5, Kind.PEER, "b@h", "no answer");
+    problems.report(6, slow, "b@h", "too slow");
+    problems.occurred(after(Duration.ZERO), slow, "c@h", 1, "too slow");
+    assertEquals(List.of("peer of b@h", "slow-link of b@h", "slow-link of c@h"), codes());
+
+    problems.solved(Kind.PEER, "b@h");
+    problems.advance(after(Problems.QUIET));
+    assertEquals(List.of(new Problem(6, Kind.PEER, "b@h [slow-link]", "too slow")), problems.all());
+
+    problems.solved(slow, "b@h");
+    assertEquals(List.of(), problems.all());
+  }
+
+  @Test
+  void aNameThatEndsLikeACodeIsNone() {
+    problems.occurred(after(Duration.ZERO), Kind.STATE, "orders [old]", 1, "wrong type");
+    assertEquals(List.of("state of orders [old]"), codes());
+
+    problems.solved(Kind.STATE, "orders [old]");
+    assertEquals(List.of(), problems.all());
+  }
+
+  @Test
+  void aCodeThatCannotBeReadBackIsRefused() {
+    for (String code : List.of("", "Slow", "slow link", "a] [b")) {
+      assertThrows(IllegalArgumentException.class, () -> new Problems.Cause(Kind.PEER, code));
+    }
+  }
+
+  private List<String> codes() {
+    return problems.all().stream().map(it -> it.code() + " of " + it.about()).toList();
   }
 
   private static Now after(Duration time) {

@@ -53,7 +53,7 @@ class ApiTest {
         "{\"name\":\"app@127.0.0.1\",\"kind\":\"starling\",\"version\":\"1.2.3\",\"startedAt\":5000,"
             + "\"uptimeMs\":0,\"role\":\"wingmate\",\"incarnation\":\"1763823456789012\","
             + "\"creation\":4294967295,\"hidden\":false,\"problems\":[{\"since\":7000,\"kind\":\"peer\",\"subject\":\"c@h\",\"text\":\"the"
-            + " cookies differ\"}],"
+            + " cookies differ\",\"code\":\"peer\"}],"
             + "\"discovery\":[{\"strategy\":\"dns\",\"lastSuccessAt\":6000,\"failure\":\"no"
             + " answer\"}],\"tags\":{}}",
         body);

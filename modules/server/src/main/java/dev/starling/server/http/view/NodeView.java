@@ -29,10 +29,14 @@ public record NodeView(
     Map<String, String> tags) {
 
   /** A current problem of this node. */
-  record ProblemView(long since, String kind, String subject, String text) {
+  record ProblemView(long since, String kind, String subject, String text, String code) {
     static ProblemView of(Problem problem) {
       return new ProblemView(
-          problem.sinceMillis(), JsonNames.of(problem.kind()), problem.subject(), problem.text());
+          problem.sinceMillis(),
+          JsonNames.of(problem.kind()),
+          problem.subject(),
+          problem.text(),
+          problem.code());
     }
   }
 

@@ -198,7 +198,7 @@ public final class ShardRequests implements ProcessHandler {
       silentNanos = now.nanos() + Math.max(waitNanos, silentNanos - now.nanos());
       if (ownership.owned().isEmpty() && running.size() == 0) {
         for (Problem problem : core.problems().all()) {
-          if (problem.kind() == Problem.Kind.SHARDS && problem.subject().equals(key.name)) {
+          if (problem.kind() == Problem.Kind.SHARDS && problem.about().equals(key.name)) {
             return TupleTerm.of(Atom.of("error"), BinaryTerm.utf8(problem.text()));
           }
         }
