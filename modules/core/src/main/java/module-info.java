@@ -19,6 +19,9 @@ module dev.starling.core {
   exports dev.starling.core.label to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.lifecycle to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.lock to
       dev.starling.swarm,
       dev.starling.testkit;
@@ -32,6 +35,12 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.port to
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.core.problem to
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.core.session to
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.topic to

@@ -6,6 +6,7 @@ import dev.starling.core.monitor.Connector;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Transport;
+import dev.starling.core.problem.Problems;
 
 /** Dials for the {@link Connector}, and shows nodes that cannot be connected as problems. */
 final class ConnectorEffects implements Connector.Effects {

@@ -1,43 +1,52 @@
 package dev.starling.core;
 
-import dev.starling.core.Sessions.Session;
-import dev.starling.core.api.LinkQuality;
-import dev.starling.core.api.NodeStatus;
-import dev.starling.core.api.PeerKind;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
-import dev.starling.core.comms.Route;
 import dev.starling.core.label.LabelExchange;
+import dev.starling.core.lifecycle.JournalStatus;
+import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.lock.LockManager;
+import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
-import dev.starling.core.message.Message;
-import dev.starling.core.message.SessionMessage;
+import dev.starling.core.message.LabelMessage;
+import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.TopologyMessage;
+import dev.starling.core.message.ViewMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.WriteMajority;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.Protocol;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
+import dev.starling.core.problem.DiscoveryStatus;
+import dev.starling.core.problem.MemoryWarning;
+import dev.starling.core.problem.Problems;
+import dev.starling.core.session.LinkSampler;
+import dev.starling.core.session.Outbox;
+import dev.starling.core.session.OwnIncarnation;
+import dev.starling.core.session.ProtocolList;
+import dev.starling.core.session.SessionManager;
+import dev.starling.core.session.Sessions;
+import dev.starling.core.session.SwarmName;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.view.PartialView;
-import dev.starling.core.view.Protocols;
 import dev.starling.crdt.Replica;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,14 +56,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Order of calls.</b> Everything that happens to a node is an input: a message, a connection,
  * an answer of the disk, a timer, and also what a user writes or sends. Each input enters through
- * {@link #handle}, which does three things:
+ * {@link #handle}, which does four things:
  *
  * <ol>
  *   <li>It runs the input, which calls a method of the protocol that it concerns, such as {@code
  *       core.overlay().put(…)} or {@code core.sessions().handleMessage(…)}. Protocols act at once
  *       through the interfaces of {@code core.port}.
- *   <li>It reports changes of members to the protocols that follow them.
+ *   <li>It reports changes of members to each {@link Protocol}.
  *   <li>It lets the election decide, once for all of these changes.
+ *   <li>It lets each protocol {@linkplain Protocol#settle settle}.
  * </ol>
  *
  * <p>After one or more inputs, {@link #untilNextNanos} says when {@link #advance} is the next
@@ -64,8 +74,6 @@ import org.jspecify.annotations.Nullable;
  * on one event loop.
  */
 public final class SwarmCore implements Timed {
-  private final Transport transport;
-  private final EventSink events;
   private final Problems problems = new Problems();
   private final MemoryWarning memoryWarning = new MemoryWarning(problems);
   private final DiscoveryStatus discovery;
@@ -79,25 +87,25 @@ public final class SwarmCore implements Timed {
   private final LabelExchange labels;
   private final TopicManager topics;
   private final PartialView view;
-  private final LinkSampler links;
-  private final Sessions peers = new Sessions();
-  private final OwnIncarnation incarnation;
   private final SessionManager sessions;
   private final JournalStatus storage;
   private final Lifecycle lifecycle;
-  private final WriteMajority majority;
+  private final ProtocolList protocols = new ProtocolList();
+  private Vote vote;
 
-  /**
-   * Everything with timers, in the order in which it advances. Only the topology, the locks and the
-   * labels are missing, which {@link #handle} advances after each input.
-   */
-  private final List<Timed> timed;
+  // For the subclasses of NodeEffects.
+  final Transport transport;
+  final EventSink events;
+  final Sessions peers = new Sessions();
+  final Outbox outbox;
+  final LinkSampler links;
+  final OwnIncarnation incarnation;
+  final WriteMajority majority;
 
   /** Events of the monitor that other protocols have not processed yet. */
-  private final Queue<SwarmEvent> monitorEvents = new ArrayDeque<>();
+  final Queue<SwarmEvent> monitorEvents = new ArrayDeque<>();
 
-  private Vote vote;
-  private boolean connectsToAll;
+  boolean connectsToAll;
 
   /**
    * Creates a node that stores nothing on disk.
@@ -132,12 +140,15 @@ public final class SwarmCore implements Timed {
     String self = config.node();
     this.transport = transport;
     this.events = events;
+    this.outbox = new Outbox(peers, transport);
     this.vote = kept.vote();
     this.discovery = new DiscoveryStatus(problems, events);
-    this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects());
+    this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
     this.connector = new Connector(self, random, new ConnectorEffects(transport, events, problems));
     this.durability = new Durability(journal, this::image);
-    this.majority = new WriteMajority(self, config.topology().quorum(), monitor.members());
+    this.majority =
+        new WriteMajority(
+            self, config.topology().quorum(), monitor.members(), () -> sessions().rights());
     this.overlay =
         new TacticalOverlay(
             config.overlay(),
@@ -145,8 +156,9 @@ public final class SwarmCore implements Timed {
             kept.store(),
             durability,
             random,
-            new OverlayEffects());
-    this.comms = new CommsManager(self, incarnation, config.comms(), transport, new CommsEffects());
+            new OverlayEffects(this));
+    this.comms =
+        new CommsManager(self, incarnation, config.comms(), transport, new CommsEffects(this));
     this.topology =
         new TopologyManager(
             self,
@@ -161,60 +173,119 @@ public final class SwarmCore implements Timed {
             this::store,
             journal != null,
             random,
-            new Effects());
+            new TopologyEffects(this));
     comms.preferRelays(topology::isRelay);
     this.locks =
         new LockManager(
-            self, kept.locks(), durability, topology::mandate, random::nextLong, new LockEffects());
-    topology.keep(locks);
+            self,
+            kept.locks(),
+            durability,
+            topology::mandate,
+            random::nextLong,
+            new LockEffects(this));
     this.labels =
         new LabelExchange(
-            self, config.creation(), config.health(), monitor.members(), new Effects());
+            self, config.creation(), config.health(), monitor.members(), new NodeEffects(this));
     this.topics =
         new TopicManager(
-            comms.topics(), labels, monitor.members(), new TopicPeers(), random::nextLong);
+            comms.topics(), labels, monitor.members(), new TopicEffects(this), random::nextLong);
 
     this.links = new LinkSampler(monitor.members(), comms);
-    Protocols protocols =
-        new Protocols(connector, monitor, overlay, comms, topology, locks, labels, topics);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
     this.incarnation =
         new OwnIncarnation(
-            config, swarm, incarnation, random, transport, peers, durability, protocols);
+            self,
+            config.release(),
+            announcedFeatures(config),
+            swarm,
+            incarnation,
+            random,
+            outbox,
+            peers,
+            durability,
+            monitor.members(),
+            overlay,
+            comms,
+            topology,
+            labels);
     this.view =
         new PartialView(
             self,
             config.creation(),
             config.view(),
             config.health().maxMembers(),
-            protocols,
-            random,
-            new ViewEffects());
-    topology.waitWhile(
-        () -> connector.isContacting() || peers.firstPending() != null, view::isIncomplete);
-    this.sessions =
-        new SessionManager(
-            config, swarm, transport, peers, this.incarnation, links, problems, protocols, view);
-    topology.restrictLeaders(node -> sessions.rights().allows(node, Right.LEAD));
-    topology.searchWhile(
-        () -> discovery.isSearching() || connector.isContacting() || sessions.isJoining(),
-        () -> discovery.isFailing() || connector.isAnyoneSilent());
-    this.lifecycle =
-        new Lifecycle(peers, sessions, protocols, problems, config.election(), journal != null);
-    this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);
-    this.timed =
-        List.of(
-            sessions,
-            sessions.twins(),
-            monitor,
-            links,
-            view,
             connector,
+            monitor,
             overlay,
             comms,
-            topics,
-            durability,
-            problems);
+            topology,
+            random,
+            new ViewEffects(this));
+    this.sessions =
+        new SessionManager(
+            self,
+            config.rights(),
+            config.health().pingInterval(),
+            swarm,
+            outbox,
+            peers,
+            this.incarnation,
+            links,
+            problems,
+            connector,
+            monitor,
+            overlay,
+            comms,
+            topology,
+            view,
+            protocols);
+    this.lifecycle =
+        new Lifecycle(
+            peers,
+            sessions,
+            connector,
+            overlay,
+            topology,
+            locks,
+            labels,
+            problems,
+            config.election(),
+            journal != null);
+    this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);
+    listProtocols();
+  }
+
+  /**
+   * Lists the protocols in the order in which they are called. The view selects whom the connector
+   * dials, the lifecycle reads locks and labels, and topics need labels and messages.
+   */
+  private void listProtocols() {
+    protocols
+        .add(sessions)
+        .add(monitor)
+        .add(links)
+        .add(view, ViewMessage.class, view::handleMessage)
+        .add(connector)
+        .add(locks, LockMessage.class, locks::handleMessage)
+        .add(labels, LabelMessage.class, labels::handleMessage)
+        .add(lifecycle)
+        .add(majority)
+        .add(overlay, OverlayMessage.class, overlay::handleMessage)
+        .add(comms, CommsMessage.class, comms::handleMessage)
+        .add(topics)
+        .add(topology, TopologyMessage.class, topology::handleMessage)
+        .add(durability)
+        .add(problems)
+        .requireAllReaders();
+  }
+
+  private static List<String> announcedFeatures(CoreConfig config) {
+    List<String> all = new ArrayList<>(config.features());
+    all.addAll(Feature.wireNames());
+    if (!config.view().isEnabled()) {
+      all.remove(Feature.VIEWS.wireName());
+    }
+    return all;
   }
 
   /**
@@ -228,22 +299,10 @@ public final class SwarmCore implements Timed {
       return;
     }
     for (SwarmEvent event = monitorEvents.poll(); event != null; event = monitorEvents.poll()) {
-      topology.handleEvent(now, event);
-      labels.handleEvent(event);
-      topics.handleEvent(now, event);
-      majority.handleEvent(now, event, sessions.rights());
-      if (event instanceof SwarmEvent.StatusChange change) {
-        comms.handleReachabilityChanged(now, change.node());
-      } else if (event instanceof SwarmEvent.NodeDown down) {
-        view.handleChanged(down.node());
-      }
+      protocols.handleMemberChanged(now, event);
     }
-    topology.participation(now).setRefused(now, sessions.isRefusedTwin());
-    topology.advance(now);
-    locks.update(now);
-    labels.update(now);
-    lifecycle.update(now);
-    overlay.settle(now);
+    topology.decide(now);
+    protocols.settle(now);
     StoreMemory memory = overlay.memory();
     memoryWarning.update(now, memory);
     memoryWarning.updateWriters(now, overlay.staged().vector().size(), memory.limits());
@@ -257,21 +316,13 @@ public final class SwarmCore implements Timed {
   public void advance(Now now) {
     if (!sessions.hasLeft()) {
       monitor.expectManyMembers(connector.isJoiningLargeSwarm());
-      timed.forEach(each -> each.advance(now));
+      protocols.advance(now);
     }
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    if (sessions.hasLeft()) {
-      return Long.MAX_VALUE;
-    }
-    long until = Math.min(topology.untilNextNanos(now), locks.untilNextNanos(now));
-    until = Math.min(until, labels.untilNextNanos(now));
-    for (Timed each : timed) {
-      until = Math.min(until, each.untilNextNanos(now));
-    }
-    return until;
+    return sessions.hasLeft() ? Long.MAX_VALUE : protocols.untilNextNanos(now);
   }
 
   /** Returns the component that greets connected nodes and receives their messages. */
@@ -381,254 +432,5 @@ public final class SwarmCore implements Timed {
             topology.handleVoteNotStored(then, next);
           }
         });
-  }
-
-  /** Sends messages and reports events for all protocols. */
-  private class Effects implements ProtocolEffects {
-    @Override
-    public void send(String node, Message message) {
-      Session session = peers.get(node);
-      if (session == null || session.understands(message)) {
-        transport.send(node, session == null ? message : session.shortened(message));
-      }
-    }
-
-    @Override
-    public void emit(SwarmEvent event) {
-      events.emit(event);
-    }
-  }
-
-  private final class MonitorEffects extends Effects implements NodeMonitor.Effects {
-    @Override
-    public void ping(String node, PeerKind kind, long sequence) {
-      links.handlePinged(node);
-      if (kind == PeerKind.STARLING) {
-        transport.send(node, new SessionMessage.Ping(sequence));
-      } else {
-        comms.handlePinged(node, sequence);
-        transport.pingBeam(node, sequence);
-      }
-    }
-
-    @Override
-    public long silentNanos(String node) {
-      return transport.silentNanos(node);
-    }
-
-    @Override
-    public void disconnect(Now now, String node) {
-      sessions.close(now, node);
-    }
-
-    @Override
-    public void forgotten(String node) {
-      connector.handleForgotten(node);
-      comms.handleForgotten(node);
-      sessions.twins().handleForgotten(node);
-    }
-
-    @Override
-    public void emit(SwarmEvent event) {
-      monitorEvents.add(event);
-      events.emit(event);
-    }
-  }
-
-  private final class OverlayEffects extends Effects implements TacticalOverlay.Effects {
-    @Override
-    public boolean areMembersComplete(Now now) {
-      return !sessions.isRefusedTwin()
-          && monitor.members().snapshot(now).stream()
-              .allMatch(
-                  member ->
-                      member.kind() != PeerKind.STARLING
-                          || peers.supports(member.node(), Feature.OVERLAY));
-    }
-
-    @Override
-    public boolean isMajority(Now now, Predicate<String> has) {
-      return majority.isReached(topology.voterNames(), has);
-    }
-
-    @Override
-    public boolean isEveryMember(Now now, Predicate<String> has) {
-      return monitor.members().snapshot(now).stream()
-          .allMatch(
-              member ->
-                  member.kind() != PeerKind.STARLING
-                      || member.status() == NodeStatus.DOWN
-                      || has.test(member.node()));
-    }
-
-    @Override
-    public void memberConnected(Now now, String node) {
-      majority.handleMember(now, node, sessions.rights());
-    }
-
-    @Override
-    public boolean isListed(String node) {
-      return monitor.members().isMember(node);
-    }
-
-    @Override
-    public boolean mayInherit(String node) {
-      return peers.supports(node, Feature.WILLS)
-          && mayWrite(node)
-          && monitor.members().isReachable(node);
-    }
-
-    @Override
-    public boolean mayWriteItself() {
-      return sessions.ownRights().contains(Right.WRITE);
-    }
-
-    @Override
-    public @Nullable String writeRefusal() {
-      return sessions.isRefusedTwin() ? sessions.twins().refusal() : null;
-    }
-
-    @Override
-    public boolean isMemberDown(Now now) {
-      return monitor.members().snapshot(now).stream()
-          .anyMatch(
-              member -> member.kind() == PeerKind.STARLING && member.status() == NodeStatus.DOWN);
-    }
-
-    @Override
-    public boolean readsSummaries(String node) {
-      return peers.supports(node, Feature.SUMMARIES);
-    }
-
-    @Override
-    public boolean mayWrite(String node) {
-      Session session = peers.get(node);
-      return session != null && session.rights.contains(Right.WRITE);
-    }
-
-    @Override
-    public OptionalLong incarnationOf(String node) {
-      return peers.contains(node) || (view.isActive() && monitor.members().isLive(node))
-          ? monitor.members().incarnation(node)
-          : OptionalLong.empty();
-    }
-
-    @Override
-    public void higherIncarnationSeen(Now now, long seen) {
-      incarnation.raiseAbove(now, seen);
-    }
-  }
-
-  private final class LockEffects extends Effects implements LockManager.Effects {
-    @Override
-    public boolean mayLock() {
-      return sessions.ownRights().contains(Right.WRITE);
-    }
-
-    @Override
-    public void reportShards(Now now, String group, @Nullable String problem) {
-      if (problem == null) {
-        problems.solved(Problem.Kind.SHARDS, group);
-      } else {
-        problems.report(now.epochMillis(), Problem.Kind.SHARDS, group, problem);
-      }
-    }
-
-    @Override
-    public boolean lacksLocks(String node) {
-      return peers.supports(node, Feature.TOPOLOGY) && !peers.supports(node, Feature.LOCKS);
-    }
-
-    @Override
-    public void connect(Now now, String node) {
-      view.connect(now, node);
-      if (!peers.contains(node) && !view.isActive()) {
-        // A lease store can name a commander that discovery has not reported yet.
-        connector.handleReachable(now, node);
-      }
-    }
-  }
-
-  private final class TopicPeers implements TopicManager.Peers {
-    @Override
-    public boolean supports(String node, Feature feature) {
-      return peers.supports(node, feature);
-    }
-
-    @Override
-    public boolean maySubscribe(String node) {
-      return sessions.rights().allows(node, Right.SEND);
-    }
-  }
-
-  private final class ViewEffects extends Effects implements PartialView.Effects {
-    @Override
-    public void disconnect(Now now, String node) {
-      sessions.handleDisconnected(now, node);
-      transport.disconnect(node);
-    }
-
-    @Override
-    public long incarnation() {
-      return incarnation.micros();
-    }
-
-    /** Only the commander collects confirmations. The others adopt what it has retired. */
-    @Override
-    public boolean needsAllMembers() {
-      return connectsToAll
-          || overlay.awaitsManyAcks()
-          || topology.votes()
-          || (overlay.awaitsConfirmations() && topology.commands());
-    }
-  }
-
-  private final class CommsEffects extends Effects implements CommsManager.Effects {
-    @Override
-    public boolean isKnown(String node) {
-      return monitor.members().isMember(node);
-    }
-
-    @Override
-    public boolean readsBatches(String node) {
-      return peers.supports(node, Feature.BATCHES);
-    }
-
-    @Override
-    public boolean hasAnsweredRecently(Now now, String node) {
-      return monitor.members().hasAnsweredRecently(now, node);
-    }
-
-    @Override
-    public void measureAgain(String node) {
-      monitor.measureAgain(node);
-    }
-
-    @Override
-    public boolean isJoiningLargeSwarm() {
-      return connector.isJoiningLargeSwarm();
-    }
-
-    @Override
-    public void reachableVia(Now now, Route route) {
-      connector.handleReachable(now, route.node());
-      monitor
-          .indirect()
-          .handleRelayed(
-              now,
-              route.node(),
-              route.creation(),
-              route.incarnation(),
-              route.via(),
-              route.sinceNanos());
-    }
-
-    @Override
-    public void emit(SwarmEvent event) {
-      if (event instanceof SwarmEvent.LinkChanged change) {
-        overlay.handleLinkSpeed(change.node(), change.to().compareTo(LinkQuality.DEGRADED) >= 0);
-      }
-      events.emit(event);
-    }
   }
 }

@@ -6,17 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
-import dev.starling.core.message.Feature;
-import dev.starling.core.message.Message;
-import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.SessionMessage;
-import dev.starling.core.message.VoteMessage;
-import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.DialFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Connections, members and candidates stay consistent, no matter in which order inputs arrive. */
@@ -230,18 +224,5 @@ class SessionTest {
         usual.downAfter(),
         usual.forgetAfter(),
         maxMembers);
-  }
-
-  @Test
-  void aPeerGetsOnlyMessagesOfFeaturesThatItHasAnnounced() {
-    Sessions.Session session =
-        new Sessions.Session(new ConnectedPeer(B, 1, true, true, 0), Set.of(), 0, 0);
-    Message vote = new VoteMessage.TermReleased(1);
-    assertTrue(session.understands(vote), "its hello has not arrived");
-
-    session.features = Feature.named(List.of("overlay", "later"));
-    assertFalse(session.understands(vote));
-    assertTrue(session.understands(new OverlayMessage.Offer()));
-    assertTrue(session.understands(new SessionMessage.Ping(1)));
   }
 }

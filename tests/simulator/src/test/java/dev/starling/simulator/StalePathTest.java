@@ -29,8 +29,7 @@ class StalePathTest {
   private static final List<Patch> BUGS =
       List.of(
           new Patch("view/MemberReports", "!member.reported && reportLoss(now, member)", "false"),
-          new Patch(
-              "view/ActiveView", "protocols.monitor().indirect().handlePathsConfirmed(now);", ""));
+          new Patch("view/ActiveView", "monitor.indirect().handlePathsConfirmed(now);", ""));
 
   enum Failure implements Runnable {
     KILLED,

@@ -13,9 +13,10 @@ import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.port.CommsTransport;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
-import dev.starling.core.port.Timed;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-public final class CommsManager implements Timed {
+public final class CommsManager implements Protocol {
   /**
    * While a connection has at least this many pending bytes, only critical messages are added to
    * it, so that the others do not delay them.
@@ -137,6 +138,14 @@ public final class CommsManager implements Timed {
     return admission.send(now, node, body, 1, priority, false, outcomes.count(priority, last));
   }
 
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    // A peer without that feature counts as a plain BEAM node.
+    PeerKind kind = greeting.supports(Feature.COMMS) ? PeerKind.STARLING : PeerKind.BEAM;
+    handleConnected(
+        now, greeting.node(), kind, greeting.hello().incarnation(), greeting.peer().creation());
+  }
+
   /**
    * A connected node became a member. Called again when it sends its kind.
    *
@@ -187,6 +196,7 @@ public final class CommsManager implements Timed {
   }
 
   /** A connection ended. */
+  @Override
   public void handleDisconnected(Now now, String node) {
     CommsPeer peer = peers.get(node);
     if (peer == null || !peer.connected) {
@@ -205,6 +215,13 @@ public final class CommsManager implements Timed {
     emitQuality(now, peer, before);
     relays.handleDisconnected(now, node);
     peers.changed();
+  }
+
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
+    if (event instanceof SwarmEvent.StatusChange change) {
+      handleReachabilityChanged(now, change.node());
+    }
   }
 
   /** The result of {@link Effects#hasAnsweredRecently} for a node may have changed. */
@@ -433,7 +450,8 @@ public final class CommsManager implements Timed {
   }
 
   /** This node leaves. All undelivered messages are dropped. */
-  public void handleLeave() {
+  @Override
+  public void handleLeave(Now now) {
     topics.acknowledge();
     admission.close();
     outbound.close();

@@ -3,11 +3,15 @@ package dev.starling.core.label;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.monitor.Membership;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-public final class LabelExchange {
+public final class LabelExchange implements Protocol {
   /** A node with indirect members follows this many peers, in case older releases are on a path. */
   private static final int MIN_FOLLOWED = 8;
 
@@ -147,13 +151,21 @@ public final class LabelExchange {
     return own.version() > 0 && own.weight() <= MAX_HELLO_WEIGHT ? own : null;
   }
 
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (greeting.supports(Feature.LABELS)) {
+      handleConnected(
+          now, greeting.node(), greeting.rights().contains(Right.SEND), greeting.hello().labels());
+    }
+  }
+
   /**
    * A member with this feature is connected.
    *
    * @param forwards whether it has the right to forward the records of others
    * @param record from its hello
    */
-  public void handleConnected(
+  private void handleConnected(
       Now now, String node, boolean forwards, @Nullable LabelRecord record) {
     if (record != null && record.node().equals(node)) {
       table.put(now, record);
@@ -163,12 +175,14 @@ public final class LabelExchange {
   }
 
   /** A connection ended. */
-  public void handleDisconnected(String node) {
+  @Override
+  public void handleDisconnected(Now now, String node) {
     peers.remove(node);
   }
 
   /** An event of the monitor. */
-  public void handleEvent(SwarmEvent event) {
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.NodeUp up) {
       table.touch(up.node());
       memberCameUp = true;
@@ -221,7 +235,8 @@ public final class LabelExchange {
   }
 
   /** Called after each input. */
-  public void update(Now now) {
+  @Override
+  public void settle(Now now) {
     if (!inUse) {
       return;
     }
@@ -235,7 +250,8 @@ public final class LabelExchange {
     }
   }
 
-  /** Returns the nanoseconds until {@link #update} has something to send. */
+  /** Returns the nanoseconds until {@link #settle} has something to send. */
+  @Override
   public long untilNextNanos(Now now) {
     return roundWanted ? allowedNanos - now.nanos() : Long.MAX_VALUE;
   }

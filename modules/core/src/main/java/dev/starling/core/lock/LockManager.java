@@ -1,10 +1,13 @@
 package dev.starling.core.lock;
 
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.overlay.Durability;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.topology.LockKeeper;
 import dev.starling.core.topology.Mandate;
@@ -22,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * ShardClient}), keeps a copy of the table ({@link LockTable}), and grants locks while it commands
  * ({@link LockServer}). See {@code docs/protocols/locks.md}.
  *
- * <p>{@link #update} is due after the election has decided on each input, and after {@link
+ * <p>{@link #settle} is due after the election has decided on each input, and after {@link
  * #untilNextNanos}. Not thread-safe.
  */
-public final class LockManager implements LockKeeper {
+public final class LockManager implements Protocol, LockKeeper {
   /** What the locks need from the rest of the node. */
   public interface Effects extends ProtocolEffects {
     /** Returns whether this node has the right to take locks. */
@@ -152,8 +155,15 @@ public final class LockManager implements LockKeeper {
         };
   }
 
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (greeting.supports(Feature.LOCKS)) {
+      handleConnected(now, greeting.node());
+    }
+  }
+
   /** A member with the feature {@code locks} is connected. */
-  public void handleConnected(Now now, String node) {
+  private void handleConnected(Now now, String node) {
     if (members.add(node)) {
       clients(now).link().handleConnected(node);
       if (server != null) {
@@ -163,6 +173,7 @@ public final class LockManager implements LockKeeper {
   }
 
   /** A connection ended. */
+  @Override
   public void handleDisconnected(Now now, String node) {
     if (members.remove(node) && server != null) {
       server.handleDisconnected(now, node);
@@ -242,7 +253,8 @@ public final class LockManager implements LockKeeper {
   }
 
   /** Processes the inputs since the last call, and performs what is due. */
-  public void update(Now now) {
+  @Override
+  public void settle(Now now) {
     Mandate mandate = mandates.apply(now);
     long term = mandate.ownTerm(now);
     if (term == 0) {
@@ -265,7 +277,8 @@ public final class LockManager implements LockKeeper {
     } while (!local.isEmpty());
   }
 
-  /** Returns the nanoseconds until {@link #update} is due. */
+  /** Returns the nanoseconds until {@link #settle} is due. */
+  @Override
   public long untilNextNanos(Now now) {
     return Math.min(
         clients == null

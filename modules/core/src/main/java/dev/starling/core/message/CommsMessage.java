@@ -14,11 +14,6 @@ public sealed interface CommsMessage extends Message {
     return Feature.COMMS;
   }
 
-  @Override
-  default void routeTo(Protocols protocols) {
-    protocols.handle(this);
-  }
-
   /** Calls the method for this type of message. */
   void passTo(Handler handler);
 

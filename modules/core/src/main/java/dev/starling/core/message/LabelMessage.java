@@ -23,11 +23,6 @@ public sealed interface LabelMessage extends Message {
     return null;
   }
 
-  @Override
-  default void routeTo(Protocols protocols) {
-    protocols.handle(this);
-  }
-
   /**
    * Carries records of the sender or of others.
    *

@@ -18,11 +18,6 @@ public sealed interface LockMessage extends Message {
     return Right.LEAD;
   }
 
-  @Override
-  default void routeTo(Protocols protocols) {
-    protocols.handle(this);
-  }
-
   /** Has a method for each type of message. */
   interface Handler {
     void handle(Request request);

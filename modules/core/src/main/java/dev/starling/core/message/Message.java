@@ -32,24 +32,4 @@ public sealed interface Message
 
   /** Checks that each number is plausible, and each value within its limits. */
   void check(MessageCheck check);
-
-  /** Calls the method for the protocol of this message. */
-  void routeTo(Protocols protocols);
-
-  /** The protocols that handle messages. */
-  interface Protocols {
-    void handle(SessionMessage message);
-
-    void handle(OverlayMessage message);
-
-    void handle(CommsMessage message);
-
-    void handle(TopologyMessage message);
-
-    void handle(ViewMessage message);
-
-    void handle(LabelMessage message);
-
-    void handle(LockMessage message);
-  }
 }

@@ -18,11 +18,6 @@ public sealed interface OverlayMessage extends Message {
     return Feature.OVERLAY;
   }
 
-  @Override
-  default void routeTo(Protocols protocols) {
-    protocols.handle(this);
-  }
-
   /** Calls the method for this type of message. */
   void passTo(Handler handler);
 

@@ -1,7 +1,6 @@
 package dev.starling.core.message;
 
 import dev.starling.core.api.Right;
-import dev.starling.core.view.Protocols;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +10,6 @@ public sealed interface SessionMessage extends Message {
   @Override
   default @Nullable Feature feature() {
     return null;
-  }
-
-  @Override
-  default void routeTo(Protocols protocols) {
-    protocols.handle(this);
   }
 
   /** Calls the method for this type of message. */

@@ -5,7 +5,6 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.api.Token;
-import dev.starling.core.view.Protocols;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +14,6 @@ public sealed interface TopologyMessage extends Message
   @Override
   default Feature feature() {
     return Feature.TOPOLOGY;
-  }
-
-  @Override
-  default void routeTo(Protocols protocols) {
-    protocols.handle(this);
   }
 
   /** Calls the method for this type of message. */

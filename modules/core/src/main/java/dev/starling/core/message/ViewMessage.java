@@ -1,7 +1,6 @@
 package dev.starling.core.message;
 
 import dev.starling.core.api.Right;
-import dev.starling.core.view.Protocols;
 import java.util.List;
 
 /** Messages that replicate the records of members, and close connections that nobody needs. */
@@ -18,11 +17,6 @@ public sealed interface ViewMessage extends Message {
   @Override
   default Right right() {
     return Right.LEAD;
-  }
-
-  @Override
-  default void routeTo(Protocols protocols) {
-    protocols.handle(this);
   }
 
   /** Calls the method for this type of message. */

@@ -10,10 +10,11 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.StateJournal;
-import dev.starling.core.port.Timed;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-public final class TacticalOverlay implements Timed {
+public final class TacticalOverlay implements Protocol {
   private static final Value ID = Value.of("id");
 
   /** The same field as Elixir programs write it. */
@@ -344,6 +345,7 @@ public final class TacticalOverlay implements Timed {
   }
 
   /** Serves those who wait for other nodes. Must be called at the end of each input. */
+  @Override
   public void settle(Now now) {
     acks.settle(now);
     if (handover != null) {
@@ -453,6 +455,13 @@ public final class TacticalOverlay implements Timed {
     return replica.staged();
   }
 
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (greeting.introduces(Feature.OVERLAY)) {
+      handleConnected(now, greeting.node());
+    }
+  }
+
   /** A member that supports shared state is connected. */
   public void handleConnected(Now now, String node) {
     effects.memberConnected(now, node);
@@ -460,6 +469,7 @@ public final class TacticalOverlay implements Timed {
   }
 
   /** A connection ended. */
+  @Override
   public void handleDisconnected(Now now, String node) {
     synchronizer.handleDisconnected(now, node);
   }
@@ -547,6 +557,7 @@ public final class TacticalOverlay implements Timed {
   }
 
   /** Sends all remaining changes to the members, since this node leaves. */
+  @Override
   public void handleLeave(Now now) {
     counters.bequeath(now, true);
     synchronizer.handleLeave(now);

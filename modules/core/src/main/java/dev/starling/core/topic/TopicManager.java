@@ -12,7 +12,7 @@ import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.Timed;
+import dev.starling.core.port.Protocol;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Not thread-safe.
  */
-public final class TopicManager implements Timed {
+public final class TopicManager implements Protocol {
   /** The limits of a value. They leave room for its {@link Envelope} in a message. */
   public static final OverlayLimits LIMITS =
       new OverlayLimits(
@@ -157,6 +157,7 @@ public final class TopicManager implements Timed {
   }
 
   /** This node leaves. Tells the subscribers about the last messages that were dropped. */
+  @Override
   public void handleLeave(Now now) {
     held.forEach(batch -> batch.released = true);
     sendReleased(now);
@@ -203,7 +204,8 @@ public final class TopicManager implements Timed {
   }
 
   /** An event of the monitor. */
-  public void handleEvent(Now now, SwarmEvent event) {
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.NodeUp up && peers.supports(up.node(), Feature.TOPICS)) {
       newcomers.put(up.node(), now.nanos());
     } else if (event instanceof SwarmEvent.NodeDown down) {
@@ -220,6 +222,11 @@ public final class TopicManager implements Timed {
   private void handleGone(Now now, String node) {
     newcomers.remove(node);
     confirmations.handleGone(now, node);
+  }
+
+  @Override
+  public void handleRightsChanged() {
+    handleAudienceChanged();
   }
 
   /** Labels, members or their rights have changed. */

@@ -2,7 +2,6 @@ package dev.starling.core.topology;
 
 import dev.starling.core.port.Now;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,14 +37,14 @@ final class Search {
   }
 
   /** Returns whether the search has ended with this call. */
-  boolean advance(Now now, BooleanSupplier isPending, BooleanSupplier isFailing) {
+  boolean advance(Now now, TopologyManager.Effects node) {
     if (over || endNanos == null || now.nanos() - endNanos < 0) {
       return false;
     }
     long lateNanos = now.nanos() - endNanos;
     boolean waits =
-        (lateNanos < PENDING_NANOS && isPending.getAsBoolean())
-            || (lateNanos < FAILING_NANOS && isFailing.getAsBoolean());
+        (lateNanos < PENDING_NANOS && node.isSearching())
+            || (lateNanos < FAILING_NANOS && node.isSearchFailing());
     over = !discovers || !waits;
     return over;
   }

@@ -12,6 +12,7 @@ import dev.starling.core.api.Token;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.api.Voters;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.Profile;
@@ -20,15 +21,14 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
-import dev.starling.core.port.Timed;
 import dev.starling.core.port.VoteStore;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +36,35 @@ import org.jspecify.annotations.Nullable;
  * The members with their roles, and the commander that this node follows. An {@link Election}
  * chooses the commander. See {@code docs/protocols/topology.md}.
  *
- * <p>{@link #advance} is due after each input, and after {@link #untilNextNanos}. Not thread-safe.
+ * <p>{@link #decide} is due after each input, and after {@link #untilNextNanos}. Not thread-safe.
  */
-public final class TopologyManager implements Timed {
+public final class TopologyManager implements Protocol {
+  /** Effects on the outside, and what the election has to know about the rest of the node. */
+  public interface Effects extends ProtocolEffects {
+    /**
+     * Returns whether this node has found others and waits for their first answer. A node that has
+     * just started does not command meanwhile.
+     */
+    boolean isContacting();
+
+    /** Returns whether it waits for the records of members that it is not connected to. */
+    boolean isLearning();
+
+    /** Returns whether a first lookup, dial or greeting has no result yet. */
+    boolean isSearching();
+
+    /** Returns whether a lookup or a dial has failed without showing that nobody is there. */
+    boolean isSearchFailing();
+
+    /** Returns whether a node may vote, command and assign roles. All others are observers. */
+    boolean mayLead(String node);
+
+    /** Returns whether the members refuse this process, because an older one has its name. */
+    boolean isRefusedTwin();
+
+    /** Returns the named locks, which must outlast commanders and voters. */
+    LockKeeper locks();
+  }
 
   /**
    * Minimum time between two decisions in a large swarm, since each takes time for every member.
@@ -55,16 +81,10 @@ public final class TopologyManager implements Timed {
   private final Vote stored;
   private final VoteStore store;
   private final boolean durable;
-  private final ProtocolEffects effects;
+  private final Effects effects;
   private final PeerStates peers;
   private final RoleTable roles;
   private long incarnation;
-  private BooleanSupplier contacting = () -> false;
-  private BooleanSupplier learning = () -> false;
-  private BooleanSupplier searchPending = () -> false;
-  private BooleanSupplier searchFailing = () -> false;
-  private Predicate<String> mayLead = node -> true;
-  private LockKeeper locks = LockKeeper.NONE;
   private @Nullable Running running;
 
   private final ConnectedMembers connected;
@@ -112,7 +132,7 @@ public final class TopologyManager implements Timed {
       participation = new Participation(now, electorate, election, this::changed);
       admin = new VoterAdmin(electorate, election, participation, shown, effects);
       mandate = new Mandate(electorate, election, shown, participation, () -> urgent = true);
-      electorate.locks = locks;
+      electorate.locks = effects.locks();
     }
 
     private void changed(Now now) {
@@ -142,7 +162,7 @@ public final class TopologyManager implements Timed {
       VoteStore store,
       boolean durable,
       RandomGenerator random,
-      ProtocolEffects effects) {
+      Effects effects) {
     this.self = self;
     this.incarnation = incarnation;
     this.config = config;
@@ -160,41 +180,9 @@ public final class TopologyManager implements Timed {
     this.sender = new StateSender(self, connected, effects);
   }
 
-  /**
-   * Sets how to find out whether this node has found others and waits for their first answer. A
-   * node that has just started does not command meanwhile.
-   *
-   * @param isLearning whether it waits for the records of members that it is not connected to
-   */
-  public void waitWhile(BooleanSupplier isContacting, BooleanSupplier isLearning) {
-    learning = isLearning;
-    contacting = isContacting;
-  }
-
-  /**
-   * Sets how to find out whether a swarm may exist that this node has not met yet.
-   *
-   * @param isPending whether a first lookup, dial or greeting has no result yet
-   * @param isFailing whether a lookup or a dial has failed without showing that nobody is there
-   */
-  public void searchWhile(BooleanSupplier isPending, BooleanSupplier isFailing) {
-    searchPending = isPending;
-    searchFailing = isFailing;
-  }
-
-  /** Sets the named locks, which must outlast commanders and voters. */
-  public void keep(LockKeeper keeper) {
-    locks = keeper;
-  }
-
   /** Returns what the named locks need from the election. */
   public Mandate mandate(Now now) {
     return running(now).mandate;
-  }
-
-  /** Sets which nodes may vote, command and assign roles. All others are observers. */
-  public void restrictLeaders(Predicate<String> nodes) {
-    mayLead = nodes;
   }
 
   /**
@@ -211,9 +199,9 @@ public final class TopologyManager implements Timed {
   /** Whether this node has found others that do not know their place in the order yet. */
   private boolean isContacting(Running run) {
     // Nodes that know their order do not wait for one that may be down.
-    return (!run.joinOrder.isSettled() && contacting.getAsBoolean())
+    return (!run.joinOrder.isSettled() && effects.isContacting())
         || !connected.areAllSettled()
-        || learning.getAsBoolean();
+        || effects.isLearning();
   }
 
   private Running running(Now now) {
@@ -223,6 +211,13 @@ public final class TopologyManager implements Timed {
       running = current;
     }
     return current;
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (greeting.introduces(Feature.TOPOLOGY)) {
+      handleConnected(now, greeting.node());
+    }
   }
 
   /** A member with the feature {@code topology} is connected. */
@@ -237,6 +232,7 @@ public final class TopologyManager implements Timed {
   }
 
   /** A connection ended. */
+  @Override
   public void handleDisconnected(Now now, String node) {
     if (connected.remove(node)) {
       peers.disconnected(node);
@@ -265,7 +261,8 @@ public final class TopologyManager implements Timed {
   }
 
   /** The node monitor emitted an event. */
-  public void handleEvent(Now now, SwarmEvent event) {
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
     Running run = running(now);
     if (event instanceof SwarmEvent.NodeDown down && down.reason() != DownReason.TIMEOUT) {
       peers.ended(down.node());
@@ -341,7 +338,7 @@ public final class TopologyManager implements Timed {
    */
   public void promote(Now now, String node, Role role) {
     for (String leader : List.of(self, node)) {
-      if (!mayLead.test(leader)) {
+      if (!effects.mayLead(leader)) {
         throw new IllegalArgumentException(
             leader + " may not lead: the rights of this node do not grant it \"lead\"");
       }
@@ -392,13 +389,13 @@ public final class TopologyManager implements Timed {
         new TopologyMessage.Handler() {
           @Override
           public void handle(TopologyMessage.State state) {
-            handleState(now, run, from, mayLead.test(from) ? state : state.ofObserver());
+            handleState(now, run, from, effects.mayLead(from) ? state : state.ofObserver());
           }
 
           @Override
           public void handle(TopologyMessage.Roles received) {
             List<RoleAssignment> allowed =
-                received.roles().stream().filter(role -> mayLead.test(role.node())).toList();
+                received.roles().stream().filter(role -> effects.mayLead(role.node())).toList();
             spread(roles.merge(allowed), from);
           }
 
@@ -442,7 +439,7 @@ public final class TopologyManager implements Timed {
         peers.update(
             record.node(),
             record.incarnation(),
-            mayLead.test(record.node())
+            effects.mayLead(record.node())
                 ? seniority
                 : new MemberRecord.Seniority(seniority.birth(), Role.OBSERVER, 0));
     if (peer != null) {
@@ -492,6 +489,7 @@ public final class TopologyManager implements Timed {
   }
 
   /** This node ends, with or without a handover. It releases its term. */
+  @Override
   public void handleLeave(Now now) {
     Running run = running(now);
     run.participation.enter(now, Profile.Stage.GONE);
@@ -501,14 +499,14 @@ public final class TopologyManager implements Timed {
   }
 
   /** Processes the inputs since the last call, and performs what is due. */
-  @Override
-  public void advance(Now now) {
+  public void decide(Now now) {
     Running run = running(now);
+    run.participation.setRefused(now, effects.isRefusedTwin());
     boolean paused = run.election.detectPause(now);
     if (run.joinOrder.mayHaveToWait(now)) {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
-    run.urgent |= run.electorate.search.advance(now, searchPending, searchFailing);
+    run.urgent |= run.electorate.search.advance(now, effects);
     if (!paused && untilDueNanos(now, run) > 0) {
       return;
     }

@@ -7,14 +7,16 @@ import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.NameHash;
 import dev.starling.core.message.ViewMessage;
 import dev.starling.core.monitor.DialSelection;
+import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.ForwardingTree;
+import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
+import dev.starling.core.topology.TopologyManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a {@link PartialView} from the moment in which the swarm has become large. */
@@ -35,7 +37,9 @@ final class ActiveView implements Timed, DistantMembers {
   private final MemberTable table;
   private final Connections connections;
   private final Demand demand;
-  private final Protocols protocols;
+  private final NodeMonitor monitor;
+  private final TacticalOverlay overlay;
+  private final TopologyManager topology;
   private final PartialView.Effects effects;
   private final DialSelection dials;
   private final OwnRecord own;
@@ -71,19 +75,24 @@ final class ActiveView implements Timed, DistantMembers {
       MemberTable table,
       Connections connections,
       Demand demand,
-      Protocols protocols,
-      RandomGenerator random,
+      DialSelection dials,
+      NodeMonitor monitor,
+      TacticalOverlay overlay,
+      TopologyManager topology,
+      MemberReports reports,
       PartialView.Effects effects) {
     this.config = config;
     this.table = table;
     this.connections = connections;
     this.demand = demand;
-    this.protocols = protocols;
+    this.monitor = monitor;
+    this.overlay = overlay;
+    this.topology = topology;
     this.effects = effects;
-    this.dials = protocols.connector().selection();
+    this.dials = dials;
     this.own = new OwnRecord(table.self());
     this.exchange = new RecordExchange(now, table, effects);
-    this.reports = new MemberReports(demand, protocols, random);
+    this.reports = reports;
     this.throttle = new UpdateThrottle(now);
     this.nextTickNanos = now.nanos();
     this.seenNanos = now.nanos();
@@ -206,14 +215,14 @@ final class ActiveView implements Timed, DistantMembers {
   }
 
   private long untilUpdateNanos(Now now) {
-    return own.hasOtherTerm(protocols.topology().seniority()) ? 0 : throttle.untilAllowedNanos(now);
+    return own.hasOtherTerm(topology.seniority()) ? 0 : throttle.untilAllowedNanos(now);
   }
 
   private boolean isOutdated(Now now) {
     return outdated
         || own.untilDueNanos(now) <= 0
         || changesOfUntried != dials.changesOfUntried()
-        || !Objects.equals(seniority, protocols.topology().seniority())
+        || !Objects.equals(seniority, topology.seniority())
         || demand.includesAll() != needsAll()
         || connections.hasNewLink(now);
   }
@@ -245,7 +254,7 @@ final class ActiveView implements Timed, DistantMembers {
     connections.closeUnneeded(now);
     if (now.nanos() - seenNanos >= SEEN_NANOS) {
       seenNanos = now.nanos();
-      protocols.monitor().indirect().handlePathsConfirmed(now);
+      monitor.indirect().handlePathsConfirmed(now);
     }
   }
 
@@ -265,7 +274,7 @@ final class ActiveView implements Timed, DistantMembers {
     hasStoppedGrowing |= !growing;
     incomplete = growing && (rings.size() > size || lost > 0 || table.lacksRecords());
     waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;
-    protocols.overlay().setTree(config.isLarge(size) ? tree(size) : null);
+    overlay.setTree(config.isLarge(size) ? tree(size) : null);
     throttle.handleUpdate(now, size, growing);
   }
 
@@ -274,7 +283,7 @@ final class ActiveView implements Timed, DistantMembers {
     boolean linkFailed = connections.selectLinks(now, table);
     LongList neighbors = connections.neighbors();
     LongList bridges = connections.bridges();
-    seniority = protocols.topology().seniority();
+    seniority = topology.seniority();
 
     // Delays the first record until it is complete, because each version goes to every member.
     boolean complete = seniority != null && neighbors.size() == demand.neighbors().size();

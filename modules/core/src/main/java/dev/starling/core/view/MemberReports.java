@@ -23,12 +23,18 @@ final class MemberReports {
   private final TopologyManager topology;
   private final RandomGenerator random;
 
-  MemberReports(Demand demand, Protocols protocols, RandomGenerator random) {
+  MemberReports(
+      Demand demand,
+      Connector connector,
+      NodeMonitor monitor,
+      CommsManager comms,
+      TopologyManager topology,
+      RandomGenerator random) {
     this.demand = demand;
-    this.connector = protocols.connector();
-    this.monitor = protocols.monitor();
-    this.comms = protocols.comms();
-    this.topology = protocols.topology();
+    this.connector = connector;
+    this.monitor = monitor;
+    this.comms = comms;
+    this.topology = topology;
     this.random = random;
   }
 

@@ -1,12 +1,20 @@
 package dev.starling.core.view;
 
 import dev.starling.core.api.Right;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.comms.CommsManager;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.ViewMessage;
+import dev.starling.core.monitor.Connector;
+import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
-import dev.starling.core.port.Timed;
+import dev.starling.core.topology.TopologyManager;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In a small swarm this protocol sends nothing. It starts when this node knows too many nodes
  * for a full mesh, or when a member uses it. Not thread-safe.
  */
-public final class PartialView implements Timed {
+public final class PartialView implements Protocol {
   /** Effects on the outside, and what the view has to know about this node. */
   public interface Effects extends ProtocolEffects {
     /** Closes a connection that neither side needs. */
@@ -37,7 +45,11 @@ public final class PartialView implements Timed {
   private final long creation;
   private final ViewConfig config;
   private final int maxMembers;
-  private final Protocols protocols;
+  private final Connector connector;
+  private final NodeMonitor monitor;
+  private final TacticalOverlay overlay;
+  private final CommsManager comms;
+  private final TopologyManager topology;
   private final RandomGenerator random;
   private final Effects effects;
   private final Demand demand = new Demand();
@@ -54,17 +66,25 @@ public final class PartialView implements Timed {
       long creation,
       ViewConfig config,
       int maxMembers,
-      Protocols protocols,
+      Connector connector,
+      NodeMonitor monitor,
+      TacticalOverlay overlay,
+      CommsManager comms,
+      TopologyManager topology,
       RandomGenerator random,
       Effects effects) {
     this.self = self;
     this.creation = creation;
     this.config = config;
     this.maxMembers = maxMembers;
-    this.protocols = protocols;
+    this.connector = connector;
+    this.monitor = monitor;
+    this.overlay = overlay;
+    this.comms = comms;
+    this.topology = topology;
     this.random = random;
     this.effects = effects;
-    this.connections = new Connections(demand, protocols.monitor(), protocols.comms(), effects);
+    this.connections = new Connections(demand, monitor, comms, effects);
   }
 
   /** Returns whether a node may forward records, changes and messages for others. */
@@ -101,21 +121,32 @@ public final class PartialView implements Timed {
     demand.unpin(node);
   }
 
-  /** A member that takes part in this protocol is connected. */
-  public void handleConnected(Now now, String node, long itsCreation) {
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (!greeting.supports(Feature.VIEWS) || !mayTakePart(greeting.rights())) {
+      return;
+    }
+    String node = greeting.node();
     if (config.isEnabled()) {
-      connections.add(now, node, itsCreation);
+      connections.add(now, node, greeting.peer().creation());
     }
     if (active != null) {
       active.handleConnected(node);
     }
   }
 
-  /** A connection ended. */
-  public void handleDisconnected(String node) {
+  @Override
+  public void handleDisconnected(Now now, String node) {
     demand.unpin(node);
     connections.remove(node);
     handleChanged(node);
+  }
+
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
+    if (event instanceof SwarmEvent.NodeDown down) {
+      handleChanged(down.node());
+    }
   }
 
   /** Another protocol has learned something about a node that may contradict its record. */
@@ -134,8 +165,8 @@ public final class PartialView implements Timed {
     }
   }
 
-  /** This node leaves the swarm. */
-  public void handleLeave() {
+  @Override
+  public void handleLeave(Now now) {
     if (active != null) {
       active.handleLeave();
     }
@@ -161,11 +192,14 @@ public final class PartialView implements Timed {
               new MemberTable(first, maxMembers),
               connections,
               demand,
-              protocols,
-              random,
+              connector.selection(),
+              monitor,
+              overlay,
+              topology,
+              new MemberReports(demand, connector, monitor, comms, topology, random),
               effects);
-      protocols.comms().setDistantMembers(active);
-      protocols.connector().selection().deferStrangers();
+      comms.setDistantMembers(active);
+      connector.selection().deferStrangers();
       connections.nodes().forEach(active::handleConnected);
     }
     return active;
@@ -173,7 +207,7 @@ public final class PartialView implements Timed {
 
   @Override
   public void advance(Now now) {
-    if (active != null || protocols.connector().expectsAtLeast(config.maxFullMesh())) {
+    if (active != null || connector.expectsAtLeast(config.maxFullMesh())) {
       start(now).advance(now);
     }
   }

@@ -34,6 +34,9 @@ final class CoreRules {
           "dev.starling.core.label",
           "dev.starling.core.topic",
           "dev.starling.core.view",
+          "dev.starling.core.problem",
+          "dev.starling.core.session",
+          "dev.starling.core.lifecycle",
           "dev.starling.core");
 
   static final ArchRule NO_CLOCK =

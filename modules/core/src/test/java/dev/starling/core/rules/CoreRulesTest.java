@@ -89,8 +89,8 @@ class CoreRulesTest {
   @Test
   void callsInLambdaExpressionsAreChecked() {
     assertTrue(
-        CORE.get("dev.starling.core.SwarmCore").getMethodCallsFromSelf().stream()
-            .anyMatch(call -> call.getTarget().getFullName().contains("Timed.advance(")));
+        CORE.get("dev.starling.core.problem.Problems").getMethodCallsFromSelf().stream()
+            .anyMatch(call -> call.getTarget().getFullName().contains("Problems.solved(")));
   }
 
   @Test

@@ -18,7 +18,6 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.ProtocolEffects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link TopologyManager} of a node {@value #SELF} in virtual time. The test writes the
  * messages of the other members, which are reachable while they are connected.
  */
-final class TopologyBench implements ProtocolEffects {
+final class TopologyBench implements TopologyManager.Effects {
   static final String SELF = "m";
 
   /** Births of other members, below and above that of the node itself. */
@@ -75,7 +74,7 @@ final class TopologyBench implements ProtocolEffects {
             new SplittableRandom(3),
             this);
     topology.handleDiscoveryStarted(now());
-    topology.advance(now());
+    topology.decide(now());
   }
 
   private void keep(Now now, Vote promise) {
@@ -141,16 +140,16 @@ final class TopologyBench implements ProtocolEffects {
   void connect(String node) {
     connected.add(node);
     topology.handleConnected(now(), node);
-    topology.advance(now());
+    topology.decide(now());
   }
 
   /** {@code kill -9}. */
   void die(String node) {
     connected.remove(node);
     topology.handleDisconnected(now(), node);
-    topology.handleEvent(
+    topology.handleMemberChanged(
         now(), new SwarmEvent.NodeDown(now().epochMillis(), node, DownReason.REFUSED));
-    topology.advance(now());
+    topology.decide(now());
   }
 
   static TopologyMessage.State state(
@@ -170,13 +169,13 @@ final class TopologyBench implements ProtocolEffects {
 
   void receive(String node, TopologyMessage message) {
     topology.handleMessage(now(), node, message);
-    topology.advance(now());
+    topology.decide(now());
   }
 
   /** Stores the last vote. */
   void kept() {
     topology.handleVoteStored(now(), beingKept.get(beingKept.size() - 1));
-    topology.advance(now());
+    topology.decide(now());
   }
 
   /** Advances the time, and calls the topology whenever it is due. */
@@ -193,7 +192,7 @@ final class TopologyBench implements ProtocolEffects {
         throw new AssertionError("the topology repeatedly requests a wake-up at the same time");
       }
       elapsedNanos += wait;
-      topology.advance(now());
+      topology.decide(now());
     }
     elapsedNanos = endNanos;
   }
@@ -221,5 +220,40 @@ final class TopologyBench implements ProtocolEffects {
   @Override
   public void emit(SwarmEvent event) {
     events.add(event);
+  }
+
+  @Override
+  public boolean isContacting() {
+    return false;
+  }
+
+  @Override
+  public boolean isLearning() {
+    return false;
+  }
+
+  @Override
+  public boolean isSearching() {
+    return false;
+  }
+
+  @Override
+  public boolean isSearchFailing() {
+    return false;
+  }
+
+  @Override
+  public boolean isRefusedTwin() {
+    return false;
+  }
+
+  @Override
+  public boolean mayLead(String node) {
+    return true;
+  }
+
+  @Override
+  public LockKeeper locks() {
+    return LockKeeper.NONE;
   }
 }

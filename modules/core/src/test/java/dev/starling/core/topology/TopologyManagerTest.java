@@ -83,7 +83,7 @@ class TopologyManagerTest {
   void theFirstStateOfAMemberIsNoRoleChange() {
     TopologyBench bench = new TopologyBench(1, Vote.NONE, true);
     bench.connect("b");
-    bench.topology.advance(bench.now());
+    bench.topology.decide(bench.now());
     bench.receive("b", TopologyBench.state(YOUNGER, JoinState.JOINED, 0, null));
     assertEquals(Role.WINGMATE, bench.topology.snapshot(bench.now()).role("b", 0));
     assertTrue(bench.events.stream().noneMatch(RoleChanged.class::isInstance));
@@ -116,7 +116,7 @@ class TopologyManagerTest {
     assertEquals(SELF, commander(bench).node());
 
     bench.suspendMachine(LEASE.multipliedBy(2));
-    bench.topology.advance(bench.now());
+    bench.topology.decide(bench.now());
     assertNull(bench.topology.commander());
     assertEquals(claim.term(), last(bench.sent(TermReleased.class)).term());
   }
@@ -247,9 +247,9 @@ class TopologyManagerTest {
         new TopologyMessage.State(
             1, YOUNGER, JoinState.JOINED, 0, Role.AUTO, 1, VoteMemory.KEPT, null, b, List.of("b")));
     assertNull(bench.topology.commander());
-    bench.topology.handleEvent(
+    bench.topology.handleMemberChanged(
         bench.now(), new StatusChange(1, "b", NodeStatus.DOWN, NodeStatus.HEALTHY));
-    bench.topology.advance(bench.now());
+    bench.topology.decide(bench.now());
     assertEquals(b, commander(bench));
   }
 

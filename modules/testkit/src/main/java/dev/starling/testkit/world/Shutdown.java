@@ -1,6 +1,6 @@
 package dev.starling.testkit.world;
 
-import dev.starling.core.Lifecycle;
+import dev.starling.core.lifecycle.Lifecycle;
 import java.util.List;
 import java.util.function.Predicate;
 

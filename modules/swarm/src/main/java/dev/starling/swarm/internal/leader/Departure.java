@@ -15,9 +15,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /**
- * Takes a node through the steps of {@link dev.starling.core.Lifecycle} that hand over its command,
- * vote and data. Several threads may do so at once, such as a shutdown hook and a call of {@code
- * close}.
+ * Takes a node through the steps of {@link dev.starling.core.lifecycle.Lifecycle} that hand over
+ * its command, vote and data. Several threads may do so at once, such as a shutdown hook and a call
+ * of {@code close}.
  */
 public final class Departure {
   /** Time for the event loop to report the result, even after the deadline. */

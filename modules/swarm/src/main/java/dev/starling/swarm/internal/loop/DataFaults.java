@@ -1,9 +1,9 @@
 package dev.starling.swarm.internal.loop;
 
-import dev.starling.core.Problems;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.ValueException;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.internal.events.FailureLog;
 import java.lang.System.Logger;

@@ -41,7 +41,7 @@ public final class StarlingServer implements GenServer {
   /** Takes note of what was refused. */
   public interface Refused {
     /**
-     * See {@link dev.starling.core.SessionManager#handleRefused}.
+     * See {@link dev.starling.core.session.SessionManager#handleRefused}.
      *
      * @param lostState whether it was a whole message of the shared state
      */

@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.core.problem;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

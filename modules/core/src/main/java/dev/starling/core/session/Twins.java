@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.core.session;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
@@ -9,7 +9,7 @@ import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
-import dev.starling.core.port.Transport;
+import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,7 +41,7 @@ final class Twins implements Timed {
   private final String self;
   private final Membership members;
   private final Sessions sessions;
-  private final Transport transport;
+  private final Outbox outbox;
   private final Problems problems;
 
   /** The latest processes of each member, by creation. */
@@ -55,19 +55,18 @@ final class Twins implements Timed {
 
   private long refusedUntilNanos;
 
-  Twins(
-      String self, Membership members, Sessions sessions, Transport transport, Problems problems) {
+  Twins(String self, Membership members, Sessions sessions, Outbox outbox, Problems problems) {
     this.self = self;
     this.members = members;
     this.sessions = sessions;
-    this.transport = transport;
+    this.outbox = outbox;
     this.problems = problems;
   }
 
   /**
    * A member has sent an incarnation that it has or had. The lowest one is the time of its start.
    */
-  void handleIncarnation(Sessions.Session session, long incarnation) {
+  void handleIncarnation(Session session, long incarnation) {
     if (!session.member) {
       return;
     }
@@ -112,10 +111,10 @@ final class Twins implements Timed {
             + ", and the one that started later is refused; stop it, or give it another --name");
     if (returning.readsRefusals()) {
       // Closing at once could reset the connection before the message is read.
-      transport.send(node, new SessionMessage.Twin());
+      outbox.send(node, new SessionMessage.Twin());
       closeNanos.put(node, now.nanos() + CLOSE_AFTER_NANOS);
     } else {
-      transport.disconnect(node);
+      outbox.disconnect(node);
     }
     return true;
   }
@@ -160,7 +159,7 @@ final class Twins implements Timed {
       String node = closeNanos.keySet().iterator().next();
       closeNanos.remove(node);
       if (!sessions.contains(node)) {
-        transport.disconnect(node);
+        outbox.disconnect(node);
       }
     }
   }

@@ -1,19 +1,20 @@
-package dev.starling.core;
+package dev.starling.core.session;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
 
 /**
  * The name of the swarm that this node belongs to. Nodes with different names never become members
  * of each other, even if they have the same cookie. A node without a name takes the first one that
  * it meets, so that it cannot join two swarms together.
  */
-final class SwarmName {
+public final class SwarmName {
   private final Problems problems;
   private String name;
 
   /** Starts with the configured name, which may be empty. */
-  SwarmName(String configured, Problems problems) {
+  public SwarmName(String configured, Problems problems) {
     this.name = configured;
     this.problems = problems;
   }

@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.core.problem;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.StrategyStatus;
@@ -22,7 +22,7 @@ public final class DiscoveryStatus {
 
   private long failures;
 
-  DiscoveryStatus(Problems problems, EventSink events) {
+  public DiscoveryStatus(Problems problems, EventSink events) {
     this.problems = problems;
     this.events = events;
   }
@@ -32,7 +32,7 @@ public final class DiscoveryStatus {
     searching.add(strategy);
   }
 
-  boolean isSearching() {
+  public boolean isSearching() {
     return !searching.isEmpty();
   }
 
@@ -62,7 +62,7 @@ public final class DiscoveryStatus {
   }
 
   /** Returns whether a strategy cannot look for nodes now. */
-  boolean isFailing() {
+  public boolean isFailing() {
     return strategies.keySet().stream()
         .anyMatch(name -> problems.has(Problem.Kind.DISCOVERY, name));
   }

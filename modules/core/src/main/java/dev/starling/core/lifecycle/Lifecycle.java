@@ -1,20 +1,24 @@
-package dev.starling.core;
+package dev.starling.core.lifecycle;
 
-import dev.starling.core.Sessions.Session;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Right;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lock.LockManager;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.problem.Problems;
+import dev.starling.core.session.Session;
+import dev.starling.core.session.SessionManager;
+import dev.starling.core.session.Sessions;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.topology.Participation;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.topology.Unfinished;
-import dev.starling.core.view.Protocols;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * tasks and calls {@link #handleTasksEnded}; after its last write, {@link #handleLastWrite}; once
  * {@link #isHandoverOver} or at its deadline, {@link #finish}. Each step may be repeated.
  */
-public final class Lifecycle {
+public final class Lifecycle implements Protocol {
   /**
    * With this many peers, their data is not compared after each input. Inputs are frequent then.
    */
@@ -69,27 +73,31 @@ public final class Lifecycle {
   private @Nullable String reportedProblem;
   private @Nullable String reportedDifference;
 
-  Lifecycle(
+  public Lifecycle(
       Sessions sessions,
       SessionManager manager,
-      Protocols protocols,
+      Connector connector,
+      TacticalOverlay overlay,
+      TopologyManager topology,
+      LockManager locks,
+      LabelExchange labels,
       Problems problems,
       ElectionOptions options,
       boolean durable) {
     this.sessions = sessions;
     this.manager = manager;
-    this.connector = protocols.connector();
-    this.overlay = protocols.overlay();
-    this.topology = protocols.topology();
-    this.locks = protocols.locks();
-    this.labels = protocols.labels();
+    this.connector = connector;
+    this.overlay = overlay;
+    this.topology = topology;
+    this.locks = locks;
+    this.labels = labels;
     this.problems = problems;
     this.options = options;
     this.durable = durable;
   }
 
-  /** Called after each input. */
-  void update(Now now) {
+  @Override
+  public void settle(Now now) {
     awaitsLabels = (awaitsLabels || lacksData()) && labels.isIncomplete(now);
     int peers = sessions.all().size();
     if (!joined
@@ -153,7 +161,7 @@ public final class Lifecycle {
   }
 
   private static boolean passesDataOn(Session session) {
-    return session.sharesOverlay && session.rights.contains(Right.WRITE);
+    return session.supports(Feature.OVERLAY) && session.may(Right.WRITE);
   }
 
   /** Returns whether an orchestrator may stop another node because this one runs. */
@@ -161,8 +169,9 @@ public final class Lifecycle {
     if (leaving != null) {
       return new Readiness(List.of("this node is leaving the swarm"));
     }
-    if (manager.isRefusedTwin()) {
-      return new Readiness(List.of(manager.twins().refusal()));
+    String refusal = manager.twinRefusal();
+    if (refusal != null) {
+      return new Readiness(List.of(refusal));
     }
     String vote = topology.participation(now).unready();
     if (vote == null && !lacksData() && !awaitsLabels) {

@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.core.problem;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Problem.Kind;
@@ -187,7 +187,8 @@ public final class Problems implements Timed {
     }
   }
 
-  boolean has(Kind kind, String subject) {
+  /** Returns whether there is a problem with that kind and subject. */
+  public boolean has(Kind kind, String subject) {
     return problems.containsKey(Key.of(kind, subject));
   }
 

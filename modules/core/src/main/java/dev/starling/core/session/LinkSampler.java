@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.core.session;
 
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.monitor.Membership;
@@ -12,7 +12,7 @@ import java.util.Set;
  * Passes the round-trip times and losses of the {@link NodeMonitor} to the {@link CommsManager}:
  * after the first answer of a node, and then after each ping.
  */
-final class LinkSampler implements Timed {
+public final class LinkSampler implements Timed {
   /** Number of round-trip times from which the quality of a link is computed. */
   private static final int RTTS_PER_SAMPLE = 5;
 
@@ -22,12 +22,12 @@ final class LinkSampler implements Timed {
   /** Nodes that were pinged since the last {@link #advance}. */
   private final Set<String> pinged = new LinkedHashSet<>();
 
-  LinkSampler(Membership members, CommsManager comms) {
+  public LinkSampler(Membership members, CommsManager comms) {
     this.members = members;
     this.comms = comms;
   }
 
-  void handlePinged(String node) {
+  public void handlePinged(String node) {
     pinged.add(node);
   }
 

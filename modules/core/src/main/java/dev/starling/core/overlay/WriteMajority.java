@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.core.overlay;
 
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.NodeHealth;
@@ -10,22 +10,25 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Decides which nodes are a majority for a write, see {@link Ack#MAJORITY}.
+ * Decides which nodes are a majority for a write, see {@code Ack.MAJORITY}.
  *
  * <p>Without voters, the list of members is not the size of the swarm: it also has the instances
  * that crashed and were replaced. The size is the most members that were healthy at one time. A
  * partition does not lower it, and neither does a replacement raise it.
  */
-final class WriteMajority {
+public final class WriteMajority implements Protocol {
   private final String self;
   private final Quorum quorum;
   private final Membership members;
+  private final Supplier<Rights> rights;
 
   /** The healthy Starling members that have the right to write. */
   private final Set<String> healthy = new HashSet<>();
@@ -36,16 +39,17 @@ final class WriteMajority {
   /** The size of the swarm without this node. */
   private int others;
 
-  WriteMajority(String self, Quorum quorum, Membership members) {
+  public WriteMajority(String self, Quorum quorum, Membership members, Supplier<Rights> rights) {
     this.self = self;
     this.quorum = quorum;
     this.members = members;
+    this.rights = rights;
   }
 
-  /** Follows an event of the monitor. */
-  void handleEvent(Now now, SwarmEvent event, Rights rights) {
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.StatusChange change) {
-      handleMember(now, change.node(), rights);
+      handleMember(now, change.node());
     } else if (event instanceof SwarmEvent.NodeDown down && down.reason() == DownReason.LEFT) {
       others -= listed.remove(down.node()) ? 1 : 0;
     } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
@@ -55,13 +59,13 @@ final class WriteMajority {
   }
 
   /** The status, the kind or the rights of a member may have changed. */
-  void handleMember(Now now, String node, Rights rights) {
+  public void handleMember(Now now, String node) {
     NodeHealth member = members.health(now, node);
     healthy.remove(node);
     if (member == null) {
       return;
     }
-    if (member.kind() != PeerKind.STARLING || !rights.allows(node, Right.WRITE)) {
+    if (member.kind() != PeerKind.STARLING || !rights.get().allows(node, Right.WRITE)) {
       listed.remove(node);
       return;
     }
@@ -77,7 +81,7 @@ final class WriteMajority {
    *
    * @param voters the voters of a swarm with {@link Quorum#majorityOf}; empty before it has any
    */
-  boolean isReached(Collection<String> voters, Predicate<String> has) {
+  public boolean isReached(Collection<String> voters, Predicate<String> has) {
     if (voters.isEmpty()) {
       return 1 + count(listed, has) >= Math.max(quorum.size(), (others + 1) / 2 + 1);
     }

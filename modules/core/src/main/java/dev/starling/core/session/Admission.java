@@ -1,6 +1,5 @@
-package dev.starling.core;
+package dev.starling.core.session;
 
-import dev.starling.core.Sessions.Session;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
@@ -10,6 +9,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,11 @@
-package dev.starling.core;
+package dev.starling.core.lifecycle;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import dev.starling.core.session.OwnIncarnation;
+import dev.starling.core.session.SessionManager;
 
 /** Handles the results of the journal, and shows its failures as a problem. */
 public final class JournalStatus {
@@ -14,7 +17,7 @@ public final class JournalStatus {
   private final SessionManager sessions;
   private final Problems problems;
 
-  JournalStatus(
+  public JournalStatus(
       Durability durability,
       OwnIncarnation incarnation,
       SessionManager sessions,

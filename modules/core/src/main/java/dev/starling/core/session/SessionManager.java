@@ -1,41 +1,36 @@
-package dev.starling.core;
+package dev.starling.core.session;
 
-import dev.starling.core.Sessions.Session;
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.comms.CommsManager;
-import dev.starling.core.label.LabelExchange;
-import dev.starling.core.lock.LockManager;
-import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
-import dev.starling.core.message.LabelMessage;
-import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.SessionMessage;
-import dev.starling.core.message.TopologyMessage;
-import dev.starling.core.message.ViewMessage;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
-import dev.starling.core.topic.TopicManager;
+import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.view.PartialView;
-import dev.starling.core.view.Protocols;
+import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Connected nodes: greets them, makes them members, connects them to the protocols that their hello
- * lists, and passes their messages on. See {@code docs/protocols/starling.md}.
+ * Connected nodes: greets them, makes them members, tells the protocols of them, and passes their
+ * messages on. See {@code docs/protocols/starling.md}.
  */
 public final class SessionManager implements Timed {
   /**
@@ -45,7 +40,7 @@ public final class SessionManager implements Timed {
   private static final long FIRST_PING = 0;
 
   private final SwarmName swarm;
-  private final Transport transport;
+  private final Outbox outbox;
   private final Sessions sessions;
   private final OwnIncarnation incarnation;
   private final LinkSampler links;
@@ -57,45 +52,49 @@ public final class SessionManager implements Timed {
   private final TacticalOverlay overlay;
   private final CommsManager comms;
   private final TopologyManager topology;
-  private final LockManager locks;
-  private final LabelExchange labels;
-  private final TopicManager topics;
   private final PartialView view;
+  private final ProtocolList protocols;
   private final long intervalNanos;
   private final String self;
   private Set<Right> ownRights;
   private boolean left;
 
-  SessionManager(
-      CoreConfig config,
+  /** Creates the sessions of a node that starts. */
+  public SessionManager(
+      String self,
+      Rights rights,
+      Duration pingInterval,
       SwarmName swarm,
-      Transport transport,
+      Outbox outbox,
       Sessions sessions,
       OwnIncarnation incarnation,
       LinkSampler links,
       Problems problems,
-      Protocols protocols,
-      PartialView view) {
+      Connector connector,
+      NodeMonitor monitor,
+      TacticalOverlay overlay,
+      CommsManager comms,
+      TopologyManager topology,
+      PartialView view,
+      ProtocolList protocols) {
+    this.self = self;
     this.swarm = swarm;
-    this.view = view;
-    this.transport = transport;
+    this.outbox = outbox;
     this.sessions = sessions;
     this.incarnation = incarnation;
     this.links = links;
     this.problems = problems;
-    this.admission = new Admission(config.rights(), problems);
-    this.ownRights = config.rights().of(config.node());
-    this.self = config.node();
-    this.connector = protocols.connector();
-    this.monitor = protocols.monitor();
-    this.overlay = protocols.overlay();
-    this.comms = protocols.comms();
-    this.twins = new Twins(self, monitor.members(), sessions, transport, problems);
-    this.topology = protocols.topology();
-    this.locks = protocols.locks();
-    this.labels = protocols.labels();
-    this.topics = protocols.topics();
-    this.intervalNanos = config.health().pingInterval().toNanos();
+    this.connector = connector;
+    this.monitor = monitor;
+    this.overlay = overlay;
+    this.comms = comms;
+    this.topology = topology;
+    this.view = view;
+    this.protocols = protocols;
+    this.admission = new Admission(rights, problems);
+    this.ownRights = rights.of(self);
+    this.twins = new Twins(self, monitor.members(), sessions, outbox, problems);
+    this.intervalNanos = pingInterval.toNanos();
   }
 
   /**
@@ -106,9 +105,9 @@ public final class SessionManager implements Timed {
     if (left) {
       if (peer.takesFirstMessage()) {
         // It may have lost its connection before this node left, and would list it as down.
-        transport.send(peer.node(), new SessionMessage.Leave());
+        outbox.send(peer.node(), new SessionMessage.Leave());
       }
-      transport.disconnect(peer.node());
+      outbox.disconnect(peer.node());
       return;
     }
     if (twins.refuse(now, peer)) {
@@ -124,6 +123,7 @@ public final class SessionManager implements Timed {
             now.nanos() - peer.handshakeNanos());
     sessions.add(session);
     connector.handleConnected(now, peer.node());
+    protocols.handleConnected(now, peer);
     if (closeIfOutdated(now, session)) {
       return;
     }
@@ -131,7 +131,7 @@ public final class SessionManager implements Timed {
     monitor.handleIncarnation(now, peer.node(), peer.creation());
     if (peer.takesFirstMessage()) {
       incarnation.sendHello(peer.node());
-      transport.pingBeam(peer.node(), FIRST_PING);
+      outbox.pingBeam(peer.node(), FIRST_PING);
     }
   }
 
@@ -141,7 +141,7 @@ public final class SessionManager implements Timed {
     if (topology.participation(now).stageOf(node) == Profile.Stage.GONE) {
       handleLeft(now, node);
     } else if (sessions.remove(node)) {
-      disconnectProtocols(now, node);
+      protocols.handleDisconnected(now, node);
       monitor.handleDisconnected(now, node);
       connector.handleDisconnected(now, node);
     }
@@ -184,9 +184,9 @@ public final class SessionManager implements Timed {
     Session session = sessions.get(node);
     if (session != null && session.peer.visible() && !closeIfOutdated(now, session)) {
       join(now, session, now.nanos());
-      if (!session.takesComms) {
+      if (session.member && !session.supports(Feature.COMMS)) {
         // A Starling node would have sent a hello before. Treat this one as a plain BEAM node.
-        connectComms(now, session, 0);
+        comms.handleConnected(now, node, PeerKind.BEAM, 0, session.peer.creation());
       }
     }
     handleAnswer(now, node, sequence);
@@ -199,10 +199,14 @@ public final class SessionManager implements Timed {
     if (session == null || closeIfOutdated(now, session)) {
       return;
     }
-    if (admission.admits(now, session, message)) {
-      message.routeTo(new Router(now, session));
-    } else if (message instanceof OverlayMessage.Changes changes) {
-      overlay.handleRefused(from, changes);
+    if (!admission.admits(now, session, message)) {
+      if (message instanceof OverlayMessage.Changes changes) {
+        overlay.handleRefused(from, changes);
+      }
+    } else if (message instanceof SessionMessage own) {
+      own.passTo(new Received(now, session));
+    } else {
+      protocols.handleMessage(now, from, message);
     }
   }
 
@@ -213,17 +217,18 @@ public final class SessionManager implements Timed {
   public void handleRights(Rights changed) {
     admission.changeRights(changed);
     ownRights = changed.of(self);
-    topics.handleAudienceChanged();
+    protocols.handleRightsChanged();
     for (Session session : sessions.all()) {
       Set<Right> before = session.rights;
       session.rights = changed.of(session.node());
       if (session.kind == PeerKind.STARLING && !session.rights.equals(before)) {
-        transport.disconnect(session.node());
+        outbox.disconnect(session.node());
       }
     }
   }
 
-  Rights rights() {
+  /** Returns the rights of all members. */
+  public Rights rights() {
     return admission.rights();
   }
 
@@ -240,52 +245,6 @@ public final class SessionManager implements Timed {
   /** Returns how often a node was refused what it has no right to. */
   public long refusals() {
     return admission.refusals();
-  }
-
-  /** Passes one message to its protocol. */
-  private final class Router implements Message.Protocols {
-    private final Now now;
-    private final Session session;
-
-    Router(Now now, Session session) {
-      this.now = now;
-      this.session = session;
-    }
-
-    @Override
-    public void handle(SessionMessage message) {
-      message.passTo(new Received(now, session));
-    }
-
-    @Override
-    public void handle(OverlayMessage message) {
-      overlay.handleMessage(now, session.node(), message);
-    }
-
-    @Override
-    public void handle(CommsMessage message) {
-      comms.handleMessage(now, session.node(), message);
-    }
-
-    @Override
-    public void handle(TopologyMessage message) {
-      topology.handleMessage(now, session.node(), message);
-    }
-
-    @Override
-    public void handle(ViewMessage message) {
-      view.handleMessage(now, session.node(), message);
-    }
-
-    @Override
-    public void handle(LabelMessage message) {
-      labels.handleMessage(now, session.node(), message);
-    }
-
-    @Override
-    public void handle(LockMessage message) {
-      locks.handleMessage(now, session.node(), message);
-    }
   }
 
   /** Handles one message of the session itself. */
@@ -307,7 +266,7 @@ public final class SessionManager implements Timed {
 
     @Override
     public void handle(SessionMessage.Ping ping) {
-      transport.send(from, new SessionMessage.Pong(ping.sequence()));
+      outbox.send(from, new SessionMessage.Pong(ping.sequence()));
     }
 
     @Override
@@ -343,14 +302,14 @@ public final class SessionManager implements Timed {
     @Override
     public void handle(SessionMessage.Leave leave) {
       topology.handleLeft(now, from);
-      transport.disconnect(from);
+      outbox.disconnect(from);
       handleLeft(now, from);
     }
   }
 
   private void handleLeft(Now now, String node) {
     sessions.remove(node);
-    disconnectProtocols(now, node);
+    protocols.handleDisconnected(now, node);
     monitor.handleLeft(now, node);
     connector.handleLeft(now, node);
   }
@@ -370,7 +329,11 @@ public final class SessionManager implements Timed {
     if (swarm.adopt(hello.swarm())) {
       incarnation.sendHellos();
     }
-    session.features = Feature.named(hello.features());
+    Set<Feature> before = session.features == null ? Set.of() : session.features;
+    Set<Feature> features = EnumSet.noneOf(Feature.class);
+    features.addAll(before);
+    features.addAll(Feature.named(hello.features()));
+    session.features = features;
     join(now, session, now.nanos());
     monitor.handleIdentified(node, PeerKind.STARLING, hello.incarnation());
     twins.handleGreeted(node);
@@ -378,26 +341,9 @@ public final class SessionManager implements Timed {
       twins.handleIncarnation(session, hello.incarnation());
     }
     incarnation.sendStart(session);
-    if (session.member && session.supports(Feature.LABELS)) {
-      labels.handleConnected(now, node, session.rights.contains(Right.SEND), hello.labels());
-    }
-    if (!session.sharesOverlay && session.supports(Feature.OVERLAY)) {
-      session.sharesOverlay = true;
-      overlay.handleConnected(now, node);
-    }
-    session.takesComms |= session.supports(Feature.COMMS);
-    connectComms(now, session, hello.incarnation());
-    if (!session.sharesTopology && session.member && session.supports(Feature.TOPOLOGY)) {
-      session.sharesTopology = true;
-      topology.handleConnected(now, node);
-    }
-    if (session.member && session.supports(Feature.LOCKS)) {
-      locks.handleConnected(now, node);
-    }
-    if (session.member
-        && session.supports(Feature.VIEWS)
-        && PartialView.mayTakePart(session.rights)) {
-      view.handleConnected(now, node, session.peer.creation());
+    if (session.member) {
+      protocols.handleGreeted(
+          now, new Greeting(session.peer, hello, session.rights, features, before));
     }
     long seen = hello.seen().orElse(incarnation.micros());
     if (seen > incarnation.micros() && session.rights.contains(Right.WRITE)) {
@@ -459,33 +405,12 @@ public final class SessionManager implements Timed {
     }
   }
 
-  /**
-   * Connects a member to the component for messages. A peer without that feature counts as a plain
-   * BEAM node.
-   */
-  private void connectComms(Now now, Session session, long peerIncarnation) {
-    if (session.member) {
-      ConnectedPeer peer = session.peer;
-      PeerKind kind = session.takesComms ? PeerKind.STARLING : PeerKind.BEAM;
-      comms.handleConnected(now, peer.node(), kind, peerIncarnation, peer.creation());
-    }
-  }
-
-  private void disconnectProtocols(Now now, String node) {
-    overlay.handleDisconnected(now, node);
-    comms.handleDisconnected(now, node);
-    topology.handleDisconnected(now, node);
-    locks.handleDisconnected(now, node);
-    labels.handleDisconnected(node);
-    view.handleDisconnected(node);
-  }
-
   /** Closes a connection. The node is dialed again after a pause. */
-  void close(Now now, String node) {
+  public void close(Now now, String node) {
     sessions.remove(node);
-    disconnectProtocols(now, node);
+    protocols.handleDisconnected(now, node);
     connector.handleGivenUp(now, node);
-    transport.disconnect(node);
+    outbox.disconnect(node);
   }
 
   /**
@@ -510,17 +435,13 @@ public final class SessionManager implements Timed {
    */
   public void handleLeave(Now now) {
     left = true;
-    topology.handleLeave(now);
     connector.handleLeave();
-    overlay.handleLeave(now);
-    topics.handleLeave(now);
-    comms.handleLeave();
-    view.handleLeave();
+    protocols.handleLeave(now);
     for (Session session : sessions.all()) {
       // A peer that is not a member yet may be a Starling node whose hello has not arrived. BEAM
       // nodes ignore the message.
       if (session.kind == PeerKind.STARLING || !session.member) {
-        transport.send(session.node(), new SessionMessage.Leave());
+        outbox.send(session.node(), new SessionMessage.Leave());
       }
     }
   }
@@ -538,8 +459,14 @@ public final class SessionManager implements Timed {
     return twins.isRefused();
   }
 
-  Twins twins() {
-    return twins;
+  /** Returns why the members refuse this process; null unless {@link #isRefusedTwin}. */
+  public @Nullable String twinRefusal() {
+    return twins.isRefused() ? twins.refusal() : null;
+  }
+
+  /** The monitor has forgotten a member. */
+  public void handleForgotten(String node) {
+    twins.handleForgotten(node);
   }
 
   /**
@@ -557,7 +484,7 @@ public final class SessionManager implements Timed {
   }
 
   /** Returns whether this node has left the swarm. */
-  boolean hasLeft() {
+  public boolean hasLeft() {
     return left;
   }
 
@@ -571,11 +498,13 @@ public final class SessionManager implements Timed {
       }
       first = sessions.firstPending();
     }
+    twins.advance(now);
   }
 
   @Override
   public long untilNextNanos(Now now) {
     Session first = sessions.firstPending();
-    return first == null ? Long.MAX_VALUE : first.joinNanos - now.nanos();
+    return Math.min(
+        twins.untilNextNanos(now), first == null ? Long.MAX_VALUE : first.joinNanos - now.nanos());
   }
 }

@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.core.problem;
 
 import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Problem;
@@ -6,7 +6,7 @@ import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.port.Now;
 
 /** Shows a problem while the shared state has hardly any memory left. */
-final class MemoryWarning {
+public final class MemoryWarning {
   private static final String SUBJECT = "memory";
 
   /** The problem begins when this share of the limit is used. */
@@ -36,11 +36,11 @@ final class MemoryWarning {
     EXHAUSTED
   }
 
-  MemoryWarning(Problems problems) {
+  public MemoryWarning(Problems problems) {
     this.problems = problems;
   }
 
-  void update(Now now, StoreMemory memory) {
+  public void update(Now now, StoreMemory memory) {
     Level next = level(memory);
     if (next == level) {
       return;
@@ -64,7 +64,7 @@ final class MemoryWarning {
   }
 
   /** Shows a problem while the version vector has this many entries, if they are too many. */
-  void updateWriters(Now now, int writers, OverlayMemory limits) {
+  public void updateWriters(Now now, int writers, OverlayMemory limits) {
     long most =
         Math.min(MAX_WRITERS, Math.max(MIN_WRITERS, limits.limitBytes() / BYTES_PER_WRITER));
     if (manyWriters == (writers > most)) {

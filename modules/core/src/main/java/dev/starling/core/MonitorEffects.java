@@ -1,0 +1,48 @@
+package dev.starling.core;
+
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.message.SessionMessage;
+import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.port.Now;
+
+/** Pings for the {@link NodeMonitor}, and passes on what it finds. */
+final class MonitorEffects extends NodeEffects implements NodeMonitor.Effects {
+  MonitorEffects(SwarmCore core) {
+    super(core);
+  }
+
+  @Override
+  public void ping(String node, PeerKind kind, long sequence) {
+    core.links.handlePinged(node);
+    if (kind == PeerKind.STARLING) {
+      send(node, new SessionMessage.Ping(sequence));
+    } else {
+      core.comms().handlePinged(node, sequence);
+      core.outbox.pingBeam(node, sequence);
+    }
+  }
+
+  @Override
+  public long silentNanos(String node) {
+    return core.transport.silentNanos(node);
+  }
+
+  @Override
+  public void disconnect(Now now, String node) {
+    core.sessions().close(now, node);
+  }
+
+  @Override
+  public void forgotten(String node) {
+    core.connector().handleForgotten(node);
+    core.comms().handleForgotten(node);
+    core.sessions().handleForgotten(node);
+  }
+
+  @Override
+  public void emit(SwarmEvent event) {
+    core.monitorEvents.add(event);
+    super.emit(event);
+  }
+}

@@ -1,0 +1,35 @@
+package dev.starling.core.port;
+
+import dev.starling.core.api.Right;
+import dev.starling.core.message.Feature;
+import dev.starling.core.message.SessionMessage;
+import java.util.Set;
+
+/**
+ * The hello of a member, with what its session knows about it.
+ *
+ * @param rights what the member may do on this node
+ * @param features what it has announced on this connection, including this hello
+ * @param before what it had announced on this connection before this hello
+ */
+public record Greeting(
+    ConnectedPeer peer,
+    SessionMessage.Hello hello,
+    Set<Right> rights,
+    Set<Feature> features,
+    Set<Feature> before) {
+  /** Returns the name of the member. */
+  public String node() {
+    return peer.node();
+  }
+
+  /** Returns whether the member has that feature. */
+  public boolean supports(Feature feature) {
+    return features.contains(feature);
+  }
+
+  /** Returns whether this is the first hello on its connection that announces that feature. */
+  public boolean introduces(Feature feature) {
+    return supports(feature) && !before.contains(feature);
+  }
+}

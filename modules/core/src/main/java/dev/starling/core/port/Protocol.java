@@ -1,0 +1,44 @@
+package dev.starling.core.port;
+
+import dev.starling.core.api.SwarmEvent;
+
+/**
+ * What a node tells each of its protocols, in the order of the list in {@code SwarmCore}. A
+ * protocol overrides what concerns it.
+ */
+public interface Protocol extends Timed {
+  /** A connection was established. The peer is not a member yet, and its kind is not known. */
+  default void handleConnected(Now now, ConnectedPeer peer) {}
+
+  /** A member has sent a hello. It sends another one whenever its content changes. */
+  default void handleGreeted(Now now, Greeting greeting) {}
+
+  /** A connection ended, whichever side closed it. The peer may never have sent a hello. */
+  default void handleDisconnected(Now now, String node) {}
+
+  /** A member came up, changed its status, went down or was forgotten during the current input. */
+  default void handleMemberChanged(Now now, SwarmEvent event) {}
+
+  /** The rights of members have changed. */
+  default void handleRightsChanged() {}
+
+  /**
+   * An input ends, and the election has decided on it. This runs for every input, so it must be
+   * cheap when nothing has changed.
+   */
+  default void settle(Now now) {}
+
+  /**
+   * This node leaves. Protocols are told in reverse order, so each can still use those before it.
+   * Neither {@link #settle} nor {@link #advance} is called afterwards.
+   */
+  default void handleLeave(Now now) {}
+
+  @Override
+  default void advance(Now now) {}
+
+  @Override
+  default long untilNextNanos(Now now) {
+    return Long.MAX_VALUE;
+  }
+}

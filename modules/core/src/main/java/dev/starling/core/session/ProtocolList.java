@@ -1,0 +1,135 @@
+package dev.starling.core.session;
+
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.message.Message;
+import dev.starling.core.message.SessionMessage;
+import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Greeting;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.port.Timed;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Passes each call to all protocols of a node, and each message to the one that reads it. */
+public final class ProtocolList implements Protocol {
+  /** Handles the messages of one protocol. */
+  @FunctionalInterface
+  public interface Reader<M extends Message> {
+    /** A connected node has sent a message, and has the right for it. */
+    void handleMessage(Now now, String from, M message);
+  }
+
+  private record Route<M extends Message>(Class<M> type, Reader<M> reader) {
+    void deliver(Now now, String from, Message message) {
+      reader.handleMessage(now, from, type.cast(message));
+    }
+  }
+
+  private final List<Timed> timed = new ArrayList<>();
+  private final List<Protocol> protocols = new ArrayList<>();
+  private final List<Route<?>> routes = new ArrayList<>();
+
+  /** Adds a part of the node. One that is no {@link Protocol} is only told of the time. */
+  public ProtocolList add(Timed part) {
+    timed.add(part);
+    if (part instanceof Protocol protocol) {
+      protocols.add(protocol);
+    }
+    return this;
+  }
+
+  /** Adds a protocol that reads the messages of one type. */
+  public <M extends Message> ProtocolList add(Protocol protocol, Class<M> type, Reader<M> reader) {
+    routes.add(new Route<>(type, reader));
+    return add(protocol);
+  }
+
+  /**
+   * Checks that each type of message has a reader. The sessions read their own.
+   *
+   * @throws IllegalStateException if one has none
+   */
+  public void requireAllReaders() {
+    for (Class<?> type : Message.class.getPermittedSubclasses()) {
+      if (type != SessionMessage.class
+          && routes.stream().noneMatch(route -> route.type() == type)) {
+        throw new IllegalStateException("no protocol reads " + type.getSimpleName());
+      }
+    }
+  }
+
+  void handleMessage(Now now, String from, Message message) {
+    for (Route<?> route : routes) {
+      if (route.type().isInstance(message)) {
+        route.deliver(now, from, message);
+        return;
+      }
+    }
+  }
+
+  @Override
+  public void handleConnected(Now now, ConnectedPeer peer) {
+    for (Protocol each : protocols) {
+      each.handleConnected(now, peer);
+    }
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    for (Protocol each : protocols) {
+      each.handleGreeted(now, greeting);
+    }
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    for (Protocol each : protocols) {
+      each.handleDisconnected(now, node);
+    }
+  }
+
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
+    for (Protocol each : protocols) {
+      each.handleMemberChanged(now, event);
+    }
+  }
+
+  @Override
+  public void handleRightsChanged() {
+    for (Protocol each : protocols) {
+      each.handleRightsChanged();
+    }
+  }
+
+  @Override
+  public void settle(Now now) {
+    for (Protocol each : protocols) {
+      each.settle(now);
+    }
+  }
+
+  @Override
+  public void handleLeave(Now now) {
+    for (int i = protocols.size() - 1; i >= 0; i--) {
+      protocols.get(i).handleLeave(now);
+    }
+  }
+
+  @Override
+  public void advance(Now now) {
+    for (Timed each : timed) {
+      each.advance(now);
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    long until = Long.MAX_VALUE;
+    for (Timed each : timed) {
+      until = Math.min(until, each.untilNextNanos(now));
+    }
+    return until;
+  }
+}

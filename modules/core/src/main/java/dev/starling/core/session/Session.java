@@ -1,0 +1,69 @@
+package dev.starling.core.session;
+
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Right;
+import dev.starling.core.message.Feature;
+import dev.starling.core.message.Message;
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.port.ConnectedPeer;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** One connected peer, and what it has announced. */
+public final class Session {
+  final ConnectedPeer peer;
+
+  /** What the peer may do on this node. */
+  Set<Right> rights;
+
+  /** When a visible peer becomes a member at the latest, on the clock of {@code Now.nanos}. */
+  final long joinNanos;
+
+  /** When the handshake began. The peer was running then, but may have ended since. */
+  final long handshakeStartNanos;
+
+  PeerKind kind = PeerKind.BEAM;
+
+  /** The features in the peer's hello; null before it. */
+  @Nullable Set<Feature> features;
+
+  boolean member;
+
+  Session(ConnectedPeer peer, Set<Right> rights, long joinNanos, long handshakeStartNanos) {
+    this.peer = peer;
+    this.rights = rights;
+    this.joinNanos = joinNanos;
+    this.handshakeStartNanos = handshakeStartNanos;
+  }
+
+  /** Returns the name of the peer. */
+  public String node() {
+    return peer.node();
+  }
+
+  /** Returns whether the peer has announced that feature. */
+  public boolean supports(Feature feature) {
+    return features != null && features.contains(feature);
+  }
+
+  /** Returns whether the peer has that right on this node. */
+  public boolean may(Right right) {
+    return rights.contains(right);
+  }
+
+  /** Returns false if the peer has announced its features and lacks the one of that message. */
+  boolean understands(Message message) {
+    Feature feature = message.feature();
+    return feature == null || features == null || supports(feature);
+  }
+
+  /** Returns the shortest form of a message that the peer can read. */
+  Message shortened(Message message) {
+    if (message instanceof OverlayMessage.Range range && supports(Feature.PACKED_RANGES)) {
+      return range.toPacked();
+    }
+    return message instanceof OverlayMessage.Changes changes && supports(Feature.PACKED)
+        ? changes.toPacked()
+        : message;
+  }
+}

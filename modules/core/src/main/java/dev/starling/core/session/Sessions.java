@@ -1,0 +1,63 @@
+package dev.starling.core.session;
+
+import dev.starling.core.message.Feature;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connected peers. A visible peer becomes a member when it sends a hello, when it answers a
+ * ping, or one ping interval after it was connected: its kind is known by then. A hidden peer
+ * becomes a member only by a hello, since hidden BEAM nodes are tools such as remote shells.
+ */
+public final class Sessions {
+  private final Map<String, Session> sessions = new LinkedHashMap<>();
+
+  /** Visible peers that are not members yet, in the order in which they have to join. */
+  private final Map<String, Session> pending = new LinkedHashMap<>();
+
+  /** Adds a session. It replaces an earlier one with the same node. */
+  void add(Session session) {
+    remove(session.node());
+    sessions.put(session.node(), session);
+    if (session.peer.visible()) {
+      pending.put(session.node(), session);
+    }
+  }
+
+  /** Removes the session with a node. Returns false if there was none. */
+  boolean remove(String node) {
+    pending.remove(node);
+    return sessions.remove(node) != null;
+  }
+
+  public @Nullable Session get(String node) {
+    return sessions.get(node);
+  }
+
+  public boolean contains(String node) {
+    return sessions.containsKey(node);
+  }
+
+  /** Returns whether a node is connected and has announced a feature. */
+  public boolean supports(String node, Feature feature) {
+    Session session = sessions.get(node);
+    return session != null && session.supports(feature);
+  }
+
+  public Collection<Session> all() {
+    return sessions.values();
+  }
+
+  /** Returns the visible peer that has to join next; null if all of them are members. */
+  @Nullable Session firstPending() {
+    return pending.isEmpty() ? null : pending.values().iterator().next();
+  }
+
+  /** The peer of a session became a member. */
+  void joined(Session session) {
+    session.member = true;
+    pending.remove(session.node());
+  }
+}

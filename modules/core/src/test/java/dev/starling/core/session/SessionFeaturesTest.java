@@ -1,0 +1,29 @@
+package dev.starling.core.session;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.message.Feature;
+import dev.starling.core.message.Message;
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.SessionMessage;
+import dev.starling.core.message.VoteMessage;
+import dev.starling.core.port.ConnectedPeer;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class SessionFeaturesTest {
+  @Test
+  void aPeerGetsOnlyMessagesOfFeaturesThatItHasAnnounced() {
+    Session session =
+        new Session(new ConnectedPeer("b@127.0.0.1", 1, true, true, 0), Set.of(), 0, 0);
+    Message vote = new VoteMessage.TermReleased(1);
+    assertTrue(session.understands(vote), "its hello has not arrived");
+
+    session.features = Feature.named(List.of("overlay", "later"));
+    assertFalse(session.understands(vote));
+    assertTrue(session.understands(new OverlayMessage.Offer()));
+    assertTrue(session.understands(new SessionMessage.Ping(1)));
+  }
+}
