@@ -6,6 +6,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.message.LabelKind;
 import dev.starling.testkit.check.HealthChecker;
+import dev.starling.testkit.world.Bottlenecks;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
@@ -142,6 +143,39 @@ public final class VirtualSwarm {
   /** Moves the wall clock of a node's host forward; a negative duration moves it back. */
   public void stepClock(String node, Duration by) {
     world.clockOf(known(node)).step(by.toMillis());
+  }
+
+  /** Returns the link between two nodes. Each direction has the whole rate and its own buffer. */
+  public VirtualLink link(String a, String b) {
+    if (known(a).equals(known(b))) {
+      throw new IllegalArgumentException("a link needs two nodes, but both are " + a);
+    }
+    Bottlenecks all = world.bottlenecks();
+    return new VirtualLink(all.link(a, b), all.link(b, a));
+  }
+
+  /**
+   * Returns the link that joins a node to the network, such as its modem. All connections of the
+   * node share it. Each direction has the whole rate and its own buffer.
+   */
+  public VirtualLink link(String node) {
+    Bottlenecks all = world.bottlenecks();
+    return new VirtualLink(all.uplink(known(node)), all.downlink(node));
+  }
+
+  /**
+   * Returns a link that carries everything that these nodes send to each other, such as a radio
+   * frequency. All directions share one rate and one buffer.
+   */
+  public VirtualLink channel(String... nodes) {
+    Set<String> members = new TreeSet<>();
+    for (String node : nodes) {
+      members.add(known(node));
+    }
+    if (members.size() < 2) {
+      throw new IllegalArgumentException("a channel needs two nodes or more, but has " + members);
+    }
+    return new VirtualLink(world.bottlenecks().channel(members));
   }
 
   /** Cuts the link between two nodes in both directions. */

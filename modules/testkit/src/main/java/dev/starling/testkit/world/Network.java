@@ -30,22 +30,29 @@ final class Network {
   private final Set<Wire.Lane> stalled = new LinkedHashSet<>();
   final Codec codec = new Codec();
   final Regions regions = new Regions(this);
+  final Bottlenecks bottlenecks;
   private long messages;
   private long bytes;
 
   Network(World world, SplittableRandom random) {
     this.world = world;
     this.random = random;
+    this.bottlenecks = new Bottlenecks(this, () -> new Bottleneck(world.eventQueue(), random));
   }
 
   Wire wire(String from, String to) {
     return wires
         .computeIfAbsent(from, name -> new HashMap<>())
-        .computeIfAbsent(
-            to,
-            name ->
-                regions.configure(
-                    from, to, new Wire(world.eventQueue(), world.turnsOf(to), random)));
+        .computeIfAbsent(to, name -> regions.configure(from, to, newWire(from, to)));
+  }
+
+  private Wire newWire(String from, String to) {
+    return new Wire(
+        world.eventQueue(),
+        world.turnsOf(to),
+        random,
+        bottlenecks.path(from, to),
+        () -> wire(to, from));
   }
 
   /** Passes the sender and the receiver of each link that has been used. */
@@ -166,7 +173,7 @@ final class Network {
           .after(random.nextLong(200_000_000), () -> settle(dial, DialFailure.UNREACHABLE));
       return;
     }
-    out.send(() -> dialArrived(dial));
+    out.dial(() -> dialArrived(dial));
   }
 
   private void dialArrived(VirtualDial dial) {

@@ -22,6 +22,7 @@ final class VirtualConnection {
     this.acceptor = acceptor;
     this.toDialer = toDialer;
     this.toAcceptor = toAcceptor;
+    toDialer.pairWith(toAcceptor);
   }
 
   SimulatedProcess other(SimulatedProcess end) {
@@ -48,6 +49,12 @@ final class VirtualConnection {
     } else {
       openAtAcceptor = open;
     }
+    if (!open) {
+      from(end).close();
+      if (to(end).isClosed()) {
+        abort();
+      }
+    }
   }
 
   /** Returns whether data in transit is lost. */
@@ -57,5 +64,11 @@ final class VirtualConnection {
 
   void reset() {
     reset = true;
+    abort();
+  }
+
+  private void abort() {
+    toDialer.abort();
+    toAcceptor.abort();
   }
 }

@@ -3,11 +3,16 @@ package dev.starling.testkit.world;
 import dev.starling.core.comms.CommsManager;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One direction of the link between two hosts. Frames sent while it is cut arrive after it is
  * restored, since TCP sends them again.
+ *
+ * <p>Without a {@link Bottleneck}, a frame travels whole and takes only the latency. Otherwise a
+ * {@link TcpStream} carries it in packets.
  */
 final class Wire {
   private static final long LEAST_NANOS = 100_000;
@@ -16,7 +21,14 @@ final class Wire {
   /** Size of the kernel buffers at both ends. If more waits, the core must pause sending. */
   private static final long BUFFER_BYTES = 2_048;
 
+  /** The length, control message and addressee that the distribution puts before a message. */
+  private static final int FRAME_HEADER_BYTES = 55;
+
+  /** Before the last round trip of a dial: two for the port mapper, one for TCP, one for names. */
+  private static final int DIAL_ROUND_TRIPS = 4;
+
   private final EventQueue eventQueue;
+  private final Supplier<Wire> back;
   private final Turns receiver;
   private final RandomGenerator random;
   private final List<Lane> waiting = new ArrayList<>();
@@ -26,14 +38,37 @@ final class Wire {
 
   private long leastNanos = LEAST_NANOS;
   private long spreadNanos = SPREAD_NANOS;
+  private List<Bottleneck> path;
+  private long lastPacketNanos;
   private boolean cut;
   private boolean rejects;
   private long cuts;
 
-  Wire(EventQueue eventQueue, Turns receiver, RandomGenerator random) {
+  Wire(
+      EventQueue eventQueue,
+      Turns receiver,
+      RandomGenerator random,
+      List<Bottleneck> path,
+      Supplier<Wire> back) {
+    this.path = path;
+    this.back = back;
     this.receiver = receiver;
     this.eventQueue = eventQueue;
     this.random = random;
+  }
+
+  /** Returns the other direction. */
+  Wire back() {
+    return back.get();
+  }
+
+  void setPath(List<Bottleneck> path) {
+    this.path = path;
+  }
+
+  /** Returns whether traffic travels in packets. */
+  boolean isShaped() {
+    return !path.isEmpty();
   }
 
   boolean isCut() {
@@ -77,24 +112,76 @@ final class Wire {
   }
 
   void send(Runnable arrival) {
-    first.send(arrival);
+    if (isShaped()) {
+      Lane once = new Lane();
+      once.send(arrival);
+      once.close();
+    } else {
+      first.send(arrival);
+    }
+  }
+
+  /** Carries the first steps of a dial. A shaped wire spends their round trips and bytes. */
+  void dial(Runnable arrival) {
+    if (isShaped()) {
+      Lane out = new Lane();
+      Lane in = back().newLane();
+      out.pairWith(in);
+      exchange(out, in, 2 * DIAL_ROUND_TRIPS, arrival);
+      out.close();
+      in.close();
+    } else {
+      send(arrival);
+    }
+  }
+
+  private static void exchange(Lane out, Lane in, int answers, Runnable arrival) {
+    out.send(answers == 0 ? arrival : () -> exchange(in, out, answers - 1, arrival));
+  }
+
+  /** Carries one packet, which may be lost. */
+  void carry(int bytes, Runnable arrival) {
+    carry(path, 0, bytes, arrival);
+  }
+
+  private void carry(List<Bottleneck> hops, int passed, int bytes, Runnable arrival) {
+    if (passed < hops.size()) {
+      hops.get(passed).carry(bytes, () -> carry(hops, passed + 1, bytes, arrival));
+    } else if (!cut) {
+      long nanos = eventQueue.nowNanos() + delayNanos() + random.nextLong(spreadNanos);
+      lastPacketNanos = Math.max(lastPacketNanos, nanos);
+      eventQueue.at(lastPacketNanos, arrival);
+    }
+  }
+
+  private long delayNanos() {
+    long nanos = leastNanos;
+    for (Bottleneck hop : path) {
+      nanos += hop.delayNanos();
+    }
+    return nanos;
   }
 
   Lane newLane() {
     return new Lane();
   }
 
+  private record Held(Runnable arrival, int bytes) {}
+
   /** One direction of one connection. Keeps the order of frames, like TCP. */
   final class Lane {
-    /** When the receiving process last handled a frame. */
+    /** When the receiving process last handled a frame, or a part of one arrived. */
     long lastReceivedNanos;
 
-    private final List<Runnable> held = new ArrayList<>();
+    private final List<Held> held = new ArrayList<>();
     private long heldBytes;
 
     private boolean awaited;
     private long lastArrivalNanos;
     private boolean stalled;
+    private boolean closed;
+    private @Nullable TcpStream stream;
+    private @Nullable Lane opposite;
 
     void send(Runnable arrival) {
       send(arrival, 0);
@@ -102,19 +189,54 @@ final class Wire {
 
     /** Carries a frame. While the lane is blocked, {@code bytes} count as pending at the sender. */
     void send(Runnable arrival, int bytes) {
-      if (stalled || cut) {
+      if (isBlocked() || !held.isEmpty()) {
         if (held.isEmpty()) {
           waiting.add(this);
         }
-        held.add(arrival);
+        held.add(new Held(arrival, bytes));
         heldBytes += bytes;
       } else {
-        travel(arrival);
+        travel(arrival, bytes);
       }
     }
 
     long pendingBytes() {
-      return heldBytes <= BUFFER_BYTES ? 0 : heldBytes + CommsManager.READY_BYTES;
+      long blockedBytes = heldBytes <= BUFFER_BYTES ? 0 : heldBytes + CommsManager.READY_BYTES;
+      return blockedBytes + (stream == null ? 0 : stream.pendingBytes());
+    }
+
+    /** Lets the packets of each lane acknowledge those of the other. */
+    void pairWith(Lane other) {
+      opposite = other;
+      other.opposite = this;
+    }
+
+    @Nullable TcpStream oppositeStream() {
+      return opposite == null ? null : opposite.stream;
+    }
+
+    /** Returns the timeout that the handshake of TCP would have measured. */
+    long leastFirstTimeoutNanos() {
+      return 3 * (delayNanos() + back().delayNanos());
+    }
+
+    /** Notes that the sender has closed its socket. */
+    void close() {
+      closed = true;
+      if (stream != null) {
+        stream.close();
+      }
+    }
+
+    boolean isClosed() {
+      return closed;
+    }
+
+    /** Stops the packets of a connection that has ended. */
+    void abort() {
+      if (stream != null) {
+        stream.abort();
+      }
     }
 
     /** Returns false if the sender already waits for fewer pending bytes. */
@@ -138,19 +260,37 @@ final class Wire {
       flush();
     }
 
+    private boolean isBlocked() {
+      return stalled || (cut && !isShaped());
+    }
+
     private void flush() {
-      if (stalled || cut) {
+      if (isBlocked()) {
         return;
       }
       waiting.remove(this);
       heldBytes = 0;
-      held.forEach(this::travel);
+      held.forEach(frame -> travel(frame.arrival(), frame.bytes()));
       held.clear();
     }
 
-    private void travel(Runnable arrival) {
-      long latencyNanos = leastNanos + random.nextLong(spreadNanos);
-      lastArrivalNanos = Math.max(lastArrivalNanos, eventQueue.nowNanos() + latencyNanos);
+    private void travel(Runnable arrival, int bytes) {
+      if (!isShaped()) {
+        deliver(eventQueue.nowNanos() + leastNanos + random.nextLong(spreadNanos), arrival);
+        return;
+      }
+      if (stream == null) {
+        stream = new TcpStream(eventQueue, Wire.this, this);
+        if (closed) {
+          stream.close();
+        }
+      }
+      stream.write(FRAME_HEADER_BYTES + bytes, arrival);
+    }
+
+    /** Hands a frame to the receiving process, after all earlier ones. */
+    void deliver(long nanos, Runnable arrival) {
+      lastArrivalNanos = Math.max(lastArrivalNanos, nanos);
       eventQueue.at(receiver.firstFrom(lastArrivalNanos), arrival);
     }
   }

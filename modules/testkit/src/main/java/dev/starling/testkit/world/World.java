@@ -110,6 +110,10 @@ public final class World {
     return network.regions;
   }
 
+  public Bottlenecks bottlenecks() {
+    return network.bottlenecks;
+  }
+
   public Trace trace() {
     return trace;
   }

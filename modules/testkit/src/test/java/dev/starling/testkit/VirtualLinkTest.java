@@ -1,0 +1,114 @@
+package dev.starling.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Slow links as a test of an application sets them. */
+class VirtualLinkTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final VirtualSwarm swarm = swarm();
+
+  private static VirtualSwarm swarm() {
+    VirtualSwarm swarm = new VirtualSwarm(3, true);
+    swarm.add("a", "b", "c");
+    return swarm;
+  }
+
+  private static void start(VirtualSwarm swarm) {
+    swarm.start("a", "b", "c");
+    assertTrue(swarm.advanceUntil(swarm::isFullyConnected, MINUTE));
+    swarm.advance(Duration.ofSeconds(10));
+  }
+
+  /** Sends 16,000 bytes to each node at once; returns the seconds until all have arrived. */
+  private static double secondsToSend(VirtualSwarm swarm, String... receivers) {
+    Duration start = swarm.elapsed();
+    List<Duration> arrivals = new ArrayList<>();
+    for (String receiver : receivers) {
+      swarm.node(receiver).comms().onMessage(message -> arrivals.add(swarm.elapsed()));
+      swarm.node("a").comms().send(receiver, Value.of("x".repeat(16_000)), Priority.CRITICAL);
+    }
+    assertTrue(swarm.advanceUntil(() -> arrivals.size() == receivers.length, MINUTE));
+    return arrivals.get(arrivals.size() - 1).minus(start).toMillis() / 1e3;
+  }
+
+  @Test
+  void aMessageTakesTheTimeOfItsBytesAndTheRateCanChange() {
+    VirtualLink link = swarm.link("a", "b").rate(64_000).roundTrip(Duration.ofMillis(200));
+    start(swarm);
+    long before = link.bytes();
+
+    assertEquals(2.5, secondsToSend(swarm, "b"), 0.5);
+    assertTrue(link.bytes() - before > 16_600);
+    assertEquals(0, secondsToSend(swarm, "c"), 0.05);
+
+    swarm.advance(MINUTE);
+    link.rate(16_000);
+    assertEquals(10.5, secondsToSend(swarm, "b"), 2.5);
+  }
+
+  @Test
+  void connectionsShareTheLinkOfANode() {
+    start(swarm);
+    swarm.link("a").rate(64_000);
+
+    assertEquals(5, secondsToSend(swarm, "b", "c"), 1);
+  }
+
+  @Test
+  void nodesShareAChannel() {
+    start(swarm);
+    swarm.channel("a", "b", "c").rate(64_000);
+
+    assertEquals(5.5, secondsToSend(swarm, "b", "c"), 1.5);
+  }
+
+  @Test
+  void aDialTakesSeveralRoundTrips() {
+    swarm.link("a", "b").roundTrip(Duration.ofMillis(600));
+    swarm.start("a", "b");
+
+    assertTrue(
+        swarm.advanceUntil(
+            () ->
+                swarm.node("a").monitor().all().stream()
+                    .anyMatch(m -> m.node().equals("b") && m.connected()),
+            MINUTE));
+    assertTrue(swarm.elapsed().toMillis() >= 2_700, swarm.elapsed()::toString);
+  }
+
+  @Test
+  void theSeedDecidesWhichPacketsAreLost() {
+    VirtualSwarm again = swarm();
+    for (VirtualSwarm each : List.of(swarm, again)) {
+      each.link("a").rate(64_000).loss(0.05).buffer(8_000);
+      start(each);
+      secondsToSend(each, "b");
+    }
+
+    assertEquals(swarm.fingerprint(), again.fingerprint());
+  }
+
+  @Test
+  void impossibleLinksAreRefused() {
+    VirtualLink link = swarm.link("a", "b");
+
+    assertThrows(IllegalArgumentException.class, () -> link.rate(0));
+    assertThrows(IllegalArgumentException.class, () -> link.loss(2));
+    assertThrows(IllegalArgumentException.class, () -> link.loss(Double.NaN));
+    assertThrows(IllegalArgumentException.class, () -> link.buffer(1_499));
+    assertThrows(IllegalArgumentException.class, () -> link.roundTrip(Duration.ofMillis(-1)));
+    assertThrows(IllegalArgumentException.class, () -> swarm.link("a", "a"));
+    assertThrows(IllegalArgumentException.class, () -> swarm.link("d"));
+    assertThrows(IllegalArgumentException.class, () -> swarm.channel("a"));
+  }
+}
