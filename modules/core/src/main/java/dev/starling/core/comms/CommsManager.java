@@ -19,6 +19,7 @@ import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -204,11 +205,13 @@ public final class CommsManager implements Protocol {
     }
     LinkQuality before = peer.quality();
     peer.connected = false;
+    peer.unanswered = false;
+    peer.silent = false;
     peer.gauge.disconnected();
     peer.plain.disconnected();
-    if (peer.closing && !peer.isIdle()) {
+    if (peer.via == null && peer.closing && !peer.isIdle()) {
       peer.awaitDial(now.nanos());
-    } else {
+    } else if (peer.via == null) {
       peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
     }
     peer.closing = false;
@@ -221,6 +224,36 @@ public final class CommsManager implements Protocol {
   public void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.StatusChange change) {
       handleReachabilityChanged(now, change.node());
+    }
+  }
+
+  /**
+   * The pings on a connection get no answers. A relay takes over, if there is one.
+   *
+   * @param silent whether nothing else arrives either
+   */
+  public void handleUnanswered(Now now, String node, boolean silent) {
+    setAnswering(now, node, false, silent);
+  }
+
+  /** A node answers on its connection again. */
+  public void handleAnswering(Now now, String node) {
+    setAnswering(now, node, true, false);
+  }
+
+  private void setAnswering(Now now, String node, boolean answering, boolean silent) {
+    CommsPeer peer = peers.get(node);
+    if (peer != null && peer.connected) {
+      LinkQuality before = peer.quality();
+      peer.unanswered = !answering;
+      peer.silent = silent;
+      handleQuality(now, peer, before);
+      choosePath(now, peer);
+      if (answering) {
+        relays.gained(now);
+      } else {
+        relays.lost();
+      }
     }
   }
 
@@ -264,11 +297,12 @@ public final class CommsManager implements Protocol {
    */
   public void handleSample(Now now, String node, long rttNanos, double loss) {
     CommsPeer peer = peers.get(node);
-    if (peer == null || !peer.connected || rttNanos < 0) {
+    if (peer == null || !peer.connected || peer.unanswered || rttNanos < 0) {
       return;
     }
     LinkQuality before = peer.quality();
     boolean first = !peer.gauge.isMeasured();
+    relays.handleDirect(node);
     peer.rttNanos = rttNanos;
     peer.loss = loss;
     peer.gauge.sample(LinkQuality.of(rttNanos, loss));
@@ -276,6 +310,10 @@ public final class CommsManager implements Protocol {
     if (first) {
       relays.gained(now);
     }
+    handleQuality(now, peer, before);
+  }
+
+  private void handleQuality(Now now, CommsPeer peer, LinkQuality before) {
     emitQuality(now, peer, before);
     if (peer.quality() != before) {
       peer.dropLower(Reason.LINK_POOR);
@@ -331,6 +369,9 @@ public final class CommsManager implements Protocol {
   /** A message of a connected Starling node. */
   public void handleMessage(Now now, String from, CommsMessage message) {
     if (!admission.isClosed() && peers.get(from) != null) {
+      if (message instanceof CommsMessage.Relayable) {
+        relays.handleDirect(from);
+      }
       message.passTo(new Received(now, from, from));
     }
   }
@@ -480,29 +521,36 @@ public final class CommsManager implements Protocol {
     }
   }
 
-  /** Applies changed routes to peers without a connection. */
+  /** Applies changed routes to peers without a working connection. */
   public void handleRoutesChanged(Now now) {
     peers.changed();
     // Create peers for members that were never connected.
     relays.routes().all().keySet().forEach(peers::member);
     for (CommsPeer peer : peers.all()) {
-      Route route = peer.connected || peer.dialing ? null : relays.routeTo(peer.node);
-      String via = route == null ? null : route.via();
-      if (route != null && route.incarnation() > peer.incarnation) {
-        peer.incarnation = route.incarnation();
-        peer.creation = route.creation();
-      }
-      if (via == null ? peer.via != null : !via.equals(peer.via)) {
-        peer.via = via;
-        if (via != null) {
-          peer.kind = PeerKind.STARLING;
-          peer.reachable();
-          peer.pathChanged(now.nanos());
-          outbound.pump(now, peer);
-        } else if (!peer.connected) {
-          peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
-        }
-      }
+      choosePath(now, peer);
+    }
+  }
+
+  private void choosePath(Now now, CommsPeer peer) {
+    Route route = peer.wantsRelay() ? relays.routeTo(peer.node) : null;
+    String via = route == null ? null : route.via();
+    if (route != null && route.incarnation() > peer.incarnation) {
+      peer.incarnation = route.incarnation();
+      peer.creation = route.creation();
+    }
+    if (Objects.equals(via, peer.via)) {
+      return;
+    }
+    LinkQuality before = peer.quality();
+    peer.via = via;
+    handleQuality(now, peer, before);
+    if (via == null && !peer.connected) {
+      peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
+    } else {
+      peer.kind = PeerKind.STARLING;
+      peer.reachable();
+      peer.pathChanged(now.nanos());
+      outbound.pump(now, peer);
     }
   }
 

@@ -48,6 +48,12 @@ final class CommsPeer {
    */
   @Nullable String via;
 
+  /** Whether pings on the connection get no answers, so that a relay is the better path. */
+  boolean unanswered;
+
+  /** Whether nothing else arrives on the connection either. */
+  boolean silent;
+
   /** Whether messages wait because the other node may close the connection. */
   boolean closing;
 
@@ -84,8 +90,21 @@ final class CommsPeer {
     topical.pathChanged(nowNanos);
   }
 
+  /**
+   * Returns the node whose connection carries the messages now; null without a path. A silent
+   * connection is used while there is no relay, because silence can also be a full buffer.
+   */
+  @Nullable String nextHop() {
+    return via != null ? via : connected && !closing ? node : null;
+  }
+
   boolean isReachable() {
-    return connected ? !closing : via != null;
+    return nextHop() != null;
+  }
+
+  /** Returns whether a relay should carry the messages, if there is one. */
+  boolean wantsRelay() {
+    return connected ? unanswered && kind == PeerKind.STARLING : !dialing;
   }
 
   void awaitDial(long nowNanos) {
@@ -98,7 +117,7 @@ final class CommsPeer {
   }
 
   LinkQuality quality() {
-    return gauge.quality();
+    return silent || via != null ? LinkQuality.DISCONNECTED : gauge.quality();
   }
 
   boolean isIdle() {
@@ -231,7 +250,7 @@ final class CommsPeer {
         quality(),
         rttNanos < 0 ? OptionalLong.empty() : OptionalLong.of(rttNanos),
         loss,
-        connected ? null : via,
+        via,
         sent,
         dropped,
         queued);

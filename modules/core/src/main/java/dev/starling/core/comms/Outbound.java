@@ -152,7 +152,7 @@ final class Outbound {
   }
 
   private static String nextHop(CommsPeer peer) {
-    return peer.connected || peer.via == null ? peer.node : peer.via;
+    return peer.via == null ? peer.node : peer.via;
   }
 
   private boolean sendCritical(Now now, CommsPeer peer) {
@@ -165,7 +165,7 @@ final class Outbound {
       transport.sendPlain(peer.node, message.body, true);
       return true;
     }
-    boolean inBatches = peer.connected && readsBatches.test(peer.node);
+    boolean inBatches = peer.via == null && readsBatches.test(peer.node);
     CommsMessage.Relayable message = peer.critical.poll(now.nanos(), inBatches);
     boolean topical = message == null;
     if (topical) {

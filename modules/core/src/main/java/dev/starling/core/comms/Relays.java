@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges lists of links with neighbors, and relays messages between nodes that have no
+ * Exchanges lists of links with neighbors, and relays messages between nodes that have no working
  * connection.
  */
 final class Relays {
@@ -77,7 +77,7 @@ final class Relays {
   private final Routes routes;
   private final RecentRelays carried = new RecentRelays();
 
-  /** For each node without a connection, the neighbor that delivered its last message. */
+  /** For each node whose last message was relayed, the neighbor that delivered it. */
   private final Map<String, String> lastHops = new LinkedHashMap<>();
 
   /** Neighbors that do not know the current links of this node. */
@@ -140,7 +140,7 @@ final class Relays {
     routes.ignore(members::contains);
   }
 
-  /** Returns the route to a node that is not connected; null if there is none. */
+  /** Returns the route to a node without a working connection; null if there is none. */
   @Nullable Route routeTo(String node) {
     return distant.contains(node) ? distant.routeTo(node) : routes.to(node);
   }
@@ -185,6 +185,7 @@ final class Relays {
   }
 
   void handleConnected(Now now, String node) {
+    handleDirect(node);
     uninformed.add(node);
     gained(now);
   }
@@ -312,9 +313,7 @@ final class Relays {
   private List<Neighbor> links(Now now) {
     List<Neighbor> links = new ArrayList<>();
     for (CommsPeer peer : peers.all()) {
-      if (isNeighbor(peer)
-          && peer.gauge.isMeasured()
-          && effects.hasAnsweredRecently(now, peer.node)) {
+      if (answers(peer) && peer.gauge.isMeasured() && effects.hasAnsweredRecently(now, peer.node)) {
         links.add(
             new Neighbor(peer.node, peer.incarnation, peer.creation, peer.rttNanos / 1_000, null));
       }
@@ -371,10 +370,10 @@ final class Relays {
 
   /** Sends to a node directly, or through its relay. */
   void send(CommsPeer peer, long incarnation, CommsMessage.Relayable content) {
-    if (peer.connected) {
-      effects.send(peer.node, content);
-    } else if (peer.via != null) {
+    if (peer.via != null) {
       effects.send(peer.via, wrap(peer.node, incarnation, content));
+    } else if (peer.connected) {
+      effects.send(peer.node, content);
     }
   }
 
@@ -385,16 +384,34 @@ final class Relays {
    */
   void answer(
       String to, long incarnation, CommsMessage.Relayable content, @Nullable String lastHop) {
+    String hop = hopOfAnswer(to, lastHop);
+    if (hop != null) {
+      effects.send(hop, hop.equals(to) ? content : wrap(to, incarnation, content));
+    }
+  }
+
+  /**
+   * Returns the node whose connection carries an answer; null without a path. A connected node that
+   * sends through a relay has noticed first that the connection fails, so the answer avoids it,
+   * too.
+   */
+  @Nullable String hopOfAnswer(String to, @Nullable String lastHop) {
     CommsPeer peer = peers.get(to);
-    if (peer != null && peer.connected) {
-      effects.send(to, content);
-      return;
+    if (peer == null || !peer.connected) {
+      Route route = routeTo(to);
+      return route != null ? route.via() : to.equals(lastHop) ? null : lastHop;
     }
-    Route route = routeTo(to);
-    String via = route != null ? route.via() : lastHop;
-    if (via != null && !via.equals(to)) {
-      effects.send(via, wrap(to, incarnation, content));
-    }
+    CommsPeer last = lastHop == null ? null : peers.get(lastHop);
+    return peer.via != null ? peer.via : last != null && answers(last) ? last.node : to;
+  }
+
+  private static boolean answers(CommsPeer peer) {
+    return isNeighbor(peer) && !peer.unanswered;
+  }
+
+  /** The connection to a node works, so answers need not return through a relay. */
+  void handleDirect(String node) {
+    lastHops.remove(node);
   }
 
   private CommsMessage.Relayed wrap(
@@ -402,8 +419,24 @@ final class Relays {
     return new CommsMessage.Relayed(self, incarnation, ++number, target, 1, content);
   }
 
-  /** Returns the neighbor to forward a message to; null if every route leads back. */
-  private @Nullable String nextHop(Now now, String from, CommsMessage.Relayed message) {
+  /**
+   * Returns the neighbor to forward a message to; null if there is none. A connection to the target
+   * that does not answer is the last choice.
+   */
+  private @Nullable String hopToForward(
+      Now now, String from, CommsMessage.Relayed message, int maxHops) {
+    CommsPeer target = peers.get(message.target());
+    int linksLeft = maxHops - message.hops();
+    boolean isDirect = target != null && answers(target);
+    String relay = isDirect || linksLeft < 2 ? null : relayFor(now, from, message);
+    if (relay != null) {
+      return relay;
+    }
+    return linksLeft >= 1 && target != null && isNeighbor(target) ? target.node : null;
+  }
+
+  /** Returns the next relay for a message; null if every route leads back. */
+  private @Nullable String relayFor(Now now, String from, CommsMessage.Relayed message) {
     Route route = distant.routeTo(message.target());
     if (route == null) {
       return routes.viaTo(message.target(), links(now), from, message.origin());
@@ -435,11 +468,8 @@ final class Relays {
       }
       return message.payload();
     }
-    CommsPeer target = peers.get(message.target());
-    boolean direct = target != null && isNeighbor(target);
-    String next = direct ? message.target() : nextHop(now, from, message);
-    boolean tooFar = message.hops() + (direct ? 1 : 2) > maxHops;
-    if (next == null || tooFar || transport.pendingBytes(next) > MAX_PENDING_BYTES) {
+    String next = hopToForward(now, from, message, maxHops);
+    if (next == null || transport.pendingBytes(next) > MAX_PENDING_BYTES) {
       drops++;
       return null;
     }

@@ -74,7 +74,7 @@ public final class TopicChannel {
     if (peer == null || peer.dialing) {
       return true;
     }
-    CommsPeer next = peer.connected || peer.via == null ? peer : peers.get(peer.via);
+    CommsPeer next = peer.via == null ? peer : peers.get(peer.via);
     return next != null && next.quality().carries(Priority.NORMAL);
   }
 
