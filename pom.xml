@@ -67,8 +67,10 @@
 
     <!-- Tests with real BEAM nodes need Erlang. ./test enables them. -->
     <beam.skip>true</beam.skip>
-    <!-- True to run the long form of measurements. -->
+    <!-- True to run the long form: more inputs, seeds and time, and the tests with the tag "long". -->
     <starling.long>false</starling.long>
+    <!-- JUnit tags of the tests that are left out. -->
+    <test.without>long</test.without>
     <!-- Options of the JVMs that run tests. Most end before the second compiler and a parallel collector pay off. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jvm>
     <!-- "concurrent" runs several test classes at once, for modules whose tests share neither ports nor loggers. -->
@@ -225,6 +227,7 @@
           <!-- Tests run on the class path, so that test libraries need no module declarations. -->
           <useModulePath>false</useModulePath>
           <argLine>${test.jvm}</argLine>
+          <excludedGroups>${test.without}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>
@@ -437,7 +440,6 @@
       </build>
     </profile>
     <profile>
-      <!-- Long tests of one JVM are faster with the second compiler. -->
       <id>long-tests</id>
       <activation>
         <property>
@@ -446,6 +448,8 @@
         </property>
       </activation>
       <properties>
+        <test.without/>
+        <!-- Long tests of one JVM are faster with the second compiler. -->
         <test.jvm>-XX:+UseSerialGC</test.jvm>
       </properties>
     </profile>

@@ -21,6 +21,5 @@ function attribute(name,    value) {
   if (reason == "" && match($0, /TestAbortedException: .*/)) reason = substr($0, RSTART + 22)
   sub(/^Assumption failed: /, "", reason)
   sub(/^System property .* ==&gt; /, "", reason)
-  if (reason ~ /^System property \[starling\.long\]/) reason = "it runs only in ./test --long"
   print test ", because " (reason == "" ? "of an assumption without a message" : reason)
 }

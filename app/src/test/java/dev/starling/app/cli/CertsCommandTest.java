@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertsCommandTest {
@@ -114,7 +114,7 @@ class CertsCommandTest {
 
   /** The first release kept no replaced certificates. */
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void revokesCertificatesWhoseFilesAreLost() throws IOException {
     certs(directory, A);
     Path lost = Files.move(directory.resolve(A + ".pem"), directory.resolve("lost"));

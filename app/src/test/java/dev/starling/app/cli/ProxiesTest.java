@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -217,7 +218,7 @@ class ProxiesTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void prometheusScrapesWithTheConfiguration() throws Exception {
     Path monitoring = Path.of("..", "deploy", "monitoring");
     Files.copy(monitoring.resolve("alerts.yaml"), folder.resolve("alerts.yaml"));
@@ -243,7 +244,7 @@ class ProxiesTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HAPROXY")
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aClientThatVanishesStopsWaitingForALock(Proxy kind) throws Exception {
     try (Proxy.Running proxy = kind.start(folder, server.port());
         Lease held = swarm.lock(kind.name()).acquire(Duration.ofMinutes(1))) {
@@ -262,7 +263,7 @@ class ProxiesTest {
 
   /** By default, HAProxy does not tell the node that a client has gone. */
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aLockForACommandThatHasVanishedEndsSoon() throws Exception {
     try (Proxy.Running proxy = Proxy.HAPROXY.start(folder, server.port());
         TcpProxy line = new TcpProxy(proxy.port())) {
@@ -287,7 +288,7 @@ class ProxiesTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aQuietStreamOutlastsTheTimeoutsOfTheProxies() throws Exception {
     try (Proxy.Running nginx = Proxy.NGINX_WITH_URI.start(folder, server.port());
         Proxy.Running haproxy = Proxy.HAPROXY.start(folder, server.port());

@@ -10,8 +10,8 @@ import dev.starling.discovery.kubernetes.Authority;
 import dev.starling.discovery.kubernetes.FakeApiServer;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Responses and failures of the Kubernetes API must not affect existing connections. */
@@ -21,7 +21,7 @@ class KubernetesConnectionsTest {
   @TempDir private Path directory;
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void keepsConnections() throws Exception {
     Authority authority = new Authority(directory, "cluster", "127.0.0.1");
     disconnectsNobody(

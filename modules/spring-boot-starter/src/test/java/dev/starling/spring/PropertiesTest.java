@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -292,7 +292,7 @@ class PropertiesTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aReloadedKeyStoreIsUsed(@TempDir Path folder) throws IOException, GeneralSecurityException {
     PrivateAuthority authority = PrivateAuthority.open(folder.resolve("ca"));
     DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("swarm", issue(authority));

@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the application of {@code docs/guides/spring-boot.md} in two processes. */
@@ -56,7 +56,7 @@ class SpringBootPageTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void anInstanceWithoutAQuorumLogsWhyTheJobDoesNotRun() throws Exception {
     compileApplication();
     Path alone = start("a", freePort(), "--starling.voters=3");

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tags as a program sees them. */
 class TagsTest {
@@ -219,7 +219,7 @@ class TagsTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aNodeThatJoinsALargeSwarmKnowsAllTagsWhenItIsReady() {
     start(IntStream.range(0, 60).mapToObj(i -> "n" + i).toArray(String[]::new));
     swarm.advance(ofSeconds(10));

@@ -12,8 +12,8 @@ import dev.starling.testkit.world.Datagrams;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -92,7 +92,7 @@ class VirtualSwarmTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void manuallyConnectedNodesReconnectAfterDays() {
     swarm.add("a", "b");
     swarm.world().setDatagrams(new Datagrams(1, 0, 1));

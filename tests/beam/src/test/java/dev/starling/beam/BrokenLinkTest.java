@@ -1,8 +1,8 @@
 package dev.starling.beam;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests that no node is considered down because one link of a full mesh breaks. */
 class BrokenLinkTest {
@@ -12,13 +12,13 @@ class BrokenLinkTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void brokenLinkMarksNoNodeAsDown() throws Exception {
     Lan.runScenario(BrokenLinkScenario.class, "500ms", "3s", "8s");
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void brokenLinkMarksNoNodeAsDownWithDefaultSettings() throws Exception {
     Lan.runScenario(BrokenLinkScenario.class, "1s", "5s", "30s");
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -52,7 +52,7 @@ class ClassArchiveTest {
 
   @ParameterizedTest
   @MethodSource("jdks")
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aNodeLoadsItsClassesFromTheArchive(Path jdk, @TempDir Path folder) throws IOException {
     String java = jdk.resolve("bin/java").toString();
     String archive = folder.resolve("classes.jsa").toString();

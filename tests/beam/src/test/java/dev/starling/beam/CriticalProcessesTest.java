@@ -8,8 +8,8 @@ import dev.starling.beam.OverlayProcess.Arrival;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Tests critical messages between two processes while their link is cut or the receiver is killed.
@@ -51,7 +51,7 @@ class CriticalProcessesTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void restartedReceiverGetsPossibleDuplicatesMarked() throws Exception {
     try (LinkedPair pair = new LinkedPair(OverlayProcess.Times.SHORT, BUFFER_BYTES)) {
       pair.a.act("stream " + LinkedPair.B + " 0 " + COUNT);

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Runs the demo as a user does, on a machine with Erlang. */
 class DemoBeamTest {
@@ -24,7 +24,7 @@ class DemoBeamTest {
   private static final String FROM_BEAM = "\"hello from Erlang\"";
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void ctrlCEndsTheDemoWithItsSummary() throws Exception {
     Process demo = start("--json", "--for", "60s");
     String last = "";

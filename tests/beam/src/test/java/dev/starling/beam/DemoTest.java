@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,7 +66,7 @@ class DemoTest {
   /** In the second case, the time is over before the nodes have found each other. */
   @ParameterizedTest
   @CsvSource({"8s, 2s", "1ms, 1ms"})
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void electsAnotherCommanderAfterAFailure(String length, String killAfter) throws Exception {
     Process demo = start("--for", length, "--kill-commander-after", killAfter, "--json");
     String last = "";

@@ -1,8 +1,8 @@
 package dev.starling.beam;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests discovery between nodes on separate hosts with a real name server. */
 class DiscoveryNetworkTest {
@@ -13,7 +13,7 @@ class DiscoveryNetworkTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void nodesConnectByRecordsAndTolerateServerFailures() throws Exception {
     Lan.runScenario(DnsScenario.class);
   }
@@ -24,7 +24,7 @@ class DiscoveryNetworkTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void nodesThatStartEndAndMoveFindEachOther() throws Exception {
     Lan.runScenario(ChurnScenario.class, "180", "7");
   }

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests discovery strategies between processes on one host. */
 class DiscoveryProcessesTest {
@@ -101,7 +101,7 @@ class DiscoveryProcessesTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void nodesWithDifferentGossipSecretsStaySeparate() throws Exception {
     epmd = Epmd.freePort();
     String port = "--gossip-port=" + Epmd.freePort();
@@ -121,7 +121,7 @@ class DiscoveryProcessesTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void forgedHeartbeatsCauseLimitedDialsAndMemory() throws Exception {
     epmd = Epmd.freePort();
     int port = Epmd.freePort();

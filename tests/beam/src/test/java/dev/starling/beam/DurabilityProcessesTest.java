@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills and restarts three processes with data directories. */
@@ -155,7 +155,7 @@ class DurabilityProcessesTest {
 
   /** The clock starts in 1970, then is days, a year and decades ahead or behind. */
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void wrongClocksLoseNoWrites() throws Exception {
     Map<String, String> expected = new TreeMap<>();
     for (String offset : List.of("-20700d", "+0d", "+3d", "-365d", "+4800d", "+0d")) {

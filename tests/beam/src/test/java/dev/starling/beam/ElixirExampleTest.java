@@ -7,12 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code examples/elixir-and-java} as its README says. */
-@EnabledIfSystemProperty(named = "starling.long", matches = "true")
+@Tag("long")
 class ElixirExampleTest {
   private static final Path EXAMPLE = Path.of("..", "..", "examples", "elixir-and-java");
 

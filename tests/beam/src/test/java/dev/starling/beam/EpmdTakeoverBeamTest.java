@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Runs Starling nodes, stock {@code erl} and Debian's {@code epmd} on one host, and kills the
@@ -39,7 +39,7 @@ class EpmdTakeoverBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void realEpmdCannotStartWhileAStarlingNodeServes() throws Exception {
     epmdPort = Epmd.freePort();
     StarlingProcess owner = jvm("owner");
@@ -56,7 +56,7 @@ class EpmdTakeoverBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void nodesRegisterAtARealEpmdThatTakesOverFirst() throws Exception {
     epmdPort = Epmd.freePort();
     StarlingProcess owner = jvm("owner");

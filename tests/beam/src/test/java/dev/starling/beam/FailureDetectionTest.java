@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import tools.jackson.databind.JsonNode;
 
 /** Kills and suspends real processes: three JVM nodes that discover each other by gossip. */
@@ -42,7 +42,7 @@ class FailureDetectionTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void killedNodeThatServedEpmdIsDownAtOnce() throws Exception {
     int epmdPort = Epmd.freePort();
     int gossip = Epmd.freePort();
@@ -70,13 +70,13 @@ class FailureDetectionTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void suspendedNodeIsSuspectAfterFiveSecondsAndDownAfterThirty() throws Exception {
     suspendAndResume(Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofMillis(600));
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void measuresUntilAKilledNodeIsDown() throws Exception {
     List<Long> millis = new ArrayList<>();
     try (Epmd epmd = Epmd.start()) {

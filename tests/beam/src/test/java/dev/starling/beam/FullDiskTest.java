@@ -10,8 +10,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
@@ -105,7 +105,7 @@ class FullDiskTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void overwrittenValuesDoNotFillTheDisk(@TempDir Path mountPoint) throws Exception {
     try (SmallDisk disk = new SmallDisk(mountPoint, 3_000);
         StarlingProcess node = start(disk, mountPoint, Epmd.freePort())) {

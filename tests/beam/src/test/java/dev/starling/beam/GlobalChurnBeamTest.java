@@ -17,8 +17,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * A visible and a hidden Starling node start, stop, die, stall and lose single links, while three
@@ -111,7 +111,7 @@ class GlobalChurnBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void linksThatStallAndResumeOrBreak() throws Exception {
     try (TcpProxy proxy = TcpProxy.to(EpmdEntry.lookUp(epmd.port(), "a"));
         ErlNode visible = started(through(proxy, VISIBLE));
@@ -164,7 +164,7 @@ class GlobalChurnBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void processesThatAreSuspended() throws Exception {
     try (StarlingProcess visible = process(VISIBLE, false);
         StarlingProcess hidden = process(HIDDEN, true)) {

@@ -14,14 +14,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Many nodes in one JVM find each other by gossip, and each must see all others. A separate process
  * serves EPMD, because a busy node would answer too late.
  */
-@EnabledIfSystemProperty(named = "starling.long", matches = "true")
+@Tag("long")
 class HundredNodesTest {
   private static final int NODES = 100;
 

@@ -6,16 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leases and the manifests of {@code deploy/kubernetes}, with a real API server and etcd. */
-@EnabledIfSystemProperty(
-    named = "starling.long",
-    matches = "true",
-    disabledReason = "it installs a Kubernetes API server and takes minutes; ./test --long runs it")
+@Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class KubernetesApiTest {
   private static String programs = "";

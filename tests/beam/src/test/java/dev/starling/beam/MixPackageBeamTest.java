@@ -23,8 +23,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the Mix package of {@code modules/elixir}, and uses it on one Elixir node. */
@@ -474,7 +474,7 @@ class MixPackageBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aSingletonLeavesAFrozenNodeForAnother() throws Exception {
     try (StarlingProcess a =
             StarlingProcess.start(
@@ -509,7 +509,7 @@ class MixPackageBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aProjectCanDependOnItsGitUrl(@TempDir Path folder) throws IOException {
     Path copy = Files.createDirectories(folder.resolve("repository/modules"));
     ProcessBuilder commit =

@@ -10,15 +10,15 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Two Raxol overlays and two JVM nodes write all the time. Again and again, the JVM node that
  * shares the data is killed, and an overlay is unreachable for a while. This takes a quarter of an
  * hour, or {@code -Dstarling.minutes}.
  */
-@EnabledIfSystemProperty(named = "starling.long", matches = "true")
+@Tag("long")
 class MixedClusterTest {
   private static final String COOKIE = "mixed-cluster-test";
   private static final Duration SOON = Duration.ofSeconds(90);

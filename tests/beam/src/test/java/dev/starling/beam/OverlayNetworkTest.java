@@ -1,8 +1,8 @@
 package dev.starling.beam;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests shared state and elections between nodes on separate hosts whose links are cut. */
 class OverlayNetworkTest {
@@ -17,56 +17,56 @@ class OverlayNetworkTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void newAndLongDisconnectedNodesReceiveEverything() throws Exception {
     Lan.runScenario(OverlayJoinScenario.class);
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void changesAreForwardedAlthoughTheForwarderAndTheWriterFail() throws Exception {
     Lan.runScenario(OverlayForwardScenario.class);
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void idleTrafficDoesNotDependOnTheNumberOfEntities() throws Exception {
     Lan.runScenario(OverlayIdleScenario.class, "10", "1000", "15", "100", "10000");
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void idleTrafficDoesNotGrowWithAHundredThousandEntities() throws Exception {
     Lan.runScenario(OverlayIdleScenario.class, "60", "5000", "5", "10000", "100000");
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void historyExplainsMapsSetsAndCountersAfterPartitionsAndKills() throws Exception {
     String seconds = Boolean.getBoolean("starling.long") ? "180" : "15";
     Lan.runScenario(SharedHistoryScenario.class, seconds, "1");
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void onlyTheSideWithTheQuorumHasACommander() throws Exception {
     Lan.runScenario(TopologyPartitionScenario.class);
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void restartedVotersWaitUntilTheLeaseOfADisconnectedCommanderEnds() throws Exception {
     Lan.runScenario(TopologyRestartScenario.class);
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void commanderThatCanOnlyReceiveIsReplaced() throws Exception {
     Lan.runScenario(TopologyOneWayScenario.class, "one-way");
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void partiallyConnectedNodesHaveOneCommander() throws Exception {
     Lan.runScenario(TopologyOneWayScenario.class, "views");
   }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests the shared state of three processes on one host, and measures its latency. */
 class OverlayProcessesTest {
@@ -24,7 +24,7 @@ class OverlayProcessesTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void eachWriteBecomesVisibleOnAllOtherNodes() throws Exception {
     int epmdPort = Epmd.freePort();
     for (String alive : List.of("a", "b", "c")) {

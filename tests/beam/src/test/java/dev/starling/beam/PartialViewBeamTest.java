@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A swarm that is too large for a full mesh. Each node knows only one other at the start. */
 class PartialViewBeamTest {
@@ -32,7 +32,7 @@ class PartialViewBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void membersWithoutAConnectionWorkTogether() throws Exception {
     try (Epmd epmd = Epmd.start();
         Beam beam = Beam.start("beam@127.0.0.1", COOKIE, epmd.port());

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -258,7 +258,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void waypointChangesRightAfterTheStateWasReadAreShared() throws Exception {
     try (Elixir z =
         raxolWithOutdatedAnswer(
@@ -275,7 +275,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aRestartRightAfterTheStateWasReadRemovesNoWaypoints() throws Exception {
     try (Elixir z = raxolWithOutdatedAnswer("{:add_waypoint, %{id: :kept}}", "")) {
       z.eval(
@@ -307,7 +307,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void anEntityThatWasRemovedDuringADisconnectIsMarkedAfterwards() {
     a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
     awaitView("{%{\"truck\" => %{\"speed\" => 1}}, [], %{}}");
@@ -456,7 +456,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void anOutdatedStateDoesNotReplaceWhatAnotherNodeHasSharedSince() throws Exception {
     List<Value> speeds = new CopyOnWriteArrayList<>();
     a.overlay().subscribe(change -> speeds.add(speedOf(change.after())));

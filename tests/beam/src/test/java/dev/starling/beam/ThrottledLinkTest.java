@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,7 +29,7 @@ class ThrottledLinkTest {
 
   @ParameterizedTest
   @ValueSource(ints = {200, 10_000, 1_000_000})
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void criticalMessagesOvertakeOthersWithALengthOf(int chars) throws Exception {
     try (LinkedPair pair = new LinkedPair(TIMES, BUFFER_BYTES)) {
       pair.link.bytesASecond(BYTES_A_SECOND);

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs all blocks of {@code docs/operations/tls.md}, in their order. */
@@ -27,7 +27,7 @@ class TlsPageTest {
   private final Queue<String> blocks = new ArrayDeque<>();
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void everyBlockWorks() throws Exception {
     epmdPort = Epmd.freePort();
     httpPort = Epmd.freePort();

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,7 +139,7 @@ class TopTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void marksOldDataAndReconnects() throws Exception {
     try (StarlingProcess a = startAlone("a");
         Tmux top = Tmux.start(directory, 100, 30, "export NO_COLOR=1", "top", "--url", a.url())) {

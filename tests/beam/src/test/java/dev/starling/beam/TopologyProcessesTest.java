@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -80,7 +80,7 @@ class TopologyProcessesTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void resumedCommanderSeesAtOnceThatItWasReplaced(int size) throws Exception {
     List<Long> failovers = new ArrayList<>();
     for (int run = 0; run < RUNS; run++) {
@@ -111,7 +111,7 @@ class TopologyProcessesTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void restartedCommanderIsLastInTheJoinOrder() throws Exception {
     start(3, false, 1);
     OverlayProcess first = commander();
@@ -125,7 +125,7 @@ class TopologyProcessesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-1d", "+1d"})
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void newNodeWithAWrongClockDoesNotTakeOver(String offset) throws Exception {
     WallClock clock = WallClock.off(offset);
     start(2, false, 1);
@@ -151,7 +151,7 @@ class TopologyProcessesTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void restartedVoterVotesOnlyIfItHasStoredItsVotes(boolean kept) throws Exception {
     data = directory;
     // A commander that is down no longer counts among the voters that must be asked.

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests the dashboard while nodes end, including the one that serves it. */
 class FailureTest {
@@ -62,7 +62,7 @@ class FailureTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void reconnectsAfterARestartOfItsNode() throws Exception {
     nodes.a().put("/api/v1/overlay/entities/first", "{\"position\":[1,1]}");
     Page page = chromium.open(nodes.c().url());

@@ -9,8 +9,8 @@ import dev.starling.beam.Results;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Measures the frame rate with 200 nodes, 5,000 entities and 1,700 changes a second, and checks
@@ -53,7 +53,7 @@ class FrameTimeTest {
       """;
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void showsALargeSwarm() throws Exception {
     try (StubNode stub = new StubNode(Scene.large(200, 5_000));
         Chromium chromium = new Chromium()) {

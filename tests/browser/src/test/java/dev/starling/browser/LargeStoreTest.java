@@ -11,15 +11,15 @@ import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The dashboard of a node that has more entries than the page keeps. */
 class LargeStoreTest {
   private static final int ENTRIES = 3_000;
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void pagesAndSearchesOnTheNode() throws Exception {
     SwarmBuilder node = Swarm.builder().name("a@127.0.0.1").cookie("x").epmdPort(Epmd.freePort());
     try (SwarmServer server = SwarmServer.builder(node::start).http("127.0.0.1:0").start();

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,13 +34,13 @@ class DeploymentTest {
   /** The four seeds cover both kinds of names, with and without disks. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void oneLeaderThroughEveryStep(int seed) throws Exception {
     Lan.runScenario(Orchestrator.class, "--seed=" + seed, "--rollouts=12");
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void oneOwnerOfEachDevice() throws Exception {
     Lan.runScenario(
         Orchestrator.class,

@@ -8,8 +8,8 @@ import dev.starling.testkit.Simulation;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +23,7 @@ class LargeOverlayTest {
   /** Above 64 nodes, members watch each other in a ring. */
   @ParameterizedTest
   @ValueSource(longs = {1, 3, 4})
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void manyNodesKeepAllRulesUnderFaults(long seed) {
     Simulation.Plan plan =
         new Simulation.Plan(70, seed, EnumSet.allOf(Fault.class), Duration.ofSeconds(30));

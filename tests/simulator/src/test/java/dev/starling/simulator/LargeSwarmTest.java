@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -58,7 +58,7 @@ class LargeSwarmTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void pingsPerNodeDoNotDependOnTheSizeOfTheSwarm(int nodes) {
     form(nodes);
     List<Long> before = pings();
@@ -81,7 +81,7 @@ class LargeSwarmTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void suspendedNodeIsSuspectAndDownForAllInTime() {
     form(NODES);
     swarm.stop("n50");
@@ -102,7 +102,7 @@ class LargeSwarmTest {
 
   /** A rare ping that is sent after the node has stopped must not delay the suspicion. */
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void suspendedNodesAreSuspectInTimeWheneverTheyWerePingedLast() {
     form(NODES);
     for (int i = 0; i < 6; i++) {
@@ -116,7 +116,7 @@ class LargeSwarmTest {
 
   /** The checker fails if a node counts its own suspension as the silence of another one. */
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void anAlertDoesNotCountTheSuspensionOfItsReceiver() {
     form(NODES);
     List<String> observers = swarm.nodes().stream().limit(20).toList();
@@ -139,7 +139,7 @@ class LargeSwarmTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void manyNodesSuspendedAtOnceAreAllDetected() {
     form(NODES);
     List<String> stopped = new ArrayList<>();
@@ -175,7 +175,7 @@ class LargeSwarmTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void brokenLinksMarkNoNodeAsDown() {
     form(NODES);
     swarm.cut("n1", "n2");
@@ -191,7 +191,7 @@ class LargeSwarmTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void killedNodeIsDownForAllAtOnceAndCausesLittleTraffic() {
     form(80);
     long bytes = swarm.bytes();

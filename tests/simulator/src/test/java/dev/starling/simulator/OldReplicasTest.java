@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.testkit.scenario.RestartScenario;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Tests that the data about earlier incarnations of a node is bounded, however often it restarts.
@@ -16,7 +16,7 @@ class OldReplicasTest {
   private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 100 : 4);
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void versionVectorsStaySmallAfterManyRestarts() {
     RestartScenario scenario = new RestartScenario(1, RESTARTS, false, false);
     scenario.run();

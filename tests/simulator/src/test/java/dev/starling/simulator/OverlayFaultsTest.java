@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Under all faults, every node has the state that the log of operations requires. Afterwards all
@@ -96,7 +96,7 @@ class OverlayFaultsTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void sameSeedGivesSameRun() {
     for (long seed = 0; seed < 5; seed++) {
       assertEquals(fingerprint(seed), fingerprint(seed), "seed " + seed);

@@ -24,8 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Tests that nodes without a direct link monitor each other, and exchange messages and shared
@@ -227,7 +227,7 @@ class PartialMeshTest {
 
   /** The nodes form a grid, and only those in the same row or column are connected. */
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void manyNodesSendLittleWhenNothingChangesAndReplaceADeadRelay() {
     int side = 9;
     List<String> nodes = new ArrayList<>();

@@ -42,8 +42,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A swarm in which each node connects to only a few others behaves like a full mesh. */
 class PartialViewTest {
@@ -122,7 +122,7 @@ class PartialViewTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void nodesThatJoinOneByOneDisturbNobody() {
     for (String node : names) {
       world.add(node);
@@ -170,7 +170,7 @@ class PartialViewTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void allNodesForgetOneThatLeaves() {
     form();
     world.leave("n5");
@@ -200,7 +200,7 @@ class PartialViewTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void brokenLinkBetweenNeighborsChangesNoStatus() {
     form();
     world.cut("n0", connections("n0").iterator().next());
@@ -228,7 +228,7 @@ class PartialViewTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void messageIsNotLostWhileItsConnectionCloses() {
     form();
     onCloseRequestOfN0 = to -> send(to, Priority.LOW);
@@ -262,7 +262,7 @@ class PartialViewTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void oldIncarnationsAreRetired() {
     form();
     String node = unconnected(commander("n0"));
@@ -304,7 +304,7 @@ class PartialViewTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void onlyVotersConnectToAll() {
     world = world(Quorum.majorityOf(3));
     List<String> observers = names.subList(3, NODES);
@@ -331,7 +331,7 @@ class PartialViewTest {
 
   /** Such a node receives no records any more, and must not rely on the ones that it has. */
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void nodeThatLosesARightStillDetectsFailures() {
     String robot = "robot@host";
     names = Stream.concat(Stream.of(robot), names.stream().map(name -> name + "@host")).toList();

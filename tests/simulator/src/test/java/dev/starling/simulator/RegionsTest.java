@@ -6,8 +6,8 @@ import dev.starling.testkit.scenario.RegionsScenario;
 import dev.starling.testkit.scenario.RegionsScenario.Cost;
 import java.time.Duration;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The simulation of {@code docs/guides/large-swarms.md}. All times are virtual. */
 class RegionsTest {
@@ -17,7 +17,7 @@ class RegionsTest {
   private static final Duration SETTLED = Duration.ofSeconds(50);
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void swarmInThreeRegionsSurvivesAPartitionWithFewConnections() {
     RegionsScenario swarm = new RegionsScenario(7, NODES);
 

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -76,7 +76,7 @@ class StalePathTest {
 
   @ParameterizedTest
   @EnumSource
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void findsAPathToAFailedMember(Failure failure, @TempDir Path directory) throws Exception {
     failure.run(); // The correct core passes.
 

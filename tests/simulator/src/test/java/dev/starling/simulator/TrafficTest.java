@@ -14,8 +14,8 @@ import dev.starling.testkit.world.WorldSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests that the traffic of a full mesh does not grow faster than it has to. */
 class TrafficTest {
@@ -76,7 +76,7 @@ class TrafficTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "starling.long", matches = "true")
+  @Tag("long")
   void aLinkThatWasSlowAtFirstIsMeasuredAgainWhenItIsNeeded() {
     join(70);
     swarm.add("late");
