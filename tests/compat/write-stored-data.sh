@@ -91,6 +91,8 @@ call b PUT overlay/entities/unit-2 '{"label":"written by b"}'
 await shows a overlay unit-2
 stop TERM b
 record a expected.json "${paths[@]}"
+locks=false
+if call a GET locks >/dev/null 2>&1; then locks=true; fi
 [ $collections = false ] || java -jar "$jar" backup backup --url "http://127.0.0.1:${port[a]}"
 cp -r clean killed
 stop TERM a
@@ -99,14 +101,14 @@ if [ $collections = true ]; then
   # A term is at least the time of its election. With clocks in 2090, only the stored vote leads to a higher one.
   faketime=(/usr/lib/*/faketime/libfaketimeMT.so.1)
   offset=$(($(date -d 2090-01-01 +%s) - $(date +%s)))
+  start_in_2090() {
+    LD_PRELOAD=${faketime[0]} FAKETIME=+$offset FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 start "$@"
+  }
   mkdir voters
-  for node in a b c; do
-    LD_PRELOAD=${faketime[0]} FAKETIME=+$offset FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 \
-      start "$node" "voters/$node" --quorum-size 2
-  done
+  for node in a b c; do start_in_2090 "$node" "voters/$node" --quorum-size 2; done
   for node in a b c; do await shows "$node" topology '"token":"'; done
   call a PUT 'maps/sessions/s1?ttlMs=315360000000' '"expires"'
-  for node in b c; do await call "$node" GET maps/sessions/s1; done
+  for node in b c; do await grep -q expires "voters/$node/log-1"; done
   token=$(call a GET topology | sed 's/.*"token":"\([^"]*\)".*/\1/')
   stop KILL a b c
 
@@ -119,5 +121,18 @@ class Raise {
 JAVA
   java -cp "$jar" "$work/Raise.java"
   echo "$token" >token.txt
+fi
+
+if [ $locks = true ]; then
+  mkdir seats
+  for node in a b c; do start_in_2090 "$node" "seats/$node" --voters 3; done
+  for node in a b c; do await shows "$node" voters '\("present".*\)\{3\}'; done
+  await call a POST 'locks/held?ttlMs=604800000&owner=compat'
+  lease=$(call b POST 'locks/released?ttlMs=604800000' | sed 's/.*"lease":"\([^"]*\)".*/\1/')
+  call b DELETE "locks/released/$lease"
+  # The release is stored with this grant at the latest.
+  call c POST 'locks/last?ttlMs=604800000' >/dev/null
+  record a seats/expected.json voters locks
+  stop KILL a b c
 fi
 find . -name lock -delete

@@ -19,6 +19,7 @@ import java.lang.reflect.GenericDeclaration;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.net.URISyntaxException;
@@ -36,8 +37,9 @@ import java.util.stream.Stream;
 /**
  * Describes classes as far as other programs can use them, compiled or as source.
  *
- * <p>Inherited members count as members, so a method may move to a supertype. New enum constants,
- * record components and subtypes of sealed types count as additions.
+ * <p>Inherited members count as members, so a method may move to a supertype. Enums, sealed types
+ * and records are closed: a switch or pattern over one must name all its parts, so a new part is a
+ * new demand.
  */
 final class JavaApi {
   private final Surface surface = new Surface();
@@ -109,7 +111,27 @@ final class JavaApi {
     if (extensible) {
       abstractMethods(type).forEach(method -> surface.demand(subject, erased(method)));
     }
+    addClosedParts(type);
     return this;
+  }
+
+  private void addClosedParts(Class<?> type) {
+    if (type.isEnum()) {
+      Arrays.stream(type.getFields())
+          .filter(Field::isEnumConstant)
+          .forEach(constant -> surface.demand(type.getName(), "a case for " + constant.getName()));
+    } else if (type.isSealed()) {
+      for (Class<?> subtype : type.getPermittedSubclasses()) {
+        String what = isVisible(subtype) ? "a case for " + subtype.getName() : "a default case";
+        surface.demand(type.getName(), what);
+      }
+    } else if (type.isRecord()) {
+      surface.demand(
+          type.getName(),
+          Arrays.stream(type.getRecordComponents())
+              .map(RecordComponent::getName)
+              .collect(joining(", ", "a pattern for (", ")")));
+    }
   }
 
   private void addClasses(List<String> files, List<String> packages) throws ClassNotFoundException {

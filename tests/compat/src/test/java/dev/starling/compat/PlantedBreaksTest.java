@@ -42,7 +42,12 @@ class PlantedBreaksTest {
           interface A {}                         | interface A extends Runnable {}              | now demands run()
           interface A { default void f() {} }    | interface A { void f(); }                    | now demands f()
           @interface A {}                        | @interface A { int n(); }                    | now demands n()
-          record A(int x) {}                     | record A(int x, int y) {}                    | has lost: new(int)
+          record A(int x) { public A() { this(0); } } | record A(int x) {}                      | has lost: new()
+          record A(int x) {}                     | record A(int x, int y) { public A(int x) { this(x, 0); } } | now demands a pattern for (x, y)
+          record A(int x, int y) {}              | record A(int y, int x) {}                    | now demands a pattern for (y, x)
+          enum A { X }                           | enum A { X, Y }                              | now demands a case for Y
+          sealed interface A { enum B implements A {} } | sealed interface A { enum B implements A {} enum C implements A {} } | now demands a case for dev.starling.A$C
+          sealed interface A { enum B implements A {} } | sealed interface A { enum B implements A {} } enum C implements A {} | now demands a default case
           enum A { X, Y }                        | enum A { X }                                 | has lost: static dev.starling.A Y
           """)
   void aBreakOfTheJavaApiIsReported(String before, String after, String report) throws Exception {
@@ -57,8 +62,8 @@ class PlantedBreaksTest {
           interface A {}                  | interface A { default void f() {} }
           interface A { void f(); }       | interface A { @Deprecated default void f() {} }
           class A { public void f() {} }  | class A extends B {} class B { public void f() {} }
-          record A(int x) {}              | record A(int x, int y) { public A(int x) { this(x, 0); } }
-          enum A { X }                    | enum A { X, Y }
+          record A(int x) {}              | record A(int x) { public int y() { return 0; } }
+          enum A { X }                    | enum A { X; public static final A Y = X; }
           @interface A {}                 | @interface A { int n() default 0; }
           """)
   void anAdditionToTheJavaApiIsAccepted(String before, String after) throws Exception {

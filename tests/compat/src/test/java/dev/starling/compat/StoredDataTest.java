@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.cli.Cli;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Fence;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.StaleTokenException;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -41,7 +44,7 @@ class StoredDataTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @CsvSource({"c20cec6a, clean", "c20cec6a, killed", "df483cd7, clean", "df483cd7, killed"})
+  @CsvSource({"c20cec6a, clean", "c20cec6a, killed", "df483cd7, clean", "df483cd7, killed", "410604cf, clean", "410604cf, killed"})
   void aDataDirectoryOpensWholeAndAcceptsWrites(String build, String name) throws Exception {
     Path directory = copy(build, name);
     try (Nodes nodes = new Nodes()) {
@@ -75,7 +78,7 @@ class StoredDataTest {
 
   /** The voters had clocks in 2090, so the next term is higher only if they remember their vote. */
   @ParameterizedTest
-  @ValueSource(strings = "df483cd7")
+  @ValueSource(strings = {"df483cd7", "410604cf"})
   void votersRememberTheirVoteAndAnEntryThatExpires(String build) throws Exception {
     Token last = token(build);
     assertTrue(last.term() > System.currentTimeMillis());
@@ -104,8 +107,44 @@ class StoredDataTest {
     }
   }
 
+  /** One voter stays away, so only the stored set of voters can name it. */
   @ParameterizedTest
-  @ValueSource(strings = "df483cd7")
+  @ValueSource(strings = "410604cf")
+  void votersRememberTheirSeatsAndTheLocks(String build) throws Exception {
+    JsonNode stored = JSON.readTree(STORED.resolve(build).resolve("seats/expected.json"));
+    try (Nodes nodes = new Nodes()) {
+      List<SwarmServer> voters = new ArrayList<>();
+      for (String name : List.of("a", "c")) {
+        Path directory = copy(build, "seats/" + name);
+        Map<String, String> hosts = Map.of("hosts", "a@127.0.0.1,c@127.0.0.1");
+        voters.add(
+            nodes.start(
+                name,
+                it ->
+                    it.dataDirectory(directory)
+                        .quorum(Quorum.majorityOf(3))
+                        .discovery("epmd", hosts)));
+      }
+      SwarmServer node = voters.get(0);
+      Nodes.await("the locks", () -> JSON.readTree(Nodes.get(node, "/api/v1/locks")).isArray());
+      JsonNode locks = JSON.readTree(Nodes.get(node, "/api/v1/locks"));
+      for (String field : List.of("name", "owner", "token")) {
+        assertEquals(stored.get("locks").findValues(field), locks.findValues(field));
+      }
+      assertEquals(
+          stored.at("/voters/seats").findValues("node"),
+          JSON.readTree(Nodes.get(node, "/api/v1/voters")).get("seats").findValues("node"));
+
+      assertEquals(Optional.empty(), node.swarm().lock("held").tryAcquire());
+      Token last = Token.parse(stored.at("/locks/1/token").asString());
+      try (Lease lease = node.swarm().lock("released").tryAcquire().orElseThrow()) {
+        assertTrue(lease.token().compareTo(last) > 0, lease.token() + " after " + last);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"df483cd7", "410604cf"})
   void aBackupIsRestoredWhole(String build) throws Exception {
     try (Nodes nodes = new Nodes()) {
       SwarmServer node = nodes.start("new", settings -> settings);
@@ -118,7 +157,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "df483cd7")
+  @ValueSource(strings = {"df483cd7", "410604cf"})
   void aFenceKeepsItsToken(String build) throws Exception {
     Token last = token(build);
     Token earlier = new Token(last.term() - 1, last.birth(), last.node());
