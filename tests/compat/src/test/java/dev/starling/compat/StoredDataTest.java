@@ -44,7 +44,14 @@ class StoredDataTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @CsvSource({"c20cec6a, clean", "c20cec6a, killed", "df483cd7, clean", "df483cd7, killed", "410604cf, clean", "410604cf, killed"})
+  @CsvSource({
+    "c20cec6a, clean",
+    "c20cec6a, killed",
+    "df483cd7, clean",
+    "df483cd7, killed",
+    "410604cf, clean",
+    "410604cf, killed"
+  })
   void aDataDirectoryOpensWholeAndAcceptsWrites(String build, String name) throws Exception {
     Path directory = copy(build, name);
     try (Nodes nodes = new Nodes()) {
