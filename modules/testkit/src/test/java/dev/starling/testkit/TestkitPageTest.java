@@ -23,10 +23,11 @@ class TestkitPageTest {
       "$0 public static final java.util.List<Object> OUT = new java.util.ArrayList<>();";
 
   @ParameterizedTest
-  @CsvSource({"testkit.md, PartitionExample", "locks.md, LockExample"})
+  @CsvSource({"testkit.md, PartitionExample", "testkit.md, RadioExample", "locks.md, LockExample"})
   void printsTheDocumentedOutput(String guide, String name, @TempDir Path folder) throws Exception {
     String page = Files.readString(Path.of("..", "..", "docs", "guides", guide));
-    String source = page.split("```java\n", -1)[1].split("```", -1)[0];
+    int start = page.lastIndexOf("```java\n", page.indexOf("public class " + name));
+    String source = page.substring(start + "```java\n".length()).split("```", -1)[0];
     List<String> expected = PRINTED.matcher(source).results().map(line -> line.group(1)).toList();
     Path file = folder.resolve(name + ".java");
     Files.writeString(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import java.time.Duration;
@@ -54,6 +55,18 @@ class VirtualLinkTest {
     swarm.advance(MINUTE);
     link.rate(16_000);
     assertEquals(10.5, secondsToSend(swarm, "b"), 2.5);
+  }
+
+  @Test
+  void aNodeStaysHealthyWhileALongMessageArrives() {
+    swarm.link("a", "b").rate(32_000).buffer(4_500);
+    swarm.start("a", "b");
+    swarm.advance(Duration.ofSeconds(10));
+
+    swarm.node("a").comms().send("b", Value.of("x".repeat(200_000)), Priority.CRITICAL);
+    swarm.advance(Duration.ofSeconds(45));
+
+    assertEquals(NodeStatus.HEALTHY, swarm.node("b").monitor().health("a").orElseThrow().status());
   }
 
   @Test

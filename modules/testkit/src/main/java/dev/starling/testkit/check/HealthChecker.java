@@ -115,6 +115,11 @@ public final class HealthChecker implements Observer {
   }
 
   @Override
+  public void bytesReceived(String from) {
+    recordTraffic(from);
+  }
+
+  @Override
   public void messageReceived(String from, Message message) {
     recordTraffic(from);
     if (message instanceof SessionMessage.Pong) {

@@ -22,6 +22,9 @@ public interface Observer {
   /** Called before the core handles the answer of a plain Erlang node to a ping. */
   default void answered(String node) {}
 
+  /** Called when a packet brings bytes, which may be only a part of a message. */
+  default void bytesReceived(String from) {}
+
   /** Called before the core handles a message. */
   default void messageReceived(String from, Message message) {}
 

@@ -354,6 +354,12 @@ public final class SimulatedProcess implements Transport {
     }
   }
 
+  void bytesReceived(String from) {
+    for (Observer observer : observers) {
+      observer.bytesReceived(from);
+    }
+  }
+
   void inspect() {
     for (Observer observer : observers) {
       observer.checkEachSecond();

@@ -205,7 +205,7 @@ final class TcpStream {
   private void deliver() {
     while (!undelivered.isEmpty() && undelivered.element().arrivedIn != NEVER) {
       long end = undelivered.remove().end;
-      lane.lastReceivedNanos = eventQueue.nowNanos();
+      lane.onBytes.run();
       while (!frames.isEmpty() && frames.element().end() <= end) {
         lane.deliver(eventQueue.nowNanos(), frames.remove().arrival());
       }

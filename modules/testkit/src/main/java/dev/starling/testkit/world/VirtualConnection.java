@@ -23,6 +23,15 @@ final class VirtualConnection {
     this.toDialer = toDialer;
     this.toAcceptor = toAcceptor;
     toDialer.pairWith(toAcceptor);
+    toDialer.onBytes = () -> bytesArrived(dialer);
+    toAcceptor.onBytes = () -> bytesArrived(acceptor);
+  }
+
+  private void bytesArrived(SimulatedProcess end) {
+    if (isOpenAt(end)) {
+      to(end).lastReceivedNanos = end.world().nowNanos();
+      end.bytesReceived(other(end).node);
+    }
   }
 
   SimulatedProcess other(SimulatedProcess end) {

@@ -173,6 +173,9 @@ final class Wire {
     /** When the receiving process last handled a frame, or a part of one arrived. */
     long lastReceivedNanos;
 
+    /** Runs when a packet brings the next bytes. */
+    Runnable onBytes = () -> {};
+
     private final List<Held> held = new ArrayList<>();
     private long heldBytes;
 

@@ -120,6 +120,7 @@ class WireTest {
   void partsOfAFrameCountAsTrafficAndTheRestAsPending() {
     shape("b", 64, 200, 0, 64_000);
     Wire.Lane lane = lane("a", "b");
+    lane.onBytes = () -> lane.lastReceivedNanos = world.nowNanos();
     lane.send(() -> {}, 1_000_000);
     world.advance(Duration.ofSeconds(3));
 
