@@ -47,9 +47,9 @@ class TopicFaultsTest {
     assertTrue(only != null || (confirmed > 0 && lost > 0), confirmed + " and " + lost);
   }
 
-  private static final class Run {
+  static final class Run {
     private final SplittableRandom random;
-    private final World world;
+    final World world;
     private final TopicChecker checker;
     private final List<String> names = new ArrayList<>();
 

@@ -61,6 +61,10 @@ public final class ShardScenario implements DeploymentScenario.Service {
     world = deployment.world();
   }
 
+  public World world() {
+    return world;
+  }
+
   /** Returns the number of terms of all shards. */
   public long terms() {
     return checker.terms();

@@ -80,7 +80,7 @@ final class Wire {
     return cuts;
   }
 
-  /** Sets the maximum random delay of a frame in addition to the minimum latency. */
+  /** Sets the maximum random delay of a whole frame, beside the latency. Packets ignore it. */
   void setMaxDelay(long nanos) {
     spreadNanos = nanos;
   }
@@ -148,7 +148,7 @@ final class Wire {
     if (passed < hops.size()) {
       hops.get(passed).carry(bytes, () -> carry(hops, passed + 1, bytes, arrival));
     } else if (!cut) {
-      long nanos = eventQueue.nowNanos() + delayNanos() + random.nextLong(spreadNanos);
+      long nanos = eventQueue.nowNanos() + delayNanos() + random.nextLong(SPREAD_NANOS);
       lastPacketNanos = Math.max(lastPacketNanos, nanos);
       eventQueue.at(lastPacketNanos, arrival);
     }
