@@ -1,7 +1,5 @@
 package dev.starling.core;
 
-import dev.starling.core.api.LinkQuality;
-import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Route;
 import dev.starling.core.message.Feature;
@@ -50,14 +48,5 @@ final class CommsEffects extends NodeEffects implements CommsManager.Effects {
             route.incarnation(),
             route.via(),
             route.sinceNanos());
-  }
-
-  @Override
-  public void emit(SwarmEvent event) {
-    if (event instanceof SwarmEvent.LinkChanged change) {
-      core.overlay()
-          .handleLinkSpeed(change.node(), change.to().compareTo(LinkQuality.DEGRADED) >= 0);
-    }
-    super.emit(event);
   }
 }

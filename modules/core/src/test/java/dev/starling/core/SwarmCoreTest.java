@@ -72,6 +72,8 @@ class SwarmCoreTest {
                     "wills",
                     "twins",
                     "packed_ranges",
+                    "checksums",
+                    "follows",
                     "comms",
                     "batches",
                     "topics",

@@ -351,8 +351,8 @@ public final class SwarmBuilder {
   }
 
   /**
-   * How often nodes compare their replicated state while it changes. Also the longest time that new
-   * changes wait until earlier ones are acknowledged. Default: 500 ms.
+   * How often nodes compare their replicated state while it changes, and acknowledge changes for
+   * which nobody waits. Default: 500 ms.
    */
   public SwarmBuilder syncInterval(Duration interval) {
     this.syncInterval = positive("sync-interval", interval);

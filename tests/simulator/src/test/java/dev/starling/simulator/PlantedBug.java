@@ -50,8 +50,8 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   VECTOR_MERGED_TOO_EARLY(
       new Patch(
           "overlay/SnapshotTransfer",
-          "if (current.next() != 0) {",
-          "replica.merge(now, current.store()); if (current.next() != 0) {")),
+          "if (!current.isComplete()) {",
+          "replica.merge(now, current.store()); if (!current.isComplete()) {")),
 
   /** Each range is read from the current store instead of the one the transfer began with. */
   STALE_RANGE(
@@ -60,9 +60,19 @@ enum PlantedBug implements LongFunction<@Nullable String> {
           "private final CausalStore<OverlayKey, Value.Dictionary> store;",
           "CausalStore<OverlayKey, Value.Dictionary> store;"),
       new Patch(
-          "overlay/SnapshotTransfer",
-          "senders.put(peer.node, sender);",
-          "sender.store = replica.store(); senders.put(peer.node, sender);")),
+          "overlay/SnapshotSenders",
+          "return sender == null ? null : sender.poll(now, maxBytes);",
+          """
+          if (sender == null) {
+            return null;
+          }
+          sender.store = replica.store();
+          return sender.poll(now, maxBytes);
+          """)),
+
+  /** A fetch trusts the version vector, which does not show what was removed. */
+  UNCHECKED_NEWS(
+      new Patch("overlay/SnapshotReceiver", "if (!ours.equals(theirs)) {", "if (false) {")),
 
   /** Changes are sent back to the peer that they came from. */
   ECHO(

@@ -18,8 +18,8 @@ final class OverlayOptions {
       converter = DurationText.class,
       defaultValue = "500ms",
       description =
-          "Time after which an unacknowledged change is sent again, and interval at which nodes"
-              + " compare their state while it changes (default: ${DEFAULT-VALUE}).")
+          "Interval at which nodes acknowledge changes and compare their state while it changes"
+              + " (default: ${DEFAULT-VALUE}).")
   private Duration syncInterval = Duration.ofMillis(500);
 
   @Option(

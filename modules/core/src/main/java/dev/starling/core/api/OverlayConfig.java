@@ -7,8 +7,8 @@ import java.time.Duration;
  *
  * @param limits limits on ids and values
  * @param memory limits for the memory of all ids and values together
- * @param syncInterval how long this node waits for the acknowledgement of a change before it sends
- *     the next one, and how often it sends its version vector to members that may lack changes
+ * @param syncInterval how often this node acknowledges changes for which nobody waits, and sends
+ *     its version vector to members that may lack changes
  * @param antiEntropyInterval how often members compare their state even if nothing has changed
  * @param maxRecords maximum number of recent changes kept for members that missed them; a member
  *     that missed older ones receives the whole state

@@ -27,6 +27,13 @@ public enum Feature {
 
   /** Reads {@linkplain OverlayMessage.Range#packed packed} ranges. */
   PACKED_RANGES,
+  /** {@linkplain OverlayMessage.Fetch Fetches} only what differs from a store. */
+  CHECKSUMS,
+  /**
+   * {@linkplain OverlayMessage.Follow Names} the writers whose changes it wants forwarded, and
+   * acknowledges {@linkplain OverlayMessage.Changes#casual casual} changes later.
+   */
+  FOLLOWS,
 
   /** Receives and relays messages of users. */
   COMMS,

@@ -6,6 +6,7 @@ import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import java.util.List;
@@ -42,6 +43,16 @@ public sealed interface OverlayMessage extends Message {
     void handle(Range range);
 
     void handle(RemainingLives lives);
+
+    default void handle(Fetch fetch) {}
+
+    default void handle(News news) {}
+
+    default void handle(Inspect inspect) {}
+
+    default void handle(Checksums checksums) {}
+
+    default void handle(Follow follow) {}
   }
 
   /**
@@ -128,17 +139,28 @@ public sealed interface OverlayMessage extends Message {
    * @param more whether the sender has more changes for the receiver
    * @param packed whether the delta may be sent as one binary instead of terms; only for receivers
    *     with {@link Feature#PACKED}
+   * @param casual whether nobody waits for the acknowledgement; only for receivers with {@link
+   *     Feature#FOLLOWS}
    */
   record Changes(
-      long number, boolean more, Delta<OverlayKey, Value.Dictionary> delta, boolean packed)
+      long number,
+      boolean more,
+      Delta<OverlayKey, Value.Dictionary> delta,
+      boolean packed,
+      boolean casual)
       implements OverlayMessage {
+    public Changes(
+        long number, boolean more, Delta<OverlayKey, Value.Dictionary> delta, boolean packed) {
+      this(number, more, delta, packed, false);
+    }
+
     public Changes(long number, boolean more, Delta<OverlayKey, Value.Dictionary> delta) {
       this(number, more, delta, false);
     }
 
     /** Returns the shortest form for a receiver with {@link Feature#PACKED}. */
     public Changes toPacked() {
-      return new Changes(number, more, delta, true);
+      return new Changes(number, more, delta, true, casual);
     }
 
     @Override
@@ -302,6 +324,178 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public Right right() {
       return Right.WRITE;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * Requests what differs between a snapshot and what the sender holds. The answer is a sequence of
+   * {@link News} and {@link Range} over all hashes.
+   *
+   * @param exchange identifies the transfer, and is chosen by the sender of this message
+   * @param held adjacent ranges from hash 0 to the end; none to end the transfer
+   */
+  record Fetch(long exchange, List<Held> held) implements OverlayMessage {
+    public static final int MAX_HELD = 8;
+
+    public Fetch {
+      held = List.copyOf(held);
+    }
+
+    @Override
+    public Feature feature() {
+      return Feature.CHECKSUMS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("exchange", exchange, 1, Long.MAX_VALUE);
+      check.range("held", held.size(), 0, MAX_HELD);
+      held.forEach(range -> check.vector(range.vector()));
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * A range of hashes in which a node holds the writes of a store with that vector.
+   *
+   * @param next the first hash after the range; 0 if the range is the last one
+   */
+  record Held(int next, VersionVector vector) {}
+
+  /**
+   * A part of a snapshot without the keys of which the receiver has seen every write.
+   *
+   * @param checksum of all writes in the range, including those that were left out
+   */
+  record News(Range range, Checksum checksum) implements OverlayMessage {
+    @Override
+    public Feature feature() {
+      return Feature.CHECKSUMS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      range.check(check);
+      check.count("count", checksum.count());
+    }
+
+    @Override
+    public Right right() {
+      return Right.WRITE;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** The number of the writes in a range of hashes, and a digest of them. */
+  record Checksum(long count, long digest) {}
+
+  /** Requests more about a range of a snapshot, whose checksum did not match. */
+  record Inspect(long exchange, int from, int next, Detail detail) implements OverlayMessage {
+    @Override
+    public Feature feature() {
+      return Feature.CHECKSUMS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("exchange", exchange, 1, Long.MAX_VALUE);
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** What {@link Inspect} requests. */
+  enum Detail {
+    /** The {@link Checksums} of the range. */
+    CHECKSUMS,
+    /** A {@link Range} in which all writes count as known. */
+    DOTS,
+    /** A {@link Range} with the values that the last {@link State} of the requester lacked. */
+    VALUES
+  }
+
+  /** The checksums of the equally wide parts of the range that begins at {@code from}. */
+  record Checksums(long exchange, int from, List<Checksum> parts) implements OverlayMessage {
+    public static final int PARTS = 16;
+
+    public Checksums {
+      parts = List.copyOf(parts);
+    }
+
+    @Override
+    public Feature feature() {
+      return Feature.CHECKSUMS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("exchange", exchange, 1, Long.MAX_VALUE);
+      check.range("parts", parts.size(), PARTS, PARTS);
+      parts.forEach(part -> check.count("count", part.count()));
+    }
+
+    @Override
+    public Right right() {
+      return Right.WRITE;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** Asks the receiver to forward all changes of some replicas, and no longer those of others. */
+  record Follow(List<Replica> start, List<Replica> stop) implements OverlayMessage {
+    public static final int MAX_REPLICAS = 1_024;
+
+    public Follow {
+      start = List.copyOf(start);
+      stop = List.copyOf(stop);
+    }
+
+    @Override
+    public Feature feature() {
+      return Feature.FOLLOWS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("start", start.size(), 0, MAX_REPLICAS);
+      check.range("stop", stop.size(), 0, MAX_REPLICAS);
+      start.forEach(replica -> check.incarnation("incarnation", replica.incarnation()));
+      stop.forEach(replica -> check.incarnation("incarnation", replica.incarnation()));
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
     }
 
     @Override

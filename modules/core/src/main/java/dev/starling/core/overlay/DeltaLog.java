@@ -3,6 +3,7 @@ package dev.starling.core.overlay;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
@@ -31,6 +32,9 @@ final class DeltaLog {
   /** Approximate heap of a delta without its entries, and of an entry without key and value. */
   private static final int OBJECTS_BYTES = 200;
 
+  /** Maximum number of cached batches. */
+  static final int MAX_SHARED = 32;
+
   /** A delta, and its approximate sizes on the wire and on the heap. */
   private static final class Kept {
     final Delta<OverlayKey, Value.Dictionary> delta;
@@ -56,10 +60,17 @@ final class DeltaLog {
    * @param more whether the member lacks more changes than fit
    * @param behind whether the member lacks changes that are no longer in the log; {@code delta} is
    *     null then
+   * @param outdated whether most of the delta is replaced by changes that did not fit
+   * @param bytes the approximate size of the deltas that it combines
    */
-  record Batch(@Nullable Delta<OverlayKey, Value.Dictionary> delta, boolean more, boolean behind) {
-    static final Batch NOTHING = new Batch(null, false, false);
-    static final Batch BEHIND = new Batch(null, false, true);
+  record Batch(
+      @Nullable Delta<OverlayKey, Value.Dictionary> delta,
+      boolean more,
+      boolean behind,
+      boolean outdated,
+      long bytes) {
+    static final Batch NOTHING = new Batch(null, false, false, false, 0);
+    static final Batch BEHIND = new Batch(null, false, true, false, 0);
   }
 
   /**
@@ -161,13 +172,17 @@ final class DeltaLog {
    * <p>A member that does not know of an incarnation retired here may lack changes of it, and
    * cannot apply later ones that depend on them. It always counts as behind.
    *
-   * @param ours the vector of this node
+   * @param store the store of this node
    * @param theirs the vector of the member
    * @param wanted selects the replicas whose changes to send
-   * @param maxBatchBytes maximum size; a single delta may be larger
+   * @param maxBatchBytes usual size; a single delta may be larger, and see {@link BatchWeight}
    */
   Batch lacking(
-      VersionVector ours, VersionVector theirs, Predicate<Replica> wanted, int maxBatchBytes) {
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      VersionVector theirs,
+      Predicate<Replica> wanted,
+      int maxBatchBytes) {
+    VersionVector ours = store.vector();
     if (!theirs.coversRetired(ours)) {
       return Batch.BEHIND;
     }
@@ -190,23 +205,27 @@ final class DeltaLog {
     if (first == null) {
       return Batch.NOTHING;
     }
-    return sharedBatchFrom(first, known, maxBatchBytes);
+    return sharedBatchFrom(store, first, known, maxBatchBytes);
   }
 
   /**
    * Returns a cached batch, or builds and caches one. Members usually lack the same changes. The
    * cache holds several batches, because members catch up at different speeds.
    */
-  private Batch sharedBatchFrom(Kept first, Map<Replica, Long> known, int maxBatchBytes) {
+  private Batch sharedBatchFrom(
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      Kept first,
+      Map<Replica, Long> known,
+      int maxBatchBytes) {
     for (Combined each : shared) {
       if (each.isFor(first, added, known, maxBatchBytes)) {
         return each.batch();
       }
     }
-    Batch batch = batchFrom(first, known, maxBatchBytes);
+    Batch batch = batchFrom(store, first, known, maxBatchBytes);
     if (!batch.more()) {
       shared.clear();
-    } else if (shared.size() == FlowControl.MAX_WINDOW) {
+    } else if (shared.size() == MAX_SHARED) {
       shared.remove();
     }
     shared.add(new Combined(first.position, added, known, maxBatchBytes, batch));
@@ -214,28 +233,39 @@ final class DeltaLog {
   }
 
   /** Combines the deltas from {@code first} on that have changes above the known counters. */
-  private static Batch batchFrom(Kept first, Map<Replica, Long> known, int maxBatchBytes) {
-    List<Delta<OverlayKey, Value.Dictionary>> deltas = new ArrayList<>();
+  private static Batch batchFrom(
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      Kept first,
+      Map<Replica, Long> known,
+      int maxBatchBytes) {
+    List<Kept> deltas = new ArrayList<>();
+    BatchWeight weight = new BatchWeight(store);
+    int weighed = 0;
     long size = 0;
     for (Kept next = first; next != null; next = next.next) {
       if (containsMissing(next.delta, known)) {
+        // Weighing takes time, and most batches fit without it.
         if (size > 0 && size + next.bytes > maxBatchBytes) {
-          return new Batch(combine(deltas), true, false);
+          for (; weighed < deltas.size(); weighed++) {
+            weight.add(deltas.get(weighed).delta, deltas.get(weighed).bytes);
+          }
+          if (weight.endsBefore(next.delta, next.bytes, maxBatchBytes)) {
+            return new Batch(combine(deltas), true, false, weight.isMostlyOutdated(), size);
+          }
         }
         size += next.bytes;
-        deltas.add(next.delta);
+        deltas.add(next);
       }
     }
-    return new Batch(combine(deltas), false, false);
+    return new Batch(combine(deltas), false, false, false, size);
   }
 
-  private static Delta<OverlayKey, Value.Dictionary> combine(
-      List<Delta<OverlayKey, Value.Dictionary>> deltas) {
+  private static Delta<OverlayKey, Value.Dictionary> combine(List<Kept> deltas) {
     if (deltas.size() == 1) {
-      return deltas.get(0);
+      return deltas.get(0).delta;
     }
     Delta.Builder<OverlayKey, Value.Dictionary> batch = new Delta.Builder<>();
-    deltas.forEach(batch::add);
+    deltas.forEach(each -> batch.add(each.delta));
     return batch.build();
   }
 

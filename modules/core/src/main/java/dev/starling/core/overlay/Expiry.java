@@ -4,6 +4,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.CausalStore;
@@ -213,6 +214,18 @@ final class Expiry {
       delta.entries().forEach(entry -> lives.addAll(lives(now, entry.writes())));
     }
     return lives;
+  }
+
+  /** Same for the writes in a message, which may have none. */
+  List<RemainingLife> lives(Now now, OverlayMessage message) {
+    if (deadlines.isEmpty()) {
+      return List.of();
+    } else if (message instanceof OverlayMessage.Changes changes) {
+      return lives(now, changes.delta());
+    } else if (message instanceof OverlayMessage.News news) {
+      return lives(now, news.range().writes());
+    }
+    return message instanceof OverlayMessage.Range range ? lives(now, range.writes()) : List.of();
   }
 
   /** Returns how long the entries live that expire next, for a new connection. */

@@ -120,6 +120,16 @@ final class Fanout {
     return origins;
   }
 
+  /** Returns whether changes travel along the tree of a swarm with partial views. */
+  boolean hasTree() {
+    return tree != null;
+  }
+
+  /** Returns whether each writer sends its changes to all members itself. */
+  boolean isFlat() {
+    return tree == null && isDirect();
+  }
+
   private boolean isDirect() {
     return ring.size() - 1 <= MAX_DIRECT;
   }

@@ -1,35 +1,27 @@
 package dev.starling.core.overlay;
 
-import dev.starling.core.message.Message;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers state that does not fit into one message. This node receives it from one member at a
- * time, and asks others to wait; they get its version vector afterwards. It can send snapshots to
- * several members at once.
+ * Receives state that does not fit into one message. This node takes it from one member at a time,
+ * and asks others to wait; they get its version vector afterwards.
  */
 final class SnapshotTransfer {
-  /** A source that sends nothing for this time is replaced by another one. */
+  /**
+   * A source that sends nothing for this time is replaced by another one. The time doubles until a
+   * range arrives, because a single value can take longer on a slow link.
+   */
   private static final long STALL_NANOS = 10_000_000_000L;
 
-  /** Maximum number of snapshots that are kept for other members. */
-  static final int MAX_SENDERS = 16;
-
-  /**
-   * A snapshot is dropped when its receiver has not asked for this time. Until then, it keeps
-   * everything in memory that was replaced since.
-   */
-  static final long MAX_IDLE_NANOS = 60_000_000_000L;
+  private static final long LONGEST_STALL_NANOS = 160_000_000_000L;
 
   /**
    * Pause after a store that was too large for the memory of this node. It doubles each time, since
@@ -41,9 +33,8 @@ final class SnapshotTransfer {
 
   private final OverlayReplica replica;
   private final RandomGenerator random;
-  private final BiConsumer<String, Message> transport;
+  private final TacticalOverlay.Effects effects;
   private final StateSender states;
-  private final Map<String, SnapshotSender> senders = new LinkedHashMap<>();
 
   /**
    * Members that offered a snapshot or more changes while this node was receiving from another one.
@@ -52,12 +43,15 @@ final class SnapshotTransfer {
 
   private @Nullable String source;
   private long progressNanos;
+  private long stallNanos = STALL_NANOS;
 
   /** Whether ranges were requested from the source. A second request would restart the transfer. */
   private boolean asked;
 
-  /** Kept if the connection to its source is lost, to resume the transfer later. */
+  /** The latest attempt, and what all attempts have brought. Both outlast the connection. */
   private @Nullable SnapshotReceiver pull;
+
+  private ReceivedRanges received = new ReceivedRanges();
 
   /** Whether this node requests nothing before {@link #resumeNanos}. */
   private boolean paused;
@@ -77,11 +71,11 @@ final class SnapshotTransfer {
   SnapshotTransfer(
       OverlayReplica replica,
       RandomGenerator random,
-      BiConsumer<String, Message> transport,
+      TacticalOverlay.Effects effects,
       StateSender states) {
     this.replica = replica;
     this.random = random;
-    this.transport = transport;
+    this.effects = effects;
     this.states = states;
   }
 
@@ -89,81 +83,115 @@ final class SnapshotTransfer {
     return source != null || paused;
   }
 
+  boolean isSource(String node) {
+    return node.equals(source);
+  }
+
   /**
    * A member sent changes.
    *
    * @param more whether it has more of them
+   * @param unique whether they are its own, and all new here
    * @return whether the sender may continue
    */
-  boolean handleBatch(Now now, String from, boolean more) {
-    if (more && (source == null || from.equals(source))) {
+  boolean handleBatch(Now now, String from, boolean more, boolean unique) {
+    if (more && (source == null || isSource(from))) {
       source = from;
       progressNanos = now.nanos();
       return true;
     }
-    if (more) {
+    if (more && (asked || !unique)) {
       postponed.add(from);
       return false;
     }
-    if (from.equals(source) && !isPulling(from)) {
+    if (isSource(from) && !asked) {
       finish(now);
     }
     return true;
-  }
-
-  private boolean isPulling(String from) {
-    SnapshotReceiver current = pull;
-    return current != null && current.source.equals(from);
   }
 
   void handleOffer(Now now, String from) {
     if (paused) {
       return;
     }
-    if (source != null && !from.equals(source)) {
+    if (source != null && !isSource(from)) {
       postponed.add(from);
       return;
     }
-    if (asked && from.equals(source)) {
+    if (asked) {
       return;
     }
+    SnapshotReceiver current = pull;
+    if (current == null || current.fetches || !current.source.equals(from)) {
+      endFetch();
+      if (current != null) {
+        postponed.add(current.source);
+      }
+      long exchange =
+          effects.supports(from, Feature.CHECKSUMS) ? random.nextLong(1, Long.MAX_VALUE) : 0;
+      current = new SnapshotReceiver(from, exchange, received, replica.store());
+      pull = current;
+    }
+    awaitRanges(now, from);
+    effects.send(from, current.request());
+  }
+
+  private void awaitRanges(Now now, String from) {
     source = from;
     asked = true;
     progressNanos = now.nanos();
-    SnapshotReceiver current = pull;
-    if (current == null || !current.source.equals(from)) {
-      current = new SnapshotReceiver(from);
-      pull = current;
-    }
-    transport.accept(from, new OverlayMessage.Pull(current.exchange(), current.next()));
   }
 
   /**
    * Adds a range of a member's store, and merges the store after the last one.
    *
-   * @return whether the store of this node has changed
+   * @param checksum of the whole range if writes were left out; otherwise null
+   * @return whether the store was merged
    * @throws StoreLimits.NoMemoryException if there is no memory for the store
    */
-  boolean handleRange(Now now, String from, OverlayMessage.Range range) {
+  boolean handleRange(
+      Now now,
+      String from,
+      OverlayMessage.Range range,
+      OverlayMessage.@Nullable Checksum checksum) {
+    return take(now, from, current -> current.take(range, checksum, replica.store()));
+  }
+
+  /** Same as {@link #handleRange} for checksums. */
+  boolean handleChecksums(Now now, String from, OverlayMessage.Checksums checksums) {
+    return take(now, from, current -> current.take(checksums));
+  }
+
+  private boolean take(Now now, String from, Predicate<SnapshotReceiver> adds) {
     SnapshotReceiver current = pull;
-    if (current == null || !from.equals(source) || !isPulling(from)) {
+    if (current == null || !current.source.equals(from) || !adds.test(current)) {
       return false;
     }
-    if (!current.take(range, replica.store())) {
-      return false;
+    // It may have seemed to stall, and another member may have begun to send deltas since.
+    if (source != null && !isSource(from)) {
+      postponed.add(source);
     }
-    progressNanos = now.nanos();
-    replica.limits().checkArriving(replica.store(), current.arrivedBytes());
-    if (current.next() != 0) {
-      transport.accept(from, new OverlayMessage.Pull(current.exchange(), current.next()));
+    awaitRanges(now, from);
+    stallNanos = STALL_NANOS;
+    replica.limits().checkArriving(replica.store(), received.bytes());
+    if (!current.isComplete()) {
+      askForMore(current);
       return false;
     }
     replica.merge(now, current.store());
-    pull = null;
     pauseNanos = FIRST_PAUSE_NANOS;
     postponed.add(from);
-    finish(now);
+    abandon(now, from);
     return true;
+  }
+
+  private void askForMore(SnapshotReceiver current) {
+    if (!current.fetches) {
+      effects.send(current.source, current.request());
+    }
+    for (var next = current.pollInspection(); next != null; next = current.pollInspection()) {
+      effects.send(current.source, next);
+    }
   }
 
   /** There is no memory for the store of a member. Requests no store for a while. */
@@ -174,13 +202,22 @@ final class SnapshotTransfer {
     abandon(now, from);
   }
 
-  /** Stops receiving from a member that sent invalid data. */
+  /** Stops receiving from a member, and drops what has arrived. */
   void abandon(Now now, String node) {
-    if (isPulling(node)) {
+    if (pull != null && pull.source.equals(node)) {
+      endFetch();
       pull = null;
+      received = new ReceivedRanges();
     }
-    if (node.equals(source)) {
+    if (isSource(node)) {
       finish(now);
+    }
+  }
+
+  /** Lets the source stop sending, and drop its snapshot. */
+  private void endFetch() {
+    if (pull != null && pull.fetches && effects.supports(pull.source, Feature.CHECKSUMS)) {
+      effects.send(pull.source, new OverlayMessage.Fetch(pull.exchange(), List.of()));
     }
   }
 
@@ -196,70 +233,23 @@ final class SnapshotTransfer {
 
   void handleDisconnected(Now now, String node) {
     postponed.remove(node);
-    SnapshotSender sender = senders.get(node);
-    if (sender != null) {
-      sender.handleDisconnected();
-    }
-    if (node.equals(source)) {
+    if (isSource(node)) {
       finish(now);
-    }
-  }
-
-  /**
-   * Returns whether there is room for another snapshot, after dropping one whose receiver is
-   * disconnected if necessary.
-   */
-  private boolean makeRoom() {
-    if (senders.size() < MAX_SENDERS) {
-      return true;
-    }
-    for (Map.Entry<String, SnapshotSender> sender : senders.entrySet()) {
-      if (sender.getValue().isIdle()) {
-        senders.remove(sender.getKey());
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** A member requests ranges of a snapshot, which {@code send} sends to it. */
-  void handlePull(
-      Now now, SyncPeer peer, OverlayMessage.Pull asked, Consumer<OverlayMessage.Range> send) {
-    SnapshotSender sender = senders.get(peer.node);
-    if (sender != null && sender.isOutdated(peer, asked.exchange())) {
-      return;
-    }
-    if (sender == null && !makeRoom()) {
-      return; // It will time out and ask again, or ask another member.
-    }
-    senders.remove(peer.node);
-    boolean fresh = sender == null || sender.exchange != asked.exchange();
-    if (sender == null || fresh) {
-      long exchange = random.nextLong(1, Long.MAX_VALUE);
-      sender =
-          new SnapshotSender(
-              exchange, replica.store(), peer.theirVector, DeltaSender.MAX_BATCH_BYTES);
-    }
-    senders.put(peer.node, sender);
-    sender.pulled(now, peer, fresh ? 0 : asked.next(), send);
-  }
-
-  /** Drops the snapshot for a member that has received all of it. */
-  void handleState(SyncPeer peer) {
-    SnapshotSender sender = senders.get(peer.node);
-    if (sender != null && peer.theirVector.covers(sender.vector())) {
-      senders.remove(peer.node);
     }
   }
 
   void advance(Now now) {
     paused &= resumeNanos - now.nanos() > 0;
-    senders.values().removeIf(sender -> sender.idleNanos(now) > MAX_IDLE_NANOS);
     String stalled = source;
     if (stalled != null && untilStalledNanos(now) <= 0) {
+      stallNanos = asked ? Math.min(2 * stallNanos, LONGEST_STALL_NANOS) : stallNanos;
       postponed.remove(stalled);
       finish(now);
       states.send(now, stalled, false);
+    } else if (source == null && pull != null && pull.isObsolete(replica.vector())) {
+      String former = pull.source;
+      abandon(now, former);
+      states.send(now, former, false);
     }
   }
 
@@ -270,6 +260,8 @@ final class SnapshotTransfer {
   }
 
   private long untilStalledNanos(Now now) {
-    return source == null ? Long.MAX_VALUE : STALL_NANOS - (now.nanos() - progressNanos);
+    return source == null
+        ? Long.MAX_VALUE
+        : (asked ? stallNanos : STALL_NANOS) - (now.nanos() - progressNanos);
   }
 }

@@ -1,10 +1,16 @@
 package dev.starling.core.overlay;
 
+import dev.starling.core.message.OverlayMessage;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The state of synchronization with one connected member. */
@@ -19,6 +25,15 @@ final class SyncPeer {
 
   final String node;
 
+  /** Whether it has the feature {@code CHECKSUMS}. */
+  final boolean fetches;
+
+  /** Whether it has the feature {@code FOLLOWS}. */
+  final boolean follows;
+
+  /** The replicas whose changes it has asked this node to forward. */
+  final Set<Replica> followed = new HashSet<>(0);
+
   /** The version vector that it sent. */
   VersionVector theirVector = VersionVector.EMPTY;
 
@@ -27,6 +42,12 @@ final class SyncPeer {
 
   /** What it has for certain: its states, its deltas, and the deltas that it has acknowledged. */
   VersionVector confirmedVector = VersionVector.EMPTY;
+
+  /** What it was asked to acknowledge at once. */
+  VersionVector promptedVector = VersionVector.EMPTY;
+
+  /** Whether somebody waits for the acknowledgement of changes that were sent as casual ones. */
+  boolean promptDue;
 
   /** Its first version vector on this connection; null before it, and once this node covers it. */
   @Nullable VersionVector firstVector;
@@ -42,6 +63,9 @@ final class SyncPeer {
   /** The same as {@link #sentVector}, or a later one of which only a summary was sent. */
   VersionVector announcedVector = VersionVector.EMPTY;
 
+  /** Replicas whose changes were announced to it lately. It asks for them if it needs them. */
+  final Set<Replica> announcedWriters = new HashSet<>(0);
+
   /** When it last sent its version vector. */
   long theirVectorNanos;
 
@@ -55,8 +79,8 @@ final class SyncPeer {
   boolean wantsAll;
 
   /**
-   * Whether it receives state from another member, or was asked to pull a snapshot. No changes are
-   * sent to it until it sends its version vector.
+   * Whether it receives state from another member, or was asked to pull a snapshot. Only its {@link
+   * #news} are sent to it until it sends its version vector.
    */
   boolean waits;
 
@@ -87,8 +111,14 @@ final class SyncPeer {
   /** Number of the last message that it has acknowledged or rejected. */
   long acknowledged;
 
-  /** Counts its recent acknowledgements, which determine the send window. */
-  final RecentCount recentAcks = new RecentCount(FlowControl.QUEUE_NANOS);
+  /**
+   * Whether other members may be sending it the same. If many changes follow, the first delta is
+   * then a probe, whose acknowledgement says whether to go on.
+   */
+  boolean probesFirst;
+
+  /** Number of the last message if that was a probe; otherwise 0. */
+  long probe;
 
   /**
    * Number of the last message before all missing changes were sent again. Rejections up to this
@@ -96,8 +126,23 @@ final class SyncPeer {
    */
   long restarted;
 
-  /** Whether it lacks more changes than fit into the last message. */
-  boolean hasMore;
+  /** Whether changes leave for it as soon as its link has room. */
+  boolean due;
+
+  /** Size of the deltas that were sent to it since one had all that it lacked. */
+  long backlogBytes;
+
+  /** Replicas that have changed while it waits or catches up. Their changes may overtake. */
+  final Set<Replica> news = new LinkedHashSet<>(0);
+
+  /** Replicas whose changes cannot overtake, because they are many or depend on the backlog. */
+  final Set<Replica> lagging = new HashSet<>(0);
+
+  /** Whether the last message has overtaken others, whose turn it is now. */
+  boolean overtook;
+
+  /** A message that follows the lives of its entries, which were sent last. */
+  @Nullable OverlayMessage next;
 
   /** Number of changes since the last delta that was sent to this member. */
   int unsentChanges;
@@ -107,11 +152,70 @@ final class SyncPeer {
 
   long sentNanos;
 
-  /** Whether its link is slow. It gets only one message with changes per sync interval. */
-  boolean slow;
+  /** When {@link Outlet} last sent it a message without a scheduler. */
+  long pushedNanos;
 
-  SyncPeer(String node) {
+  SyncPeer(String node, boolean fetches, boolean follows) {
     this.node = node;
+    this.fetches = fetches;
+    this.follows = follows;
+  }
+
+  /** Returns whether it lacks more changes than fit into the last message. */
+  boolean hasMore() {
+    return backlogBytes > 0;
+  }
+
+  /** Returns whether it lacks so much that its deltas yield to all other traffic. */
+  boolean isCatchingUp() {
+    return backlogBytes > DeltaSender.FRESH_BYTES;
+  }
+
+  /** Returns whether there is something for it that must not rank as low as a backlog. */
+  boolean hasPressing() {
+    return urgent || promptDue || !news.isEmpty();
+  }
+
+  boolean isProbing() {
+    return acknowledged < probe;
+  }
+
+  /** It gets all changes that it lacks, of any writer. */
+  void repair() {
+    wantsAll = true;
+    probesFirst = true;
+  }
+
+  /** It takes a snapshot, or many changes from another member. */
+  void holdBack() {
+    waits = true;
+    wantsAll = false;
+    due = false;
+    backlogBytes = 0;
+    probe = 0;
+  }
+
+  /** All changes that are meant for it were sent. */
+  void caughtUp() {
+    wantsAll = false;
+    urgent = false;
+    due = false;
+    backlogBytes = 0;
+    news.clear();
+    lagging.clear();
+  }
+
+  /** Returns whether it has confirmed a change, or was asked to do that at once. */
+  boolean willConfirm(Dot change) {
+    return promptedVector.contains(change) || confirmedVector.contains(change);
+  }
+
+  /** Returns whether it will have all that a delta depends on. */
+  boolean canApply(Delta<?, ?> delta) {
+    VersionVector after = delta.vectorAfter(expectedVector);
+    return after != null
+        && delta.entries().stream()
+            .allMatch(entry -> Synchronizer.containsAll(after, entry.replaced()));
   }
 
   /** Requests to pull its store at that time, or later if that was done recently. */
@@ -141,7 +245,12 @@ final class SyncPeer {
   }
 
   /** Returns the number of the next message with changes, and remembers what it contains. */
-  long numberFor(Delta<?, ?> delta) {
+  long numberFor(Delta<?, ?> delta, boolean awaited) {
+    if (awaited) {
+      for (Delta.Span span : delta.spans()) {
+        promptedVector = promptedVector.with(span.replica(), span.upTo());
+      }
+    }
     if (unacknowledged.size() == MAX_UNACKNOWLEDGED) {
       unacknowledged.remove();
     }

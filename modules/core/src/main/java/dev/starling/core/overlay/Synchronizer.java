@@ -3,6 +3,7 @@ package dev.starling.core.overlay;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Delta;
@@ -28,9 +29,20 @@ final class Synchronizer {
   /** So many changes are sent as deltas, however small the store is. */
   private static final int FEW_CHANGES = 1_024;
 
+  /** Maximum number of messages with remaining changes for each member when this node leaves. */
+  private static final int MAX_LAST_BATCHES = 1_024;
+
+  /** Sizes are estimated generously, so smaller messages would consist mostly of their header. */
+  private static final int MIN_BATCH_BYTES = 1_024;
+
   private final OverlayReplica replica;
   private final TacticalOverlay.Effects effects;
+  private final Fanout fanout;
+  private final Outlet outlet;
   private final DeltaSender deltas;
+  private final SnapshotSenders snapshots;
+  private final AckSender acks;
+  private final FollowedWriters followed;
   private final VectorSender vectors;
   private final ReceivedSummaries summaries = new ReceivedSummaries();
   private final SnapshotTransfer transfer;
@@ -63,9 +75,19 @@ final class Synchronizer {
     this.retirement = new IncarnationRetirement(config.replicaRetention(), effects);
     this.syncNanos = config.syncInterval().toNanos();
     this.retentionNanos = config.replicaRetention().toNanos();
-    this.deltas = new DeltaSender(replica, peers, syncNanos, effects);
-    this.vectors = new VectorSender(config, replica, peers, effects);
-    this.transfer = new SnapshotTransfer(replica, random, effects::send, vectors::send);
+    this.fanout = new Fanout(replica.node());
+    this.snapshots = new SnapshotSenders(replica, random);
+    this.outlet =
+        new Outlet(
+            effects,
+            syncNanos,
+            (now, peer) -> poll(now, peer.node, DeltaSender.MAX_BATCH_BYTES),
+            peer -> peer.number - peer.acknowledged + snapshots.unanswered(peer));
+    this.deltas = new DeltaSender(replica, peers, fanout, outlet);
+    this.acks = new AckSender(effects, syncNanos);
+    this.followed = new FollowedWriters(replica, effects);
+    this.vectors = new VectorSender(config, replica, peers, deltas, fanout, effects);
+    this.transfer = new SnapshotTransfer(replica, random, effects, vectors::send);
   }
 
   /**
@@ -98,8 +120,11 @@ final class Synchronizer {
             .anyMatch(
                 peer ->
                     peer.known
-                        && peer.number == peer.acknowledged
-                        && containsAll(peer.expectedVector, written));
+                        && containsAll(
+                            peer.number == peer.acknowledged
+                                ? peer.expectedVector
+                                : peer.confirmedVector,
+                            written));
   }
 
   /** Returns the names of the connected members. */
@@ -181,18 +206,31 @@ final class Synchronizer {
   }
 
   void handleConnected(Now now, String node) {
-    SyncPeer peer = new SyncPeer(node);
+    SyncPeer peer =
+        new SyncPeer(
+            node,
+            effects.supports(node, Feature.CHECKSUMS),
+            effects.supports(node, Feature.FOLLOWS));
     peers.put(node, peer);
-    deltas.handleConnected(node);
+    fanout.add(node);
     replica.expiry.setMembers(peers.size());
-    deltas.sendLives(node, replica.expiry.firstLives(now));
+    List<OverlayMessage.RemainingLife> lives = replica.expiry.firstLives(now);
+    if (!lives.isEmpty()) {
+      effects.send(node, new OverlayMessage.RemainingLives(lives));
+    }
     vectors.handleConnected(now, node);
   }
 
   void handleDisconnected(Now now, String node) {
     SyncPeer peer = peers.remove(node);
     if (peer != null) {
+      fanout.remove(node);
+      outlet.handleDisconnected(peer);
       deltas.handleDisconnected(peer);
+      snapshots.handleDisconnected(node);
+      acks.handleDisconnected(peer);
+      followed.handleDisconnected(peer);
+      vectors.handleDisconnected();
       summaries.discard(peer);
       asking.remove(peer);
       replica.expiry.setMembers(peers.size());
@@ -201,7 +239,7 @@ final class Synchronizer {
   }
 
   void setTree(@Nullable ForwardingTree tree) {
-    deltas.setTree(tree);
+    fanout.setTree(tree);
     vectors.setTree(tree);
     replica.expiry.setSwarmSize(tree == null ? 0 : tree.size());
   }
@@ -210,11 +248,40 @@ final class Synchronizer {
     return retirement.awaitsConfirmations();
   }
 
-  void handlePace(String node, boolean slow) {
+  /** See {@link TacticalOverlay#poll}. */
+  @Nullable OverlayMessage poll(Now now, String node, int maxBytes) {
     SyncPeer peer = peers.get(node);
-    if (peer != null) {
-      peer.slow = slow;
+    if (peer == null) {
+      return null;
     }
+    OverlayMessage message = peer.next;
+    peer.next = null;
+    if (message != null) {
+      return message;
+    }
+    int bytes = Math.min(Math.max(maxBytes, MIN_BATCH_BYTES), DeltaSender.MAX_BATCH_BYTES);
+    message = nextFor(now, peer, bytes);
+    if (message == null) {
+      return null;
+    }
+    List<OverlayMessage.RemainingLife> lives = replica.expiry.lives(now, message);
+    peer.next = lives.isEmpty() ? null : message;
+    if (peer.isCatchingUp() || snapshots.isRunning(peer)) {
+      effects.wake(node, !peer.overtook && !peer.hasPressing());
+    }
+    return lives.isEmpty() ? message : new OverlayMessage.RemainingLives(lives);
+  }
+
+  /** What may overtake takes turns with the rest, so that both make progress. */
+  private @Nullable OverlayMessage nextFor(Now now, SyncPeer peer, int maxBytes) {
+    OverlayMessage pressing = peer.overtook ? null : deltas.pollPressing(now, peer);
+    OverlayMessage other = pressing == null ? snapshots.poll(now, peer, maxBytes) : null;
+    if (pressing == null && other == null) {
+      other = deltas.poll(now, peer, maxBytes);
+      pressing = other == null ? deltas.pollPressing(now, peer) : null;
+    }
+    peer.overtook = pressing != null;
+    return pressing == null ? other : pressing;
   }
 
   void handleMessage(Now now, String from, OverlayMessage message) {
@@ -230,11 +297,12 @@ final class Synchronizer {
     } catch (StoreLimits.NoMemoryException full) {
       memoryRefusals++;
       outOfMemory = true;
-      if (message instanceof OverlayMessage.Range) {
+      if (!(message instanceof OverlayMessage.Changes)) {
         transfer.handleNoMemory(now, from);
       }
       pullFrom(now, peer);
     }
+    outlet.send(now, peer);
   }
 
   /**
@@ -319,25 +387,59 @@ final class Synchronizer {
 
     @Override
     public void handle(OverlayMessage.Pull pull) {
-      transfer.handlePull(
-          now,
-          peer,
-          pull,
-          range -> {
-            deltas.sendLives(peer.node, replica.expiry.lives(now, range.writes()));
-            effects.send(peer.node, range);
-          });
+      snapshots.handlePull(now, peer, pull);
+      sendSnapshot();
+    }
+
+    @Override
+    public void handle(OverlayMessage.Fetch fetch) {
+      snapshots.handleFetch(now, peer, fetch);
+      sendSnapshot();
+    }
+
+    @Override
+    public void handle(OverlayMessage.Inspect inspect) {
+      snapshots.handleInspect(now, peer, inspect);
+      sendSnapshot();
+    }
+
+    private void sendSnapshot() {
+      if (snapshots.isRunning(peer)) {
+        peer.holdBack();
+        outlet.wake(now, peer, !peer.hasPressing());
+      }
     }
 
     @Override
     public void handle(OverlayMessage.Range range) {
       raiseIncarnationAbove(now, peer, range.vector());
-      if (transfer.handleRange(now, peer.node, range)) {
+      received(transfer.handleRange(now, peer.node, range, null));
+    }
+
+    @Override
+    public void handle(OverlayMessage.News news) {
+      raiseIncarnationAbove(now, peer, news.range().vector());
+      received(transfer.handleRange(now, peer.node, news.range(), news.checksum()));
+    }
+
+    @Override
+    public void handle(OverlayMessage.Checksums checksums) {
+      received(transfer.handleChecksums(now, peer.node, checksums));
+    }
+
+    private void received(boolean merged) {
+      if (merged) {
         outOfMemory = false;
         peer.pullDue = false;
         asking.remove(peer);
+        deltas.handleMerged(now);
         changed(now);
       }
+    }
+
+    @Override
+    public void handle(OverlayMessage.Follow follow) {
+      deltas.handleFollow(now, peer, follow);
     }
 
     @Override
@@ -356,14 +458,23 @@ final class Synchronizer {
       effects.send(peer.node, new OverlayMessage.Nack(changes.number(), replica.vector()));
       return;
     }
-    boolean goOn = transfer.handleBatch(now, peer.node, changes.more());
-    effects.send(peer.node, new OverlayMessage.Ack(changes.number(), goOn));
+    boolean unique = changes.more() && isOwnAndNew(peer, delta, before);
+    acks.applied(now, peer, changes, transfer.handleBatch(now, peer.node, changes.more(), unique));
+    followed.handleDelta(peer, delta);
     if (!replica.vector().equals(before)) {
       for (Delta.Span span : delta.spans()) {
-        deltas.sendToTargets(now, span.replica().node(), 1);
+        deltas.sendToTargets(now, span.replica(), 1);
       }
       changed(now);
     }
+  }
+
+  private static boolean isOwnAndNew(SyncPeer peer, Delta<?, ?> delta, VersionVector before) {
+    return delta.spans().stream()
+        .allMatch(
+            span ->
+                span.replica().node().equals(peer.node)
+                    && span.after() >= before.get(span.replica()));
   }
 
   private void handleState(Now now, SyncPeer peer, OverlayMessage.State state) {
@@ -391,18 +502,24 @@ final class Synchronizer {
     boolean wasReceiving = peer.known && !peer.waits;
     peer.expectedVector = expected.join(peer.theirVector);
     peer.known = true;
-    peer.waits = false;
+    snapshots.handleState(peer);
+    peer.waits = snapshots.isRunning(peer);
+    peer.probesFirst |= !wasReceiving;
+    peer.probe = 0;
+    peer.lagging.clear();
     VersionVector ours = replica.vector();
-    transfer.handleState(peer);
     if (ours.equals(peer.theirVector) && state.digest() != replica.store().digest()) {
       divergences++;
       effects.send(peer.node, new OverlayMessage.Offer());
     }
     if (isFirst && isStoreSmallerThanChanges(peer.expectedVector)) {
-      peer.waits = true;
+      peer.holdBack();
       effects.send(peer.node, new OverlayMessage.Offer());
     } else if (!peer.expectedVector.covers(ours)) {
-      peer.wantsAll |= !wasReceiving || isStalled(peer, expected);
+      if (vectors.isChoosy(peer) ? isFirst : !wasReceiving || isStalled(peer, expected)) {
+        peer.probesFirst |= !peer.wantsAll;
+        peer.wantsAll = true;
+      }
       deltas.sendTo(now, peer);
     }
     if (mayWrite && !ours.covers(peer.theirVector) && asking.add(peer)) {
@@ -414,9 +531,14 @@ final class Synchronizer {
    * Returns whether most changes that a member lacks were replaced, so that it should skip them.
    */
   private boolean isStoreSmallerThanChanges(VersionVector theirs) {
+    return changesBeyond(replica.vector(), theirs) > FEW_CHANGES + 2L * replica.store().size();
+  }
+
+  /** Returns the number of changes that only the first vector contains. */
+  static long changesBeyond(VersionVector ours, VersionVector theirs) {
     long[] lacking = {0};
-    replica.vector().forEachNewerThan(theirs, (writer, known, upTo) -> lacking[0] += upTo - known);
-    return lacking[0] > FEW_CHANGES + 2L * replica.store().size();
+    ours.forEachNewerThan(theirs, (writer, known, upTo) -> lacking[0] += upTo - known);
+    return lacking[0];
   }
 
   /**
@@ -517,7 +639,7 @@ final class Synchronizer {
 
   /** This node has made a number of changes in one step. */
   void handleWritten(Now now, int changes) {
-    deltas.sendToTargets(now, replica.node(), changes);
+    deltas.sendToTargets(now, replica.self(), changes);
     changed(now);
   }
 
@@ -533,14 +655,29 @@ final class Synchronizer {
 
   /** Sends all remaining changes to all members, since this node leaves. */
   void handleLeave(Now now) {
-    deltas.handleLeave(now);
+    for (SyncPeer peer : peers.values()) {
+      deltas.handleLeave(peer);
+      for (int i = 0; i < MAX_LAST_BATCHES && !peer.waits; i++) {
+        OverlayMessage message = poll(now, peer.node, DeltaSender.MAX_BATCH_BYTES);
+        if (message == null) {
+          break;
+        }
+        effects.send(peer.node, message);
+      }
+    }
   }
 
   void advance(Now now) {
     deltas.advance(now);
+    outlet.advance(now);
+    acks.advance(now);
+    snapshots.advance(now);
     handleDueSummaries(now);
     for (SyncPeer peer : List.copyOf(asking)) {
       ask(now, peer);
+    }
+    if (asking.isEmpty()) {
+      followed.handleCaughtUp();
     }
     transfer.advance(now);
     retire(now, retirement.due(now, replica.vector(), replica.self(), peers.values()));
@@ -550,6 +687,7 @@ final class Synchronizer {
   /** Returns the nanoseconds until {@link #advance} is due; {@link Long#MAX_VALUE} if never. */
   long untilNextNanos(Now now) {
     long until = Math.min(deltas.untilNextNanos(now), vectors.untilNextNanos(now));
+    until = Math.min(until, Math.min(outlet.untilNextNanos(now), acks.untilNextNanos(now)));
     for (SyncPeer peer : asking) {
       until = Math.min(until, peer.askNanos - now.nanos());
     }
@@ -578,14 +716,25 @@ final class Synchronizer {
       transfer.handleOffer(now, peer.node);
     } else if (now.nanos() - peer.askNanos >= 0) {
       peer.askNanos = now.nanos() + syncNanos;
-      if (transfer.isBusy()) {
-        return;
-      }
       if (replica.vector().coversRetired(peer.theirVector)) {
-        vectors.send(now, peer.node, false);
-      } else {
+        askForChanges(now, peer);
+      } else if (!transfer.isBusy()) {
         transfer.handleOffer(now, peer.node);
       }
+    }
+  }
+
+  private void askForChanges(Now now, SyncPeer peer) {
+    boolean patient = fanout.hasTree() || (transfer.isBusy() && !transfer.isSource(peer.node));
+    List<Replica> overdue =
+        peer.follows && effects.isReachable(peer.node)
+            ? followed.overdue(now, peer, patient)
+            : List.of();
+    if (!overdue.isEmpty()) {
+      vectors.send(now, peer.node, false);
+      followed.follow(now, peer, overdue);
+    } else if (!transfer.isBusy() && !vectors.isChoosy(peer)) {
+      vectors.send(now, peer.node, false);
     }
   }
 }

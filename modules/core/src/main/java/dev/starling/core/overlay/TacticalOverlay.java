@@ -9,6 +9,7 @@ import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
@@ -118,6 +119,36 @@ public final class TacticalOverlay implements Protocol {
     /** Returns whether a connected member has announced {@link Feature#SUMMARIES}. */
     default boolean readsSummaries(String node) {
       return false;
+    }
+
+    /**
+     * Returns whether a connected member has announced a feature. Implement this only together with
+     * {@link #wake}: members with the newer features do not answer each message.
+     */
+    default boolean supports(String node, Feature feature) {
+      return false;
+    }
+
+    /** Returns whether a member is connected and answers. */
+    default boolean isReachable(String node) {
+      return true;
+    }
+
+    /**
+     * There are messages for a member. From now on, the implementation calls {@link #poll} whenever
+     * the link has room, until that returns null.
+     *
+     * @param bulk whether they may yield to all other traffic
+     * @return false if it does not poll. The messages are then passed to {@link #send}, as fast as
+     *     the member answers them
+     */
+    default boolean wake(String node, boolean bulk) {
+      return false;
+    }
+
+    /** Sends a small message that may wait for other traffic to that member. */
+    default void sendLater(String node, Message message) {
+      send(node, message);
     }
 
     /** Returns the incarnation of a connected node; empty if it is not connected. */
@@ -475,11 +506,21 @@ public final class TacticalOverlay implements Protocol {
   }
 
   /**
-   * Sets whether the link to a member is slow. Such a member gets changes only once per sync
-   * interval.
+   * Has no effect.
+   *
+   * @deprecated a slow link gets fewer deltas by itself
    */
-  public void handleLinkSpeed(String node, boolean slow) {
-    synchronizer.handlePace(node, slow);
+  @Deprecated
+  public void handleLinkSpeed(String node, boolean slow) {}
+
+  /**
+   * Returns the next message for a member, built from the current values; null if there is none.
+   * See {@link Effects#wake}.
+   *
+   * @param maxBytes the size that suits the link. The message may be larger
+   */
+  public @Nullable OverlayMessage poll(Now now, String node, int maxBytes) {
+    return synchronizer.poll(now, node, maxBytes);
   }
 
   /** Sets the tree along which changes are forwarded; null in a full mesh. */

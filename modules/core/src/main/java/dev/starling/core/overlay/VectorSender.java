@@ -21,7 +21,12 @@ final class VectorSender {
   /** A longer vector takes more bytes than its summary and a request together. */
   private static final int SHORT_VECTOR = 8;
 
+  /** A member that follows hears of the changes of one writer once in so many sync intervals. */
+  static final int QUIET_INTERVALS = 8;
+
   private final OverlayReplica replica;
+  private final DeltaSender deltas;
+  private final Fanout fanout;
   private final Map<String, SyncPeer> peers;
   private final TacticalOverlay.Effects effects;
   private final long syncNanos;
@@ -31,6 +36,7 @@ final class VectorSender {
   private boolean statesDue;
 
   private long nextStatesNanos;
+  private long intervals;
   private boolean started;
   private long nextAntiEntropyNanos;
 
@@ -47,7 +53,11 @@ final class VectorSender {
       OverlayConfig config,
       OverlayReplica replica,
       Map<String, SyncPeer> peers,
+      DeltaSender deltas,
+      Fanout fanout,
       TacticalOverlay.Effects effects) {
+    this.deltas = deltas;
+    this.fanout = fanout;
     this.replica = replica;
     this.peers = peers;
     this.effects = effects;
@@ -61,6 +71,15 @@ final class VectorSender {
       started = true;
       nextAntiEntropyNanos = now.nanos() + antiEntropyNanos;
     }
+  }
+
+  /** The member that is gone may have sent its last changes to only some of the others. */
+  void handleDisconnected() {
+    endQuiet();
+  }
+
+  private void endQuiet() {
+    peers.values().forEach(peer -> peer.announcedWriters.clear());
   }
 
   void setTree(@Nullable ForwardingTree tree) {
@@ -93,6 +112,9 @@ final class VectorSender {
   }
 
   private void sendToSome(Now now) {
+    if (++intervals % QUIET_INTERVALS == 0) {
+      endQuiet();
+    }
     List<SyncPeer> due = new ArrayList<>();
     // The tree has probably delivered the changes, so one of its members per interval is enough.
     boolean treeChecked = false;
@@ -111,7 +133,10 @@ final class VectorSender {
       peers.remove(peer.node);
       peers.put(peer.node, peer);
     }
-    statesDue = !due.isEmpty();
+    statesDue = !due.isEmpty() || peers.values().stream().anyMatch(this::mayLack);
+    if (!statesDue) {
+      endQuiet();
+    }
     nextStatesNanos = now.nanos() + syncNanos;
   }
 
@@ -121,6 +146,10 @@ final class VectorSender {
    */
   private void announce(Now now, SyncPeer peer) {
     VersionVector vector = replica.vector();
+    if (isChoosy(peer)) {
+      vector.forEachNewerThan(
+          peer.announcedVector, (writer, after, upTo) -> peer.announcedWriters.add(writer));
+    }
     if (vector.size() <= SHORT_VECTOR || peer.newsDue || !effects.readsSummaries(peer.node)) {
       send(now, peer.node, peer.stateDue);
       return;
@@ -133,12 +162,35 @@ final class VectorSender {
   }
 
   private boolean isDue(SyncPeer peer) {
+    return peer.stateDue || peer.newsDue || (mayLack(peer) && !isLookedAfter(peer));
+  }
+
+  private boolean mayLack(SyncPeer peer) {
     VersionVector vector = replica.vector();
-    return peer.stateDue
-        || peer.newsDue
-        || (peer.known
-            && !peer.announcedVector.equals(vector)
-            && !peer.expectedVector.covers(vector));
+    return peer.known
+        && !peer.announcedVector.equals(vector)
+        && !peer.expectedVector.covers(vector);
+  }
+
+  /** Returns whether a member asks for the changes that it needs, and gets no others. */
+  boolean isChoosy(SyncPeer peer) {
+    return peer.follows && fanout.isFlat();
+  }
+
+  /**
+   * Returns whether a member gets each change that it may lack, or has just heard of its writer.
+   */
+  private boolean isLookedAfter(SyncPeer peer) {
+    VersionVector vector = replica.vector();
+    if (!isChoosy(peer) || !peer.expectedVector.coversRetired(vector)) {
+      return false;
+    }
+    boolean[] all = {true};
+    vector.forEachNewerThan(
+        peer.expectedVector.join(peer.announcedVector),
+        (writer, after, upTo) ->
+            all[0] &= peer.announcedWriters.contains(writer) || deltas.willSend(peer, writer));
+    return all[0];
   }
 
   /**

@@ -42,11 +42,11 @@ class DeltaLogTest {
     DeltaLog records = new DeltaLog(1_000, 10_000_000);
     CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
     Value.Dictionary fillsABatch = OverlayBench.value("x".repeat(DeltaSender.MAX_BATCH_BYTES));
-    for (int i = 1; i <= FlowControl.MAX_WINDOW + 2; i++) {
+    for (int i = 1; i <= DeltaLog.MAX_SHARED + 2; i++) {
       store = write(records, store, i, "e" + i, fillsABatch);
     }
     List<DeltaLog.Batch> ahead = new ArrayList<>();
-    for (int known = 1; known <= FlowControl.MAX_WINDOW; known++) {
+    for (int known = 1; known <= DeltaLog.MAX_SHARED; known++) {
       ahead.add(lacking(records, store, VersionVector.EMPTY.with(SELF, known)));
     }
     VersionVector behind = VersionVector.EMPTY.with(SELF, 1);
@@ -70,8 +70,8 @@ class DeltaLogTest {
   }
 
   private static DeltaLog.Batch lacking(
-      DeltaLog records, CausalStore<?, ?> ours, VersionVector theirs) {
-    return records.lacking(ours.vector(), theirs, replica -> true, DeltaSender.MAX_BATCH_BYTES);
+      DeltaLog records, CausalStore<OverlayKey, Value.Dictionary> ours, VersionVector theirs) {
+    return records.lacking(ours, theirs, replica -> true, DeltaSender.MAX_BATCH_BYTES);
   }
 
   @Test
@@ -93,14 +93,13 @@ class DeltaLogTest {
       store = write(records, store, i, "e" + i, value);
     }
     assertEquals(1_000_000 / VALUE_BYTES - 1, records.size());
-    VersionVector vector = store.vector();
     assertTrue(
         records
-            .lacking(vector, VersionVector.EMPTY.with(SELF, 80), replica -> true, 1_000)
+            .lacking(store, VersionVector.EMPTY.with(SELF, 80), replica -> true, 1_000)
             .behind());
     assertFalse(
         records
-            .lacking(vector, VersionVector.EMPTY.with(SELF, 95), replica -> true, 1_000)
+            .lacking(store, VersionVector.EMPTY.with(SELF, 95), replica -> true, 1_000)
             .behind());
   }
 }

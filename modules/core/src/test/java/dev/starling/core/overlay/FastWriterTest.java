@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two of three nodes write faster than their links can carry the changes. */
 class FastWriterTest {
@@ -32,10 +32,14 @@ class FastWriterTest {
   private OverlayBench bench;
   private int millis;
 
-  @ParameterizedTest(name = "needs snapshots: {0}")
-  @ValueSource(booleans = {false, true})
-  void everyMemberKeepsReceivingFromBothWritersAndCatchesUpAfterwards(boolean needsSnapshots) {
-    bench = new OverlayBench(1, needsSnapshots ? 50 : OverlayConfig.DEFAULT.maxRecords());
+  @ParameterizedTest(name = "short log: {0}, alone: {1}")
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+  void everyMemberKeepsReceivingFromBothWritersAndCatchesUpAfterwards(
+      boolean shortLog, boolean alone) {
+    bench = new OverlayBench(1, shortLog ? 50 : OverlayConfig.DEFAULT.maxRecords());
+    if (alone) {
+      NODES.forEach(bench::setAlone);
+    }
     NODES.forEach(bench::start);
     bench.connectAll();
 
@@ -45,7 +49,7 @@ class FastWriterTest {
       clocks().forEach((route, clock) -> assertNotEquals(before.get(route), clock, route));
     }
     assertEquals(
-        needsSnapshots, bench.sent.stream().anyMatch(OverlayMessage.Range.class::isInstance));
+        shortLog || !alone, bench.sent.stream().anyMatch(OverlayMessage.Range.class::isInstance));
 
     assertTrue(bench.converges(Duration.ofSeconds(10)));
     assertEquals(expected.size(), bench.overlays.get("c").snapshot().size());

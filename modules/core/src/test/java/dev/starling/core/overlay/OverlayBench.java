@@ -6,6 +6,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
@@ -19,6 +20,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -26,8 +28,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Several overlays connected in memory, on one virtual clock. */
+/**
+ * Several overlays connected in memory, on one virtual clock. Like a scheduler, it asks for
+ * messages while a wire has room.
+ */
 final class OverlayBench {
+  static final int WIRE_MESSAGES = 4;
+
   private static final long STEP_NANOS = 1_000_000;
 
   final Map<String, TacticalOverlay> overlays = new LinkedHashMap<>();
@@ -40,6 +47,8 @@ final class OverlayBench {
   final Set<String> superseded = new TreeSet<>();
 
   private final Map<String, Deque<Message>> wires = new LinkedHashMap<>();
+  private final Set<String> awake = new LinkedHashSet<>();
+  private final Set<String> alone = new HashSet<>();
   private final Set<String> unreadable = new HashSet<>();
   private final TreeSet<String> links = new TreeSet<>();
   private final Map<String, Long> wallOffsets = new HashMap<>();
@@ -65,6 +74,11 @@ final class OverlayBench {
   /** Sets the memory of nodes that are started from now on. */
   void setMemory(long limitBytes) {
     config = config.withMemory(OverlayMemory.of(limitBytes));
+  }
+
+  /** Lets nodes run as in a program of their own: without a scheduler and without features. */
+  void setAlone(String... nodes) {
+    alone.addAll(List.of(nodes));
   }
 
   /** Suspends or resumes a node. Messages to a suspended node wait. */
@@ -128,10 +142,20 @@ final class OverlayBench {
             new TacticalOverlay.Effects() {
               @Override
               public void send(String to, Message message) {
-                if (links.contains(link(node, to))) {
-                  sent.add(message);
-                  wires.computeIfAbsent(node + ">" + to, w -> new ArrayDeque<>()).add(message);
+                transmit(node, to, message);
+              }
+
+              @Override
+              public boolean wake(String to, boolean bulk) {
+                if (!alone.contains(node)) {
+                  awake.add(node + ">" + to);
                 }
+                return !alone.contains(node);
+              }
+
+              @Override
+              public boolean supports(String other, Feature feature) {
+                return !alone.contains(node) && !alone.contains(other);
               }
 
               @Override
@@ -162,6 +186,33 @@ final class OverlayBench {
             });
     overlays.put(node, overlay);
     return overlay;
+  }
+
+  private void transmit(String from, String to, Message message) {
+    if (links.contains(link(from, to))) {
+      sent.add(message);
+      wires.computeIfAbsent(from + ">" + to, w -> new ArrayDeque<>()).add(message);
+    }
+  }
+
+  /** Fills the wires whose senders have something for them. */
+  void poll() {
+    for (String wire : List.copyOf(awake)) {
+      String from = wire.substring(0, wire.indexOf('>'));
+      String to = wire.substring(wire.indexOf('>') + 1);
+      while (awake.contains(wire)
+          && !stopped.contains(from)
+          && (!wires.containsKey(wire) || wires.get(wire).size() < WIRE_MESSAGES)) {
+        TacticalOverlay overlay = overlays.get(from);
+        Message message =
+            overlay == null ? null : overlay.poll(now(from), to, DeltaSender.MAX_BATCH_BYTES);
+        if (message == null) {
+          awake.remove(wire);
+        } else {
+          transmit(from, to, message);
+        }
+      }
+    }
   }
 
   /** A journal that stores everything immediately. */
@@ -227,16 +278,23 @@ final class OverlayBench {
     sent.clear();
   }
 
+  <M extends Message> List<M> sent(Class<M> type) {
+    return sent.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
   long countSent(Class<? extends Message> type) {
     return sent.stream().filter(type::isInstance).count();
   }
 
   void put(String node, String id, String text) {
     overlays.get(node).put(now(node), OverlayKind.ENTITY, id, value(text));
+    poll();
   }
 
   boolean remove(String node, String id) {
-    return overlays.get(node).remove(now(node), OverlayKind.ENTITY, id);
+    boolean removed = overlays.get(node).remove(now(node), OverlayKind.ENTITY, id);
+    poll();
+    return removed;
   }
 
   static Value.Dictionary value(String text) {
@@ -274,7 +332,9 @@ final class OverlayBench {
             overlays.get(to).handleLost(now(to), from);
           } else {
             overlays.get(to).handleMessage(now(to), from, (OverlayMessage) message);
+            overlays.get(to).settle(now(to));
           }
+          poll();
         }
       }
     }
@@ -285,6 +345,7 @@ final class OverlayBench {
         entry.getValue().advance(now);
       }
     }
+    poll();
   }
 
   /** Sets whether {@code to} cannot decode the messages of {@code from}. */

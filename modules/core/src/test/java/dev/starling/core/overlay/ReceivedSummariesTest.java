@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ReceivedSummariesTest {
   private final ReceivedSummaries summaries = new ReceivedSummaries();
-  private final SyncPeer peer = new SyncPeer("b");
+  private final SyncPeer peer = new SyncPeer("b", false, false);
 
   @Test
   void onlyRecentVectorsAreRecognized() {

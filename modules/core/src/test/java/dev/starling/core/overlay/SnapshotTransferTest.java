@@ -44,7 +44,7 @@ class SnapshotTransferTest {
     bench.sent.clear();
     bench.connectAll();
     assertTrue(bench.converges(SOON));
-    assertTrue(bench.countSent(OverlayMessage.Range.class) > 0);
+    assertTrue(bench.countSent(OverlayMessage.Fetch.class) > 0);
     assertNull(bench.text("c", "x7"));
     assertEquals("of c", bench.text("a", "x8"));
     assertEquals(79, bench.overlays.get("c").snapshot().size());
@@ -52,7 +52,8 @@ class SnapshotTransferTest {
 
   @ParameterizedTest
   @CsvSource({"10, true", "90, false"})
-  void anInterruptedSnapshotTransferIsResumedWithinAMinute(int seconds, boolean resumed) {
+  void anInterruptedPullIsResumedWithinAMinute(int seconds, boolean resumed) {
+    bench.setAlone("b");
     connectToNodeWithLargeStore();
     while (bench.countSent(OverlayMessage.Range.class) < 20) {
       bench.step(1);
@@ -93,15 +94,16 @@ class SnapshotTransferTest {
 
   @Test
   void aRequestForAnAbandonedTransferStartsOneNewTransfer() {
+    bench.setAlone("a", "b");
     connectToNodeWithLargeStore();
     bench.advance(Duration.ofMillis(20));
     bench.sent.clear();
     TacticalOverlay a = bench.overlays.get("a");
     a.handleMessage(bench.now("a"), "b", new OverlayMessage.Pull(0, 0));
-    for (int i = 0; i < SnapshotSender.WINDOW; i++) {
+    for (int i = 0; i < Outlet.MAX_UNANSWERED; i++) {
       a.handleMessage(bench.now("a"), "b", new OverlayMessage.Pull(77, 1 + i));
     }
-    assertEquals(SnapshotSender.WINDOW, bench.countSent(OverlayMessage.Range.class));
+    assertEquals(Outlet.MAX_UNANSWERED, bench.countSent(OverlayMessage.Range.class));
     assertTrue(bench.converges(SOON));
   }
 
@@ -111,7 +113,7 @@ class SnapshotTransferTest {
     for (int i = 0; i < 2_000; i++) {
       bench.put("hub", "x" + i, "some text so that ranges are several, " + i);
     }
-    for (int i = 0; i < SnapshotTransfer.MAX_SENDERS + 4; i++) {
+    for (int i = 0; i < SnapshotSenders.MAX_SENDERS + 4; i++) {
       bench.start("n" + i);
       bench.connect("hub", "n" + i);
     }
@@ -131,12 +133,32 @@ class SnapshotTransferTest {
   }
 
   @Test
+  void aPullContinuesAtTheMissingRangeIfItIsRepeated() {
+    bench.setAlone("b");
+    connectToNodeWithLargeStore();
+    while (bench.countSent(OverlayMessage.Pull.class) < 3) {
+      bench.step(1);
+    }
+    bench.setStopped("b", true);
+    bench.advance(SOON);
+    OverlayMessage.Pull last = bench.sent(OverlayMessage.Pull.class).get(2);
+    bench.sent.clear();
+
+    bench.overlays.get("a").handleMessage(bench.now("a"), "b", last);
+    bench.setStopped("b", false);
+
+    assertTrue(bench.converges(SOON));
+    assertEquals(last.next(), bench.sent(OverlayMessage.Range.class).get(0).from());
+  }
+
+  @Test
   void aMemberThatCannotBeReadAtAllIsAskedNowAndThen() {
     bench.startConnected("a", "b");
     bench.put("a", "x", "1");
     bench.setUnreadable("a", "b", true);
     bench.advance(Duration.ofMinutes(1));
-    long pulls = bench.countSent(OverlayMessage.Pull.class);
+    long pulls =
+        bench.sent(OverlayMessage.Fetch.class).stream().filter(m -> !m.held().isEmpty()).count();
     assertTrue(pulls >= 5 && pulls <= 7, pulls + " in a minute");
     bench.setUnreadable("a", "b", false);
     assertTrue(bench.converges(Duration.ofSeconds(15)), "the state arrives once it can be decoded");

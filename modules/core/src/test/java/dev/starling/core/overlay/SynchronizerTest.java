@@ -21,8 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class SynchronizerTest {
   private static final int SEEDS = Boolean.getBoolean("starling.long") ? 1_000 : 50;
@@ -44,7 +42,8 @@ class SynchronizerTest {
   }
 
   @Test
-  void aMemberIsRepairedOnlyIfItMakesNoProgress() {
+  void aMemberThatDoesNotFollowIsRepairedOnlyIfItMakesNoProgress() {
+    bench.setAlone("a", "b", "c");
     bench.startConnected("a", "b", "c");
     bench.setStopped("c", true);
     bench.put("a", "x", "1");
@@ -142,7 +141,10 @@ class SynchronizerTest {
     }
     assertTrue(slow <= 10, slow + " of 1,000 changes were delayed");
 
-    deltasOf(300, Duration.ofMillis(20));
+    for (int i = 0; i < 300; i++) {
+      bench.put("a", "x", "w" + i);
+      bench.advance(Duration.ofMillis(20));
+    }
     long merged = deltasOf(100, Duration.ofMillis(20));
     assertTrue(
         merged < 100, merged + " deltas to two members after the writer has stopped waiting");
@@ -161,6 +163,7 @@ class SynchronizerTest {
 
   @Test
   void anAcknowledgedChangeLeavesNoTimerForTheNextOne() {
+    bench.setAlone("a");
     bench.startConnected("a", "b", "c");
     bench.put("a", "x", "1");
     bench.step(20);
@@ -170,33 +173,21 @@ class SynchronizerTest {
     assertTrue(untilNanos > Duration.ofMillis(400).toNanos(), untilNanos + " ns");
   }
 
-  /** Simulates the round-trip time by suspending the receiver for that long. */
-  @ParameterizedTest
-  @CsvSource({"25, 32", "200, 4"})
-  void moreDeltasAreUnacknowledgedOnlyIfAMemberAnswersQuickly(int roundTripMillis, int window) {
-    bench.start("a");
-    bench.start("b");
-    bench.connectAll();
-    bench.advance(SOON);
-    for (int i = 0; i < 500; i++) {
+  @Test
+  void withoutASchedulerFewDeltasAreUnanswered() {
+    bench.setAlone("a", "b");
+    bench.startConnected("a", "b");
+    bench.setStopped("b", true);
+    for (int i = 0; i < 50; i++) {
       bench.put("a", "x" + i, "x".repeat(DeltaSender.MAX_BATCH_BYTES));
     }
-    long most = 0;
-    for (int round = 0; round < 10; round++) {
-      bench.setStopped("b", true);
-      bench.advance(Duration.ofMillis(roundTripMillis));
-      most =
-          Math.max(
-              most,
-              bench.countSent(OverlayMessage.Changes.class)
-                  - bench.countSent(OverlayMessage.Ack.class));
-      bench.setStopped("a", true);
-      bench.setStopped("b", false);
-      bench.step(200);
-      bench.setStopped("a", false);
-    }
+    bench.advance(Duration.ofMillis(400));
+    assertEquals(Outlet.MAX_UNANSWERED, bench.countSent(OverlayMessage.Changes.class));
+    bench.advance(Duration.ofMillis(500));
+    assertEquals(Outlet.MAX_UNANSWERED + 1, bench.countSent(OverlayMessage.Changes.class));
 
-    assertEquals(window, most);
+    bench.setStopped("b", false);
+    assertTrue(bench.converges(Duration.ofMillis(100)));
   }
 
   private long deltasOf(int changes, Duration apart) {
@@ -285,6 +276,7 @@ class SynchronizerTest {
 
   @Test
   void inconsistentMessagesAreDroppedAndCounted() {
+    bench.setAlone("a");
     bench.startConnected("a", "b", "c");
     Replica replica = Replica.of("b", 9);
     OverlayKey key = new OverlayKey(OverlayKind.ENTITY, "x");
@@ -327,6 +319,9 @@ class SynchronizerTest {
     bench = new OverlayBench(seed, 1 + random.nextInt(60));
     int nodes = 2 + random.nextInt(random.nextInt(10) == 0 ? 24 : 6);
     for (int i = 0; i < nodes; i++) {
+      if (seed % 3 == 0 && random.nextBoolean()) {
+        bench.setAlone("n" + i);
+      }
       bench.start("n" + i);
     }
     for (int i = 0; i < 300; i++) {

@@ -339,7 +339,8 @@ public final class OverlayChecker implements Observer {
   /** The receiver may know some of the changes already, but not all of them. */
   @Override
   public void messageSent(String to, Message message) {
-    if (message instanceof OverlayMessage.Changes changes) {
+    if (message instanceof OverlayMessage.Changes changes
+        && changes.delta().spans().stream().anyMatch(span -> span.upTo() > span.after())) {
       Map<String, Long> received = receivedFrom.getOrDefault(to, Map.of());
       if (changes.delta().spans().stream()
           .allMatch(

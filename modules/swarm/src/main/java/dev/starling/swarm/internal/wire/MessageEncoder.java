@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality")
 public // Comparing the contents would take as long as converting.
 final class MessageEncoder {
-  /** Maximum number of cached deltas. Equals the largest send window of the overlay. */
+  /** Maximum number of cached deltas. The overlay shares as many between its members. */
   private static final int MAX_DELTAS = 32;
 
   private record Converted(Changes changes, TupleTerm term) {}
@@ -39,7 +39,9 @@ final class MessageEncoder {
 
   private TupleTerm encodeChanges(Changes changes) {
     for (Converted each : deltas) {
-      if (each.changes.delta() == changes.delta() && each.changes.packed() == changes.packed()) {
+      if (each.changes.delta() == changes.delta()
+          && each.changes.packed() == changes.packed()
+          && each.changes.casual() == changes.casual()) {
         FieldWriter progress = new FieldWriter();
         OverlayCodec.putProgress(changes, progress);
         return MessageCodec.withFields(each.term, progress.toMap());

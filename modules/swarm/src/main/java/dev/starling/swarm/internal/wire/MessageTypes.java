@@ -16,6 +16,7 @@ public final class MessageTypes {
           Stream.of(
                   SessionCodec.TYPES,
                   OverlayCodec.TYPES,
+                  CatchUpCodec.TYPES,
                   CommsCodec.TYPES,
                   TopologyCodec.TYPES,
                   ViewCodec.TYPES,

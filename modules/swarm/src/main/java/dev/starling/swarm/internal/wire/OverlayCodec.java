@@ -133,13 +133,7 @@ final class OverlayCodec {
               OverlayMessage.Range.class,
               "overlay_range",
               Lane.STATE,
-              (range, out) -> {
-                out.put("exchange", range.exchange());
-                out.put("from", Integer.toUnsignedLong(range.from()));
-                out.put("next", Integer.toUnsignedLong(range.next()));
-                putVector(out, range.vector());
-                putWrites(range, out);
-              },
+              OverlayCodec::putRange,
               OverlayCodec::readRange),
           MessageType.of(
               OverlayMessage.RemainingLives.class,
@@ -152,6 +146,9 @@ final class OverlayCodec {
 
   private static void putChanges(OverlayMessage.Changes changes, FieldWriter out) {
     putProgress(changes, out);
+    if (changes.casual()) {
+      out.put("casual", true);
+    }
     Term packed = changes.packed() ? PackedWriter.pack(changes.delta()) : null;
     if (packed == null) {
       new Writer(out).putDelta(changes.delta());
@@ -166,7 +163,16 @@ final class OverlayCodec {
         in.integer("seq"),
         in.bool("more"),
         packed == null ? new Reader(in).delta() : PackedReader.unpack(packed, in.refusals),
-        packed != null);
+        packed != null,
+        in.get("casual") != null && in.bool("casual"));
+  }
+
+  static void putRange(OverlayMessage.Range range, FieldWriter out) {
+    out.put("exchange", range.exchange());
+    out.put("from", Integer.toUnsignedLong(range.from()));
+    out.put("next", Integer.toUnsignedLong(range.next()));
+    putVector(out, range.vector());
+    putWrites(range, out);
   }
 
   /**
@@ -193,7 +199,7 @@ final class OverlayCodec {
     }
   }
 
-  private static OverlayMessage.Range readRange(FieldReader in) throws FieldException {
+  static OverlayMessage.Range readRange(FieldReader in) throws FieldException {
     Term packed = in.get("packed");
     if (packed == null) {
       return new Reader(in).range();
@@ -221,7 +227,7 @@ final class OverlayCodec {
     out.put("more", changes.more());
   }
 
-  private static void putVector(FieldWriter out, VersionVector vector) {
+  static void putVector(FieldWriter out, VersionVector vector) {
     List<Term> counters = new ArrayList<>(vector.size());
     vector.forEachNewerThan(
         VersionVector.EMPTY,
@@ -241,7 +247,7 @@ final class OverlayCodec {
     out.put("retired", new ListTerm(retired));
   }
 
-  private static VersionVector readVector(FieldReader in) throws FieldException {
+  static VersionVector readVector(FieldReader in) throws FieldException {
     Map<Replica, Long> counters = new LinkedHashMap<>();
     for (Term element : in.list("vector")) {
       TupleTerm entry = FieldReader.tuple("vector", element, 3);
@@ -257,7 +263,7 @@ final class OverlayCodec {
     return VersionVector.of(counters, retired);
   }
 
-  private static Replica readReplica(TupleTerm entry, FieldReader in) throws FieldException {
+  static Replica readReplica(TupleTerm entry, FieldReader in) throws FieldException {
     return ReplicaCache.shared(
         Replica.of(in.refusals.name(entry.get(0)), FieldReader.integer("replica", entry.get(1))));
   }
@@ -302,7 +308,7 @@ final class OverlayCodec {
     return id == null ? null : new OverlayKey(kind, id);
   }
 
-  private static int hash(FieldReader in, String key) throws FieldException {
+  static int hash(FieldReader in, String key) throws FieldException {
     long hash = in.integer(key);
     if (hash < 0 || hash > 0xffff_ffffL) {
       throw new FieldException(key + " is not a 32-bit hash");

@@ -30,6 +30,7 @@ import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,24 @@ class OverlayCodecTest {
           Map.entry("overlay_offer", new OverlayMessage.Offer()),
           Map.entry("overlay_summary", new OverlayMessage.Summary(4711, -42, 1795358139000L)),
           Map.entry("overlay_state_request", new OverlayMessage.StateRequest()),
+          Map.entry(
+              "overlay_fetch",
+              new OverlayMessage.Fetch(
+                  99, List.of(new OverlayMessage.Held(0, VersionVector.of(Map.of(B, 4L)))))),
+          Map.entry(
+              "overlay_news",
+              new OverlayMessage.News(
+                  new OverlayMessage.Range(
+                      99, VersionVector.EMPTY, 16, 0, List.of(), List.of(), true),
+                  new OverlayMessage.Checksum(20, -42))),
+          Map.entry(
+              "overlay_inspect",
+              new OverlayMessage.Inspect(99, 16, 0, OverlayMessage.Detail.CHECKSUMS)),
+          Map.entry(
+              "overlay_checksums",
+              new OverlayMessage.Checksums(
+                  99, 16, Collections.nCopies(16, new OverlayMessage.Checksum(1, 7)))),
+          Map.entry("overlay_follow", new OverlayMessage.Follow(List.of(B), List.of())),
           Map.entry("overlay_pull", new OverlayMessage.Pull(0, 0)),
           Map.entry(
               "overlay_range",
@@ -127,6 +146,7 @@ class OverlayCodecTest {
         List.of(
             new OverlayMessage.Changes(1, false, delta, true),
             new OverlayMessage.Changes(70_000, true, delta, true),
+            new OverlayMessage.Changes(2, true, delta, true, true),
             new OverlayMessage.Changes(2, true, delta, false),
             new OverlayMessage.Changes(3, true, other, false),
             ack,

@@ -37,7 +37,16 @@ class PeerInputTest {
 
   /** Fields in which any number is valid. */
   private static final Set<String> ANY =
-      Set.of("digest", "vector_digest", "exchange", "body", "versions", "voters", "claim");
+      Set.of(
+          "digest",
+          "vector_digest",
+          "checksum",
+          "parts",
+          "exchange",
+          "body",
+          "versions",
+          "voters",
+          "claim");
 
   private static MessageCodec.Decoded receive(Term term) {
     return MessageCodec.receive(term, NOW_MILLIS);

@@ -2,8 +2,8 @@ package dev.starling.core.overlay;
 
 import dev.starling.core.port.Now;
 
-/** Decides when the next message with changes may be sent to a member. */
-final class FlowControl {
+/** Decides how long changes wait for others with which they can share a delta. */
+final class MergePause {
   /**
    * Minimum time between two messages with changes to one member. Changes in between are merged.
    */
@@ -28,23 +28,7 @@ final class FlowControl {
   /** This many changes are sent without a gap, since waiting for more would save little. */
   private static final int MANY_CHANGES = 128;
 
-  /**
-   * The send window of a member that catches up is the number of its acknowledgements in this
-   * period. By Little's law, the queueing delay is then about one period.
-   */
-  static final long QUEUE_NANOS = 50_000_000;
-
-  /** Lower and upper limit of the send window, in messages. */
-  private static final int MIN_WINDOW = 4;
-
-  static final int MAX_WINDOW = 32;
-
   private final RecentCount rate = new RecentCount(BUSY_WINDOW_NANOS);
-  private final long syncNanos;
-
-  FlowControl(long syncNanos) {
-    this.syncNanos = syncNanos;
-  }
 
   /** The store has changed. */
   void countChange(Now now) {
@@ -53,36 +37,22 @@ final class FlowControl {
 
   /** Returns the nanoseconds until changes may be sent to the member; 0 or less if at once. */
   long untilSendNanos(Now now, SyncPeer peer) {
-    if (peer.number == 0) {
-      return 0;
-    }
-    long sinceNanos = now.nanos() - peer.sentNanos;
-    if (peer.number - peer.acknowledged >= window(now, peer)
-        || (peer.slow && !peer.hasMore && !peer.urgent)) {
-      return syncNanos - sinceNanos;
-    }
-    if (peer.hasMore || peer.urgent || peer.unsentChanges >= MANY_CHANGES) {
+    if (peer.number == 0 || peer.hasMore() || peer.urgent || peer.unsentChanges >= MANY_CHANGES) {
       return 0;
     }
     boolean merges = isBusy(now) && peer.singleChanges < MAX_FAILED_MERGES;
-    return (merges ? BUSY_GAP_NANOS : MIN_GAP_NANOS) - sinceNanos;
+    return (merges ? BUSY_GAP_NANOS : MIN_GAP_NANOS) - (now.nanos() - peer.sentNanos);
   }
 
-  /** Records that this node has sent the member a delta with {@code changes} new changes. */
-  void sent(Now now, SyncPeer peer, int changes) {
+  /** Records that this node has sent the member a delta with its unsent changes. */
+  void sent(Now now, SyncPeer peer) {
     peer.sentNanos = now.nanos();
     peer.singleChanges =
-        changes == 1 && isBusy(now) ? (peer.singleChanges + 1) % DELTAS_UNTIL_RETRY : 0;
+        peer.unsentChanges == 1 && isBusy(now) ? (peer.singleChanges + 1) % DELTAS_UNTIL_RETRY : 0;
+    peer.unsentChanges = 0;
   }
 
   private boolean isBusy(Now now) {
     return rate.last(now) > BUSY;
-  }
-
-  /** Returns how many messages to the member may be unacknowledged. */
-  private static long window(Now now, SyncPeer peer) {
-    return peer.hasMore && !peer.slow
-        ? Math.min(Math.max(peer.recentAcks.last(now), MIN_WINDOW), MAX_WINDOW)
-        : 1;
   }
 }

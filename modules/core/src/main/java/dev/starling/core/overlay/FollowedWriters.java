@@ -1,0 +1,120 @@
+package dev.starling.core.overlay;
+
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Chooses one member to forward the changes of each writer that does not deliver them itself.
+ *
+ * <p>Only this node knows whether changes are missing or just on their way over a slow link. If the
+ * other members guessed, each of them would send a copy over that link.
+ */
+final class FollowedWriters {
+  /** Changes that should come from elsewhere are requested anyway after none came for this time. */
+  static final long PATIENCE_NANOS = 10_000_000_000L;
+
+  /** This node has lacked the change after {@code counter} since that time. */
+  private record Lack(long counter, long sinceNanos) {}
+
+  private final OverlayReplica replica;
+  private final TacticalOverlay.Effects effects;
+  private final Map<Replica, SyncPeer> forwarders = new HashMap<>();
+  private final Map<Replica, Lack> lacks = new HashMap<>();
+
+  FollowedWriters(OverlayReplica replica, TacticalOverlay.Effects effects) {
+    this.replica = replica;
+    this.effects = effects;
+  }
+
+  /**
+   * Returns the replicas whose changes a member has and this node lacks, and that are not expected
+   * from anywhere.
+   *
+   * @param patient whether all changes may be on their way, in a tree or in a large transfer
+   */
+  List<Replica> overdue(Now now, SyncPeer peer, boolean patient) {
+    List<Replica> overdue = new ArrayList<>();
+    peer.theirVector.forEachNewerThan(
+        replica.vector(),
+        (writer, known, upTo) -> {
+          Lack lack = lacks.get(writer);
+          if (lack == null || lack.counter() != known) {
+            lack = new Lack(known, now.nanos());
+            lacks.put(writer, lack);
+          }
+          boolean stalled = now.nanos() - lack.sinceNanos() >= PATIENCE_NANOS;
+          SyncPeer forwarder = forwarders.get(writer);
+          boolean expected =
+              forwarder == null
+                  ? patient || deliversItself(writer)
+                  : effects.isReachable(forwarder.node);
+          boolean retries = stalled && !(patient && forwarder != null);
+          if ((retries || !expected) && overdue.size() < OverlayMessage.Follow.MAX_REPLICAS) {
+            overdue.add(writer);
+          }
+        });
+    return overdue;
+  }
+
+  private boolean deliversItself(Replica writer) {
+    return effects.mayWrite(writer.node())
+        && effects.isReachable(writer.node())
+        && effects.incarnationOf(writer.node()).equals(OptionalLong.of(writer.incarnation()));
+  }
+
+  /** Asks a member to forward the changes of these replicas, in place of others. */
+  void follow(Now now, SyncPeer peer, List<Replica> writers) {
+    Map<SyncPeer, List<Replica>> released = new LinkedHashMap<>();
+    for (Replica writer : writers) {
+      lacks.put(writer, new Lack(replica.vector().get(writer), now.nanos()));
+      SyncPeer former = forwarders.put(writer, peer);
+      if (former != null && former != peer) {
+        released.computeIfAbsent(former, none -> new ArrayList<>()).add(writer);
+      }
+    }
+    released.forEach(this::stop);
+    effects.send(peer.node, new OverlayMessage.Follow(writers, List.of()));
+  }
+
+  private void stop(SyncPeer forwarder, List<Replica> writers) {
+    effects.send(forwarder.node, new OverlayMessage.Follow(List.of(), writers));
+  }
+
+  /** A member has sent a delta. If it delivers its own changes, nobody has to forward them. */
+  void handleDelta(SyncPeer from, Delta<?, ?> delta) {
+    if (forwarders.isEmpty()) {
+      return;
+    }
+    for (Delta.Span span : delta.spans()) {
+      SyncPeer forwarder = forwarders.get(span.replica());
+      if (forwarder != null
+          && forwarder != from
+          && span.replica().node().equals(from.node)
+          && deliversItself(span.replica())) {
+        forwarders.remove(span.replica());
+        stop(forwarder, List.of(span.replica()));
+      }
+    }
+  }
+
+  /** No member has changes that this node lacks. */
+  void handleCaughtUp() {
+    if (!lacks.isEmpty()) {
+      lacks.clear();
+      forwarders.keySet().removeIf(writer -> replica.vector().get(writer) == VersionVector.ALL);
+    }
+  }
+
+  void handleDisconnected(SyncPeer peer) {
+    forwarders.values().removeIf(forwarder -> forwarder == peer);
+  }
+}
