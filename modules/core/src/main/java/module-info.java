@@ -22,6 +22,9 @@ module dev.starling.core {
   exports dev.starling.core.lifecycle to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.link to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.lock to
       dev.starling.swarm,
       dev.starling.testkit;

@@ -14,12 +14,12 @@ final class MonitorEffects extends NodeEffects implements NodeMonitor.Effects {
 
   @Override
   public void ping(String node, PeerKind kind, long sequence) {
-    core.links.handlePinged(node);
+    core.sampler.handlePinged(node);
     if (kind == PeerKind.STARLING) {
       send(node, new SessionMessage.Ping(sequence));
     } else {
       core.comms().handlePinged(node, sequence);
-      core.outbox.pingBeam(node, sequence);
+      core.links.pingBeam(node, sequence);
     }
   }
 

@@ -17,7 +17,7 @@ class NodeEffects implements ProtocolEffects {
 
   @Override
   public final void send(String node, Message message) {
-    core.outbox.send(node, message);
+    core.links.send(node, message);
   }
 
   @Override

@@ -7,10 +7,12 @@ import dev.starling.core.comms.CommsManager;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lifecycle.JournalStatus;
 import dev.starling.core.lifecycle.Lifecycle;
+import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelMessage;
+import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.TopologyMessage;
@@ -19,6 +21,7 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.Durability;
+import dev.starling.core.overlay.MemoryWarning;
 import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteMajority;
@@ -29,10 +32,8 @@ import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.DiscoveryStatus;
-import dev.starling.core.problem.MemoryWarning;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.session.LinkSampler;
-import dev.starling.core.session.Outbox;
 import dev.starling.core.session.OwnIncarnation;
 import dev.starling.core.session.ProtocolList;
 import dev.starling.core.session.SessionManager;
@@ -97,8 +98,8 @@ public final class SwarmCore implements Timed {
   final Transport transport;
   final EventSink events;
   final Sessions peers = new Sessions();
-  final Outbox outbox;
-  final LinkSampler links;
+  final LinkScheduler links;
+  final LinkSampler sampler;
   final OwnIncarnation incarnation;
   final WriteMajority majority;
 
@@ -140,7 +141,7 @@ public final class SwarmCore implements Timed {
     String self = config.node();
     this.transport = transport;
     this.events = events;
-    this.outbox = new Outbox(peers, transport);
+    this.links = new LinkScheduler(self, transport, problems);
     this.vote = kept.vote();
     this.discovery = new DiscoveryStatus(problems, events);
     this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
@@ -157,8 +158,7 @@ public final class SwarmCore implements Timed {
             durability,
             random,
             new OverlayEffects(this));
-    this.comms =
-        new CommsManager(self, incarnation, config.comms(), transport, new CommsEffects(this));
+    this.comms = new CommsManager(self, incarnation, config.comms(), links, new CommsEffects(this));
     this.topology =
         new TopologyManager(
             self,
@@ -190,7 +190,7 @@ public final class SwarmCore implements Timed {
         new TopicManager(
             comms.topics(), labels, monitor.members(), new TopicEffects(this), random::nextLong);
 
-    this.links = new LinkSampler(monitor.members(), comms);
+    this.sampler = new LinkSampler(monitor.members(), comms, links);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
     this.incarnation =
         new OwnIncarnation(
@@ -200,7 +200,7 @@ public final class SwarmCore implements Timed {
             swarm,
             incarnation,
             random,
-            outbox,
+            links,
             peers,
             durability,
             monitor.members(),
@@ -227,10 +227,10 @@ public final class SwarmCore implements Timed {
             config.rights(),
             config.health().pingInterval(),
             swarm,
-            outbox,
+            links,
             peers,
             this.incarnation,
-            links,
+            sampler,
             problems,
             connector,
             monitor,
@@ -257,13 +257,14 @@ public final class SwarmCore implements Timed {
 
   /**
    * Lists the protocols in the order in which they are called. The view selects whom the connector
-   * dials, the lifecycle reads locks and labels, and topics need labels and messages.
+   * dials, the lifecycle reads locks and labels, topics need labels and messages, and the links
+   * send what all others have left.
    */
   private void listProtocols() {
     protocols
         .add(sessions)
         .add(monitor)
-        .add(links)
+        .add(sampler)
         .add(view, ViewMessage.class, view::handleMessage)
         .add(connector)
         .add(locks, LockMessage.class, locks::handleMessage)
@@ -276,6 +277,7 @@ public final class SwarmCore implements Timed {
         .add(topology, TopologyMessage.class, topology::handleMessage)
         .add(durability)
         .add(problems)
+        .add(links, LinkMessage.class, links::handleMessage)
         .requireAllReaders();
   }
 
@@ -363,6 +365,11 @@ public final class SwarmCore implements Timed {
   /** Returns the component that sends and receives messages of users. */
   public CommsManager comms() {
     return comms;
+  }
+
+  /** Returns the component that decides what each connection carries next. */
+  public LinkScheduler links() {
+    return links;
   }
 
   /** Returns the commander and the roles. */

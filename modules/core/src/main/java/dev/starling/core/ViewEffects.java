@@ -12,7 +12,7 @@ final class ViewEffects extends NodeEffects implements PartialView.Effects {
   @Override
   public void disconnect(Now now, String node) {
     core.sessions().handleDisconnected(now, node);
-    core.outbox.disconnect(node);
+    core.links.disconnect(node);
   }
 
   @Override

@@ -8,11 +8,13 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.EventSink;
+import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
@@ -39,7 +41,6 @@ final class CoreBench implements Transport, EventSink {
   final List<Sent> sent = new ArrayList<>();
   final List<BeamPing> beamPings = new ArrayList<>();
   final List<Value> plain = new ArrayList<>();
-  final List<String> awaited = new ArrayList<>();
   final List<SwarmEvent> linkEvents = new ArrayList<>();
   final List<SwarmEvent> events = new ArrayList<>();
   final SwarmCore core;
@@ -52,7 +53,6 @@ final class CoreBench implements Transport, EventSink {
 
   private static final long ORIGIN_NANOS = Long.MAX_VALUE - Duration.ofMinutes(1).toNanos() - 7;
   private long elapsedNanos;
-  private long pendingBytes;
 
   CoreBench() {
     this(HealthConfig.DEFAULT);
@@ -243,23 +243,23 @@ final class CoreBench implements Transport, EventSink {
   }
 
   @Override
-  public void send(String node, Message message) {
-    sent.add(new Sent(node, message));
-  }
+  public LinkWriter writer(String node, LinkWriter.Format format) {
+    return new LinkWriter() {
+      @Override
+      public boolean write(Message message, int maxBytes) {
+        if (format == Format.BEAM && message instanceof CommsMessage.Ordinary ofUser) {
+          plain.add(ofUser.body());
+        } else {
+          sent.add(new Sent(node, message));
+        }
+        return true;
+      }
 
-  @Override
-  public void sendPlain(String node, Value body, boolean urgent) {
-    plain.add(body);
-  }
-
-  @Override
-  public long pendingBytes(String node) {
-    return pendingBytes;
-  }
-
-  @Override
-  public void awaitReady(String node) {
-    awaited.add(node);
+      @Override
+      public long writtenBytes() {
+        return 0;
+      }
+    };
   }
 
   @Override

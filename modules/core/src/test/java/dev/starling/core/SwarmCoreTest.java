@@ -79,7 +79,8 @@ class SwarmCoreTest {
                     "topics",
                     "topology",
                     "locks",
-                    "labels"))),
+                    "labels",
+                    "bundles"))),
         bench.sentTo(B));
   }
 

@@ -2,10 +2,12 @@ package dev.starling.swarm;
 
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
+import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -34,12 +36,29 @@ public interface Comms {
   Dispatch send(String node, Value message, Priority priority);
 
   /**
+   * Sends a message that is of no use after some time, such as a position. If it cannot leave
+   * within its lifetime, it is dropped as {@link dev.starling.core.api.SendOutcome.Reason#EXPIRED},
+   * and leaves the link to newer messages. Relays drop it as well.
+   *
+   * @throws IllegalArgumentException if the lifetime is not positive, or the priority is {@link
+   *     Priority#CRITICAL}, whose messages have {@link SwarmBuilder#criticalDeadline} instead
+   */
+  default Dispatch send(String node, Value message, Priority priority, Duration lifetime) {
+    return send(node, message, priority);
+  }
+
+  /**
    * Returns the quality of the link to a node; {@link LinkQuality#DISCONNECTED} if it is unknown.
    */
   LinkQuality quality(String node);
 
   /** Returns all links, ordered by node name. */
   List<Link> links();
+
+  /** Returns the rate and the queue delay of each connection, ordered by node name. */
+  default List<LinkTraffic> traffic() {
+    return List.of();
+  }
 
   /** Returns how many messages of a priority this node has sent, dropped and queued. */
   MessageCounts counts(Priority priority);

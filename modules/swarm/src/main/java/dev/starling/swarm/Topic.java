@@ -54,6 +54,18 @@ public interface Topic<T> {
   CompletionStage<Receipt> publish(T value, Priority priority, Duration timeout);
 
   /**
+   * Returns a view of this topic whose publications are of no use after some time. A copy that
+   * cannot leave for a node within its lifetime is dropped, and counts there as missed. Publishing
+   * through this view never waits for a link, and refuses {@link Priority#CRITICAL} with an {@link
+   * IllegalArgumentException}.
+   *
+   * @throws IllegalArgumentException if the lifetime is not positive
+   */
+  default Topic<T> withLifetime(Duration lifetime) {
+    return this;
+  }
+
+  /**
    * Same as {@link #subscribe(Consumer, Consumer)}, and only logs and counts the missed messages.
    */
   default Subscription subscribe(Consumer<? super T> handler) {

@@ -2,6 +2,7 @@ package dev.starling.testkit;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Link;
+import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Priority;
@@ -57,6 +58,11 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs) implements CoreAc
   @Override
   public List<Link> links() {
     return process.core().comms().links();
+  }
+
+  @Override
+  public List<LinkTraffic> traffic() {
+    return process.core().links().traffic(process.now());
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.starling.core.api.Value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Slow links as a test of an application sets them. */
@@ -33,10 +34,12 @@ class VirtualLinkTest {
   /** Sends 16,000 bytes to each node at once; returns the seconds until all have arrived. */
   private static double secondsToSend(VirtualSwarm swarm, String... receivers) {
     Duration start = swarm.elapsed();
+    byte[] noise = new byte[16_000];
+    new Random(start.toNanos()).nextBytes(noise);
     List<Duration> arrivals = new ArrayList<>();
     for (String receiver : receivers) {
       swarm.node(receiver).comms().onMessage(message -> arrivals.add(swarm.elapsed()));
-      swarm.node("a").comms().send(receiver, Value.of("x".repeat(16_000)), Priority.CRITICAL);
+      swarm.node("a").comms().send(receiver, Value.from(noise), Priority.CRITICAL);
     }
     assertTrue(swarm.advanceUntil(() -> arrivals.size() == receivers.length, MINUTE));
     return arrivals.get(arrivals.size() - 1).minus(start).toMillis() / 1e3;
@@ -54,7 +57,7 @@ class VirtualLinkTest {
 
     swarm.advance(MINUTE);
     link.rate(16_000);
-    assertEquals(10.5, secondsToSend(swarm, "b"), 2.5);
+    assertEquals(12.5, secondsToSend(swarm, "b"), 3.5);
   }
 
   @Test
@@ -82,7 +85,7 @@ class VirtualLinkTest {
     start(swarm);
     swarm.channel("a", "b", "c").rate(64_000);
 
-    assertEquals(5.5, secondsToSend(swarm, "b", "c"), 1.5);
+    assertEquals(7, secondsToSend(swarm, "b", "c"), 2);
   }
 
   @Test

@@ -110,6 +110,7 @@ class LockReplicationTest implements Claim.Holder, Claim.Caller {
   void aGrantThatNoMajorityHasDoesNotCount() {
     loseCopies("a", "b", "c");
     assertEquals("UNAVAILABLE", tryAcquire("b", "job"));
+    service.world.advance(Duration.ofMillis(10)); // Until the commander knows that b has given up.
     loseCopies("a");
     assertEquals("granted", tryAcquire("c", "job"));
   }

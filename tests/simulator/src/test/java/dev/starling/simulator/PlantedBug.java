@@ -118,12 +118,10 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   NO_RETRANSMISSION(
       new Patch(
           "comms/CriticalSender",
-          "void pathChanged(long nowNanos) {",
-          "void pathChanged(long nowNanos) { cursor = next; if (true) { return; }"),
+          "void pathChanged() {",
+          "void pathChanged() { cursor = next; if (true) { return; }"),
       new Patch(
-          "comms/CriticalSender",
-          "verified = false; asked = false; askNanos = nowNanos;",
-          "asked = false; askNanos = nowNanos + pauseNanos;")),
+          "comms/CriticalSender", "if (!verified || accepted < askedUpTo) {", "if (false) {")),
 
   /** A receiver accepts critical messages with any sequence number. */
   UNCHECKED_SEQUENCE(new Patch("comms/CriticalReceiver", "number != expected ||", "")),
@@ -141,8 +139,9 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   /** A relay forwards messages that it has forwarded before, also to where they came from. */
   RELAY_LOOP(
       new Patch("comms/Relays", "!carried.add(message)", "carried.add(message) && false"),
-      new Patch("comms/Relays", "message.hops() + (direct ? 1 : 2) > maxHops", "false"),
-      new Patch("comms/Relays", "message.hops() + 1,", "message.hops(),"),
+      new Patch(
+          "comms/Relays", "int linksLeft = maxHops - message.hops();", "int linksLeft = maxHops;"),
+      new Patch("message/CommsMessage", "hops + 1,", "hops,"),
       new Patch("comms/Routes", "&& !self.equals(link.via())", ""),
       new Patch("comms/Routes", "&& !back", "")),
 

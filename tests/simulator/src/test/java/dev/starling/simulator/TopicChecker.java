@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
@@ -151,6 +152,7 @@ final class TopicChecker {
             indexes,
             priority,
             Publication.NO_TIMEOUT,
+            CommsManager.NO_LIFETIME,
             () -> {},
             all -> messages.forEach(message -> done(message, all)));
     process.core().topics().publish(now, batch);

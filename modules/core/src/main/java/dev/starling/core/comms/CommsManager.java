@@ -10,9 +10,10 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
-import dev.starling.core.port.CommsTransport;
+import dev.starling.core.message.Lane;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
@@ -30,22 +31,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class CommsManager implements Protocol {
-  /**
-   * While a connection has at least this many pending bytes, only critical messages are added to
-   * it, so that the others do not delay them.
-   */
-  public static final int READY_BYTES = 16_384;
 
-  /**
-   * While at least this many pending bytes cannot be overtaken, critical messages wait, too. The
-   * limit is above the size of one fragment of a large message, since one is pending nearly all the
-   * time while such a message is sent.
-   */
-  public static final int URGENT_BYTES = 24_576;
+  /** In place of a lifetime: the message waits for as long as its priority allows. */
+  public static final long NO_LIFETIME = QueuedMessage.NEVER;
 
   private final String self;
   private final CommsConfig config;
-  private final CommsTransport transport;
+  private final Links links;
   private final Effects effects;
   private final CommsPeers peers;
   private final OutcomeCounter outcomes = new OutcomeCounter();
@@ -80,23 +72,22 @@ public final class CommsManager implements Protocol {
   }
 
   public CommsManager(
-      String self,
-      long incarnation,
-      CommsConfig config,
-      CommsTransport transport,
-      Effects effects) {
+      String self, long incarnation, CommsConfig config, Links links, Effects effects) {
     this.self = self;
     this.config = config;
-    this.transport = transport;
+    this.links = links;
     this.effects = effects;
     this.peers = new CommsPeers(effects::isKnown);
     this.inbound = new Inbound(self, config, effects::emit);
-    this.relays = new Relays(self, peers, transport, effects);
-    this.outbound = new Outbound(incarnation, peers, transport, relays, effects::readsBatches);
+    this.relays = new Relays(self, peers, links, effects);
+    this.outbound = new Outbound(incarnation, peers, links, relays, effects::readsBatches);
     this.admission = new SendAdmission(self, config, peers, inbound, relays, outbound, effects);
     this.topics =
         new TopicChannel(
-            new Inbound(self, config, event -> {}), peers, relays, outbound, admission);
+            new Inbound(self, config, event -> {}), peers, links, relays, outbound, admission);
+    for (Priority priority : Priority.values()) {
+      links.pullFrom(Lane.of(priority), outbound);
+    }
   }
 
   /** Returns the part that carries the messages of topics. */
@@ -126,7 +117,7 @@ public final class CommsManager implements Protocol {
   /** Returns whether no message of a user waits for a node. A ping may wait in the connection. */
   public boolean isIdle(String node) {
     CommsPeer peer = peers.get(node);
-    return (peer == null || peer.isIdle()) && transport.pendingBytes(node) < READY_BYTES;
+    return (peer == null || peer.isIdle()) && links.isIdle(node);
   }
 
   /**
@@ -136,7 +127,17 @@ public final class CommsManager implements Protocol {
    * @return the first outcome
    */
   public SendOutcome send(Now now, String node, Value body, Priority priority, Completion last) {
-    return admission.send(now, node, body, 1, priority, false, outcomes.count(priority, last));
+    return send(now, node, body, priority, NO_LIFETIME, last);
+  }
+
+  /**
+   * Same as {@link #send(Now, String, Value, Priority, Completion)}, and drops a message that is
+   * not critical if it cannot leave in time.
+   */
+  public SendOutcome send(
+      Now now, String node, Value body, Priority priority, long lifetimeNanos, Completion last) {
+    return admission.send(
+        now, node, body, 1, priority, lifetimeNanos, false, outcomes.count(priority, last));
   }
 
   @Override
@@ -170,7 +171,7 @@ public final class CommsManager implements Protocol {
       storeIncarnation(peer, peerIncarnation, creation);
     }
     if (fresh && kind == PeerKind.STARLING) {
-      peer.pathChanged(now.nanos());
+      peer.pathChanged();
     }
     relays.handleConnected(now, node);
     outbound.pump(now, peer);
@@ -217,6 +218,7 @@ public final class CommsManager implements Protocol {
     peer.closing = false;
     emitQuality(now, peer, before);
     relays.handleDisconnected(now, node);
+    outbound.handleDisconnected(node);
     peers.changed();
   }
 
@@ -347,7 +349,7 @@ public final class CommsManager implements Protocol {
   /** A plain BEAM node is about to be pinged. */
   public void handlePinged(String node, long sequence) {
     CommsPeer peer = peers.get(node);
-    if (peer != null && peer.connected && !transport.holdsUrgent(node)) {
+    if (peer != null && peer.connected && !links.isWriting(node, Lane.CRITICAL)) {
       peer.plain.pinged(sequence);
     }
   }
@@ -359,11 +361,6 @@ public final class CommsManager implements Protocol {
       peers.changed();
       peer.left(peer.plain.answered(sequence));
     }
-  }
-
-  /** A connection is ready for more messages, see {@link CommsTransport#awaitReady}. */
-  public void handleReady(Now now, String node) {
-    outbound.handleReady(now, node);
   }
 
   /** A message of a connected Starling node. */
@@ -512,7 +509,7 @@ public final class CommsManager implements Protocol {
         peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
         handleRoutesChanged(now);
       }
-      peer.expire(now.nanos());
+      peer.advance(now.nanos());
       if (peer.queued != queued) {
         peers.changed();
       }
@@ -549,7 +546,7 @@ public final class CommsManager implements Protocol {
     } else {
       peer.kind = PeerKind.STARLING;
       peer.reachable();
-      peer.pathChanged(now.nanos());
+      peer.pathChanged();
       outbound.pump(now, peer);
     }
   }

@@ -8,8 +8,10 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class CommsPeer {
   /** How long messages wait for a new connection before they are relayed or dropped. */
   private static final long DIAL_WAIT_NANOS = 2_000_000_000L;
+
+  /** The queues are searched for stale messages at most this often. None of those is sent. */
+  private static final long SWEEP_NANOS = 20_000_000;
 
   final String node;
   final LinkGauge gauge = new LinkGauge();
@@ -61,6 +66,11 @@ final class CommsPeer {
   boolean dialing;
 
   private long dialEndNanos;
+
+  /** Whether a message with a lifetime may wait. None ends before {@link #sweepNanos}. */
+  private boolean sweeps;
+
+  private long sweepNanos;
   boolean forgotten;
   private final QueuedTotal ofAll;
   int queued;
@@ -85,9 +95,9 @@ final class CommsPeer {
   }
 
   /** Messages take another path now. */
-  void pathChanged(long nowNanos) {
-    critical.pathChanged(nowNanos);
-    topical.pathChanged(nowNanos);
+  void pathChanged() {
+    critical.pathChanged();
+    topical.pathChanged();
   }
 
   /**
@@ -141,8 +151,37 @@ final class CommsPeer {
     } else {
       message.patient = priority != Priority.HIGH || isReachable();
       message.deadlineNanos = nowNanos + config.highPriorityWait().toNanos();
+      message.queuedNanos = nowNanos;
       queue(priority).add(message);
+      sweepIn(nowNanos, message.lifetimeNanos);
     }
+  }
+
+  private void sweepIn(long nowNanos, long nanos) {
+    if (nanos < untilSweepNanos(nowNanos)) {
+      sweeps = true;
+      sweepNanos = nowNanos + nanos;
+    }
+  }
+
+  private long untilSweepNanos(long nowNanos) {
+    return sweeps ? sweepNanos - nowNanos : QueuedMessage.NEVER;
+  }
+
+  private void dropStale(long nowNanos) {
+    sweeps = false;
+    List<QueuedMessage> stale = new ArrayList<>();
+    for (Queue<QueuedMessage> queue : waiting.values()) {
+      queue.removeIf(message -> message.untilStaleNanos(nowNanos) <= 0 && stale.add(message));
+      for (QueuedMessage message : queue) {
+        sweepIn(nowNanos, Math.max(message.untilStaleNanos(nowNanos), SWEEP_NANOS));
+      }
+    }
+    stale.forEach(message -> drop(message, Reason.EXPIRED));
+  }
+
+  boolean hasCritical() {
+    return !critical.isEmpty() || !topical.isEmpty() || !plain.isEmpty();
   }
 
   /** Sets the kind. Critical messages that wait are sent in the way that fits it. */
@@ -167,14 +206,19 @@ final class CommsPeer {
     ofAll.bytes -= released.bytes();
   }
 
-  /** Drops messages whose deadline has passed. */
-  void expire(long nowNanos) {
+  /** Drops messages whose time has passed, and notes which probes are due. */
+  void advance(long nowNanos) {
+    critical.advance(nowNanos);
+    topical.advance(nowNanos);
     expired(critical.expire(nowNanos));
     expired(topical.expire(nowNanos));
     expired(plain.expire(nowNanos));
     Queue<QueuedMessage> high = queue(Priority.HIGH);
     while (!high.isEmpty() && high.element().untilExpiredNanos(nowNanos) <= 0) {
       drop(high.remove(), Reason.EXPIRED);
+    }
+    if (untilSweepNanos(nowNanos) <= 0) {
+      dropStale(nowNanos);
     }
   }
 
@@ -234,12 +278,10 @@ final class CommsPeer {
   }
 
   long untilNextNanos(long nowNanos) {
-    long until = critical.untilNextNanos(nowNanos, isReachable());
-    until =
-        Math.min(
-            until, topical.untilNextNanos(nowNanos, isReachable() && kind == PeerKind.STARLING));
+    long until = Math.min(critical.untilNextNanos(nowNanos), topical.untilNextNanos(nowNanos));
     until = Math.min(until, plain.untilExpiredNanos(nowNanos));
     until = Math.min(until, untilDialEndsNanos(nowNanos));
+    until = Math.min(until, untilSweepNanos(nowNanos));
     QueuedMessage high = queue(Priority.HIGH).peek();
     return high == null ? until : Math.min(until, high.untilExpiredNanos(nowNanos));
   }

@@ -29,6 +29,9 @@ final class CriticalReceiver {
 
   private long openBytes;
 
+  /** The number of the probe that the next acknowledgement answers; 0 if there is none. */
+  private long probe;
+
   /** The incarnation of the sender. */
   long session() {
     return session;
@@ -105,8 +108,15 @@ final class CriticalReceiver {
     return true;
   }
 
+  void probed(long number) {
+    probe = number;
+  }
+
   CommsMessage.CriticalAck ack() {
+    long answered = probe;
+    probe = 0;
     long handled = open.isEmpty() ? expected - 1 : open.first() - 1;
-    return new CommsMessage.CriticalAck(session, receiver, expected - 1, handled, refused);
+    return new CommsMessage.CriticalAck(
+        session, receiver, expected - 1, handled, refused, answered);
   }
 }

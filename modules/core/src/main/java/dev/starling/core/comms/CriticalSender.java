@@ -16,14 +16,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code inFlight} contains the messages that were sent in this session, with consecutive
  * numbers; those in {@code waiting} follow. Messages expire in this order, since all have the same
- * timeout. After the path has changed, only probes are sent until it is {@code verified}. The
- * answer to a probe contains the number from which to continue.
+ * timeout.
+ *
+ * <p>A probe follows the messages in their lane, so its answer shows which of them will never
+ * arrive. Only those are sent again. After the path has changed, only probes are sent until it is
+ * {@code verified}.
  */
 final class CriticalSender {
   static final int MAX_IN_FLIGHT = CriticalReceiver.MAX_OPEN;
   static final long MAX_IN_FLIGHT_BYTES = 256 << 10;
 
-  /** Maximum size of several messages that are sent as one. Other messages cannot overtake it. */
+  /** Maximum size of several messages that are sent as one. */
   private static final long MAX_BATCH_BYTES = 8 << 10;
 
   private static final long FIRST_PAUSE_NANOS = 1_000_000_000;
@@ -45,10 +48,18 @@ final class CriticalSender {
   private boolean verified = true;
   private long pauseNanos = FIRST_PAUSE_NANOS;
 
-  /** When to send a probe if there is no acknowledgement before. */
+  /** When a probe is due if nothing more is acknowledged before. */
   private long askNanos;
 
+  private boolean probeDue;
+
+  /** The number of the last probe, and whether its answer is awaited. */
+  private long probes;
+
   private boolean asked;
+
+  /** The last message that was sent before that probe. */
+  private long askedUpTo;
 
   /**
    * Starts without messages.
@@ -97,6 +108,7 @@ final class CriticalSender {
     accepted = next - 1;
     verified = true;
     asked = false;
+    probeDue = false;
   }
 
   /** Moves all sent messages back to the queue. */
@@ -120,51 +132,55 @@ final class CriticalSender {
   }
 
   /** Messages take another path now. Earlier ones may be lost, or may arrive after later ones. */
-  void pathChanged(long nowNanos) {
+  void pathChanged() {
     verified = inFlight.isEmpty();
+    probeDue = !verified;
     pauseNanos = FIRST_PAUSE_NANOS;
     asked = false;
-    askNanos = nowNanos;
+  }
+
+  void advance(long nowNanos) {
+    probeDue |= !inFlight.isEmpty() && nowNanos - askNanos >= 0;
   }
 
   /**
    * Returns the next message to send now; null if there is none.
    *
-   * @param inBatches whether the receiver reads several messages in one
+   * @param maxBatchBytes the size up to which several messages are sent as one
    */
-  CommsMessage.@Nullable Relayable poll(long nowNanos, boolean inBatches) {
+  CommsMessage.@Nullable Relayable poll(long nowNanos, long maxBatchBytes) {
     if (inFlight.isEmpty()) {
       verified = true;
-    } else if (verified && nowNanos - askNanos >= 0) {
-      verified = false;
-      asked = false;
-      askNanos = nowNanos;
+      probeDue = false;
+      askNanos = nowNanos + pauseNanos;
     }
-    if (!verified) {
-      if (asked && nowNanos - askNanos < 0) {
-        return null;
-      }
+    if (probeDue) {
+      probeDue = false;
       asked = true;
+      askedUpTo = cursor - 1;
       askNanos = nowNanos + pauseNanos;
       pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
-      return new CommsMessage.CriticalProbe(session, receiver, floor());
+      return new CommsMessage.CriticalProbe(session, receiver, floor(), ++probes);
+    }
+    if (!verified) {
+      return null;
     }
     if (cursor < next) {
-      return send(nowNanos, List.of(nextToResend()));
+      return send(List.of(nextToResend()));
     }
-    List<QueuedMessage> batch = nextToSend(inBatches ? CommsMessage.Critical.MAX_BODIES : 1);
-    return batch.isEmpty() ? null : send(nowNanos, batch);
+    List<QueuedMessage> batch = nextToSend(Math.min(maxBatchBytes, MAX_BATCH_BYTES));
+    return batch.isEmpty() ? null : send(batch);
   }
 
-  private List<QueuedMessage> nextToSend(int most) {
+  private List<QueuedMessage> nextToSend(long maxBytes) {
     List<QueuedMessage> batch = new ArrayList<>();
     long batchBytes = 0;
     QueuedMessage message = waiting.peek();
     while (message != null
         && hasSpaceFor(message)
         && (batch.isEmpty()
-            || (batch.size() < most
-                && batchBytes + message.bytes <= MAX_BATCH_BYTES
+            || (batch.size() < CommsMessage.Critical.MAX_BODIES
+                && batchBytes + message.bytes <= maxBytes
                 && message.again == batch.get(0).again))) {
       waiting.remove();
       message.number = next++;
@@ -193,10 +209,9 @@ final class CriticalSender {
     throw new IllegalStateException("nothing has the number " + cursor);
   }
 
-  private CommsMessage.Critical send(long nowNanos, List<QueuedMessage> batch) {
+  private CommsMessage.Critical send(List<QueuedMessage> batch) {
     QueuedMessage first = batch.get(0);
     cursor = first.number + batch.size();
-    askNanos = nowNanos + pauseNanos;
     List<Value> bodies = new ArrayList<>(batch.size());
     for (QueuedMessage message : batch) {
       bodies.add(message.body);
@@ -229,16 +244,24 @@ final class CriticalSender {
               : SendOutcome.DELIVERED);
     }
     inFlightBytes -= bytes;
-    if (count > 0 || ack.accepted() > accepted) {
-      pauseNanos = FIRST_PAUSE_NANOS;
-    }
+    boolean progress = count > 0 || ack.accepted() > accepted;
     accepted = Math.max(accepted, ack.accepted());
-    if (!verified) {
-      verified = true;
-      cursor = accepted + 1;
+    // An earlier release does not say what it answers. Nothing else makes it repeat itself.
+    boolean unnumbered = ack.probe() == CommsMessage.CriticalAck.UNNUMBERED;
+    if (asked && (unnumbered ? !verified || !progress : ack.probe() == probes)) {
+      asked = false;
+      if (!verified || accepted < askedUpTo) {
+        cursor = accepted + 1;
+        verified = true;
+        progress = true;
+      }
     }
-    cursor = Math.max(cursor, floor());
-    askNanos = nowNanos + pauseNanos;
+    cursor = Math.max(cursor, Math.max(accepted + 1, floor()));
+    if (progress && verified) {
+      probeDue = false;
+      pauseNanos = FIRST_PAUSE_NANOS;
+      askNanos = nowNanos + pauseNanos;
+    }
     return new ReleasedSpace(count, bytes);
   }
 
@@ -266,11 +289,16 @@ final class CriticalSender {
     return inFlight.isEmpty() ? waiting.peek() : inFlight.peek();
   }
 
-  /** Returns the nanoseconds until {@link #poll} or {@link #expire} is due. */
-  long untilNextNanos(long nowNanos, boolean reachable) {
+  /** Returns the nanoseconds until {@link #advance} or {@link #expire} is due. */
+  long untilNextNanos(long nowNanos) {
     QueuedMessage head = head();
     long until = head == null ? QueuedMessage.NEVER : head.untilExpiredNanos(nowNanos);
-    return reachable && !inFlight.isEmpty() ? Math.min(until, askNanos - nowNanos) : until;
+    return probeDue || inFlight.isEmpty() ? until : Math.min(until, askNanos - nowNanos);
+  }
+
+  /** Returns for how long anything that was sent so far is of use. */
+  long untilAllExpiredNanos(long nowNanos) {
+    return inFlight.isEmpty() ? 0 : inFlight.getLast().untilExpiredNanos(nowNanos);
   }
 
   /** Drops all messages. */

@@ -99,7 +99,11 @@ final class Inbound {
       String from, CommsMessage.CriticalProbe probe, long incarnation) {
     CriticalReceiver receiver =
         receiver(from, probe.session(), probe.receiver(), probe.floor(), incarnation);
-    return receiver == null ? null : receiver.ack();
+    if (receiver == null) {
+      return null;
+    }
+    receiver.probed(probe.number());
+    return receiver.ack();
   }
 
   /** Returns the acknowledgement to send now, or null. */

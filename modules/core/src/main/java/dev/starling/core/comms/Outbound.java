@@ -3,46 +3,57 @@ package dev.starling.core.comms;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
+import dev.starling.core.link.Links;
+import dev.starling.core.link.Source;
 import dev.starling.core.message.CommsMessage;
-import dev.starling.core.port.CommsTransport;
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.Message;
 import dev.starling.core.port.Now;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes waiting messages to connections, highest priority first, while the connections are ready
- * for them.
+ * Gives waiting messages to the links when these ask for them. Within a priority, the receivers
+ * behind one link take turns, and so do the messages that this node forwards.
  */
-final class Outbound {
-  /**
-   * Minimum time before a busy connection is checked again. It also reports by itself when it is
-   * ready.
-   */
-  private static final long BLOCKED_NANOS = 10_000_000;
-
-  private static final Priority[] UNACKNOWLEDGED = {Priority.HIGH, Priority.NORMAL, Priority.LOW};
+final class Outbound implements Source {
+  private static final Priority[] PRIORITIES = Priority.values();
 
   private final CommsPeers peers;
-  private final CommsTransport transport;
+  private final Links links;
   private final Relays relays;
   private final Predicate<String> readsBatches;
 
   /** Peers with queued messages. */
   private final Set<CommsPeer> busy = new LinkedHashSet<>();
 
+  private final Map<String, Hop> hops = new HashMap<>();
   private long incarnation;
+
+  /** Those who wait for the link to one node. */
+  private static final class Hop {
+    /** May contain peers that have become idle, or take another path by now. */
+    final Deque<CommsPeer> turns = new ArrayDeque<>(1);
+
+    boolean forwardedFirst;
+  }
 
   Outbound(
       long incarnation,
       CommsPeers peers,
-      CommsTransport transport,
+      Links links,
       Relays relays,
       Predicate<String> readsBatches) {
     this.incarnation = incarnation;
     this.peers = peers;
-    this.transport = transport;
+    this.links = links;
     this.relays = relays;
     this.readsBatches = readsBatches;
   }
@@ -57,20 +68,19 @@ final class Outbound {
     busy().forEach(peer -> pump(now, peer));
   }
 
-  /** A message was added to a queue of the peer. */
-  void handleQueued(Now now, CommsPeer peer) {
+  /** A message was added to a queue of the peer. It leaves within this call if there is room. */
+  void handleQueued(Now now, CommsPeer peer, Priority priority) {
     busy.add(peer);
     peers.changed();
-    pump(now, peer);
+    String hop = takeTurn(peer);
+    if (hop != null) {
+      links.wake(hop, Lane.of(priority));
+      links.pull(now, hop);
+    }
   }
 
-  /** The connection to a node is ready for more messages. */
-  void handleReady(Now now, String node) {
-    for (CommsPeer peer : busy()) {
-      if (peer.node.equals(node) || node.equals(peer.via)) {
-        pump(now, peer);
-      }
-    }
+  void handleDisconnected(String node) {
+    hops.remove(node);
   }
 
   /** Returns a copy of the set of peers that may have queued messages. */
@@ -94,117 +104,126 @@ final class Outbound {
     busy.clear();
   }
 
-  /** Sends the queued messages of a peer until its queues are empty or its connection is busy. */
+  /** A peer may have something to send that it had not, or has another path. */
   void pump(Now now, CommsPeer peer) {
-    if (sendWaiting(now, peer)) {
-      peers.changed();
+    String hop = takeTurn(peer);
+    if (hop != null) {
+      for (Priority priority : PRIORITIES) {
+        if (priority == Priority.CRITICAL ? peer.hasCritical() : !peer.queue(priority).isEmpty()) {
+          links.wake(hop, Lane.of(priority));
+        }
+      }
+      links.pull(now, hop);
     }
   }
 
-  /** Returns whether anything was sent. */
-  private boolean sendWaiting(Now now, CommsPeer peer) {
-    if (!peer.isReachable()) {
-      return false;
-    }
-    if (peer.kind == PeerKind.STARLING) {
-      if (peer.incarnation == 0) {
-        return false;
+  /** Returns the node for whose link the peer waits from now on; null if it cannot send. */
+  private @Nullable String takeTurn(CommsPeer peer) {
+    String hop = hopOf(peer);
+    if (hop != null) {
+      if (peer.kind == PeerKind.STARLING) {
+        peer.critical.enter(incarnation, peer.incarnation);
+        peer.topical.enter(incarnation, peer.incarnation);
       }
-      peer.critical.enter(incarnation, peer.incarnation);
-      peer.topical.enter(incarnation, peer.incarnation);
-    }
-    boolean sent = false;
-    while (!peer.isIdle()) {
-      if (!isReadyForCritical(peer) || !sendCritical(now, peer)) {
-        if (!isReady(peer)) {
-          transport.awaitReady(nextHop(peer));
-          return sent;
-        }
-        if (!sendNext(peer)) {
-          return sent;
-        }
+      Deque<CommsPeer> turns = hops.computeIfAbsent(hop, none -> new Hop()).turns;
+      if (!turns.contains(peer)) {
+        turns.add(peer);
       }
-      sent = true;
     }
-    return sent;
+    return hop;
+  }
+
+  private static @Nullable String hopOf(CommsPeer peer) {
+    boolean unknown = peer.kind == PeerKind.STARLING && peer.incarnation == 0;
+    return unknown || peer.isIdle() ? null : peer.nextHop();
   }
 
   /** Returns the nanoseconds until something is due for any peer. */
   long untilNextNanos(Now now) {
     long until = Long.MAX_VALUE;
     for (CommsPeer peer : busy) {
-      until = Math.min(until, untilNextNanos(now, peer));
+      until = Math.min(until, peer.untilNextNanos(now.nanos()));
     }
     return until;
   }
 
-  private long untilNextNanos(Now now, CommsPeer peer) {
-    long until = peer.untilNextNanos(now.nanos());
-    return peer.isReachable() && !isReadyForCritical(peer) ? Math.max(until, BLOCKED_NANOS) : until;
+  @Override
+  public @Nullable Message poll(Now now, String node, Lane lane, int maxBytes) {
+    Hop hop = hops.get(node);
+    Message message = null;
+    if (hop != null) {
+      hop.forwardedFirst = !hop.forwardedFirst;
+      message = hop.forwardedFirst ? relays.forwarding().poll(now, node, lane) : null;
+      for (int i = hop.turns.size(); i > 0 && message == null; i--) {
+        CommsPeer peer = hop.turns.remove();
+        if (node.equals(hopOf(peer))) {
+          hop.turns.add(peer);
+          message = poll(now, peer, lane, maxBytes);
+        }
+      }
+    }
+    return message == null ? relays.forwarding().poll(now, node, lane) : message;
   }
 
-  private boolean isReady(CommsPeer peer) {
-    return transport.pendingBytes(nextHop(peer)) < CommsManager.READY_BYTES;
+  private @Nullable Message poll(Now now, CommsPeer peer, Lane lane, int maxBytes) {
+    Message message =
+        switch (lane) {
+          case CRITICAL -> pollCritical(now, peer, maxBytes);
+          case HIGH -> pollOrdinary(now, peer, Priority.HIGH);
+          case NORMAL -> pollOrdinary(now, peer, Priority.NORMAL);
+          case LOW -> pollOrdinary(now, peer, Priority.LOW);
+          case SIGNAL, VOTES, MEMBERS, STATE -> null;
+        };
+    peers.changed();
+    return message;
   }
 
-  private boolean isReadyForCritical(CommsPeer peer) {
-    return transport.committedBytes(nextHop(peer)) < CommsManager.URGENT_BYTES;
-  }
-
-  private static String nextHop(CommsPeer peer) {
-    return peer.via == null ? peer.node : peer.via;
-  }
-
-  private boolean sendCritical(Now now, CommsPeer peer) {
+  private @Nullable Message pollCritical(Now now, CommsPeer peer, int maxBytes) {
     if (peer.kind == PeerKind.BEAM) {
       QueuedMessage message = peer.plain.poll();
-      if (message == null) {
-        return false;
-      }
-      peer.sent++;
-      transport.sendPlain(peer.node, message.body, true);
-      return true;
+      peer.sent += message == null ? 0 : 1;
+      return message == null ? null : new CommsMessage.Ordinary(Priority.CRITICAL, message.body);
     }
     boolean inBatches = peer.via == null && readsBatches.test(peer.node);
-    CommsMessage.Relayable message = peer.critical.poll(now.nanos(), inBatches);
-    boolean topical = message == null;
-    if (topical) {
-      message = peer.topical.poll(now.nanos(), true);
+    CriticalSender sender = peer.critical;
+    CommsMessage.Relayable message = sender.poll(now.nanos(), inBatches ? maxBytes : 0);
+    if (message == null) {
+      sender = peer.topical;
+      message = sender.poll(now.nanos(), maxBytes);
     }
     if (message == null) {
-      return false;
+      return null;
     }
     peer.sent += message instanceof CommsMessage.Critical critical ? critical.bodies().size() : 0;
-    relays.send(peer, incarnation, topical ? new CommsMessage.Topical(message) : message);
-    return true;
+    return relays.address(
+        peer,
+        incarnation,
+        sender == peer.topical ? new CommsMessage.Topical(message) : message,
+        sender.untilAllExpiredNanos(now.nanos()));
   }
 
-  private boolean sendNext(CommsPeer peer) {
-    for (Priority priority : UNACKNOWLEDGED) {
-      QueuedMessage message = peer.queue(priority).poll();
-      if (message == null) {
-        continue;
-      }
-      if (peer.kind == PeerKind.STARLING) {
-        CommsMessage.Ordinary payload = new CommsMessage.Ordinary(priority, message.body);
-        relays.send(
-            peer, incarnation, message.topical ? new CommsMessage.Topical(payload) : payload);
-        sent(peer, message);
-      } else if (message.topical) {
-        peer.drop(message, SendOutcome.Reason.NOT_TAKEN);
+  private @Nullable Message pollOrdinary(Now now, CommsPeer peer, Priority priority) {
+    for (QueuedMessage next = peer.queue(priority).poll();
+        next != null;
+        next = peer.queue(priority).poll()) {
+      long leftNanos = next.untilStaleNanos(now.nanos());
+      if (leftNanos <= 0) {
+        peer.drop(next, SendOutcome.Reason.EXPIRED);
+      } else if (next.topical && peer.kind == PeerKind.BEAM) {
+        peer.drop(next, SendOutcome.Reason.NOT_TAKEN);
       } else {
-        transport.sendPlain(peer.node, message.body, false);
-        sent(peer, message);
+        CommsMessage.Ordinary payload = new CommsMessage.Ordinary(priority, next.body);
+        peer.left(next);
+        peer.sent += next.count;
+        next.wasSent = true;
+        next.complete(SendOutcome.SENT);
+        return relays.address(
+            peer,
+            incarnation,
+            next.topical ? new CommsMessage.Topical(payload) : payload,
+            leftNanos);
       }
-      return true;
     }
-    return false;
-  }
-
-  private static void sent(CommsPeer peer, QueuedMessage message) {
-    peer.left(message);
-    peer.sent += message.count;
-    message.wasSent = true;
-    message.complete(SendOutcome.SENT);
+    return null;
   }
 }

@@ -36,6 +36,11 @@ final class QueuedMessage {
 
   boolean wasSent;
 
+  /** How long it may wait in all, from {@link #queuedNanos}; {@link #NEVER} without a lifetime. */
+  long lifetimeNanos = NEVER;
+
+  long queuedNanos;
+
   QueuedMessage(Value body, int count, long bytes, boolean topical, Completion completion) {
     this.body = body;
     this.count = count;
@@ -46,6 +51,10 @@ final class QueuedMessage {
 
   long untilExpiredNanos(long nowNanos) {
     return patient ? NEVER : deadlineNanos - nowNanos;
+  }
+
+  long untilStaleNanos(long nowNanos) {
+    return lifetimeNanos == NEVER ? NEVER : lifetimeNanos - (nowNanos - queuedNanos);
   }
 
   void complete(SendOutcome outcome) {

@@ -1,9 +1,9 @@
 package dev.starling.core.comms;
 
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Neighbor;
-import dev.starling.core.port.CommsTransport;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -67,12 +67,9 @@ final class Relays {
   /** After many new links, more are expected for this time, in which gossip finds each node. */
   private static final long GROWTH_NANOS = 5_000_000_000L;
 
-  /** Relayed messages are dropped while more bytes than this are pending in the connection. */
-  private static final long MAX_PENDING_BYTES = 1 << 20;
-
   private final String self;
   private final CommsPeers peers;
-  private final CommsTransport transport;
+  private final Forwarding forwarding;
   private final CommsManager.Effects effects;
   private final Routes routes;
   private final RecentRelays carried = new RecentRelays();
@@ -119,8 +116,8 @@ final class Relays {
   private long number;
   private long drops;
 
-  Relays(String self, CommsPeers peers, CommsTransport transport, CommsManager.Effects effects) {
-    this.transport = transport;
+  Relays(String self, CommsPeers peers, Links links, CommsManager.Effects effects) {
+    this.forwarding = new Forwarding(links);
     this.self = self;
     this.peers = peers;
     this.effects = effects;
@@ -146,7 +143,11 @@ final class Relays {
   }
 
   long drops() {
-    return drops;
+    return drops + forwarding.drops();
+  }
+
+  Forwarding forwarding() {
+    return forwarding;
   }
 
   /** A link was added. Among many neighbors that happens often, and others hardly ever need it. */
@@ -173,6 +174,7 @@ final class Relays {
       lossNanos = now.nanos();
     }
     routes.handleDisconnected(node);
+    forwarding.handleDisconnected(node);
     uninformed.remove(node);
     askers.remove(node);
     unanswered.remove(node);
@@ -368,13 +370,21 @@ final class Relays {
     }
   }
 
-  /** Sends to a node directly, or through its relay. */
-  void send(CommsPeer peer, long incarnation, CommsMessage.Relayable content) {
-    if (peer.via != null) {
-      effects.send(peer.via, wrap(peer.node, incarnation, content));
-    } else if (peer.connected) {
-      effects.send(peer.node, content);
+  /**
+   * Returns a message as the next hop of a peer needs it.
+   *
+   * @param lifetimeNanos for how long relays may keep it; {@link QueuedMessage#NEVER} for any time
+   */
+  CommsMessage address(
+      CommsPeer peer, long incarnation, CommsMessage.Relayable content, long lifetimeNanos) {
+    if (peer.via == null) {
+      return content;
     }
+    long millis =
+        lifetimeNanos == QueuedMessage.NEVER
+            ? CommsMessage.Relayed.FOREVER
+            : Math.max(1, lifetimeNanos / 1_000_000);
+    return new CommsMessage.Relayed(self, incarnation, ++number, peer.node, 1, content, millis);
   }
 
   /**
@@ -469,19 +479,15 @@ final class Relays {
       return message.payload();
     }
     String next = hopToForward(now, from, message, maxHops);
-    if (next == null || transport.pendingBytes(next) > MAX_PENDING_BYTES) {
+    if (next == null) {
       drops++;
       return null;
     }
-    effects.send(
-        next,
-        new CommsMessage.Relayed(
-            message.origin(),
-            message.incarnation(),
-            message.number(),
-            message.target(),
-            message.hops() + 1,
-            message.payload()));
+    if (message.lane().isControl()) {
+      effects.send(next, message.forwarded(message.lifetimeMillis()));
+    } else {
+      forwarding.add(now, next, message);
+    }
     return null;
   }
 }

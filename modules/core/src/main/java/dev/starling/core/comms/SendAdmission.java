@@ -47,6 +47,7 @@ final class SendAdmission {
       Value body,
       int count,
       Priority priority,
+      long lifetimeNanos,
       boolean topical,
       Completion last) {
     // The values of a topic were checked once for all its subscribers.
@@ -81,8 +82,9 @@ final class SendAdmission {
     }
     QueuedMessage message =
         new QueuedMessage(body, count, bytes, topical, topical ? counted(peer, count, last) : last);
+    message.lifetimeNanos = lifetimeNanos;
     peer.enqueue(now.nanos(), message, priority, config);
-    outbound.handleQueued(now, peer);
+    outbound.handleQueued(now, peer, priority);
     return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;
   }
 

@@ -2,7 +2,9 @@ package dev.starling.core.comms;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
+import dev.starling.core.message.Lane;
 import dev.starling.core.port.Now;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class TopicChannel {
   private final Inbound inbound;
   private final CommsPeers peers;
+  private final Links links;
   private final Relays relays;
   private final Outbound outbound;
   private final SendAdmission admission;
@@ -38,11 +41,13 @@ public final class TopicChannel {
   TopicChannel(
       Inbound inbound,
       CommsPeers peers,
+      Links links,
       Relays relays,
       Outbound outbound,
       SendAdmission admission) {
     this.inbound = inbound;
     this.peers = peers;
+    this.links = links;
     this.relays = relays;
     this.outbound = outbound;
     this.admission = admission;
@@ -59,8 +64,14 @@ public final class TopicChannel {
    * @param count the messages that it stands for in limits and counters; 1 if it is critical
    */
   public void send(
-      Now now, String node, Value body, int count, Priority priority, Completion last) {
-    admission.send(now, node, body, count, priority, true, last);
+      Now now,
+      String node,
+      Value body,
+      int count,
+      Priority priority,
+      long lifetimeNanos,
+      Completion last) {
+    admission.send(now, node, body, count, priority, lifetimeNanos, true, last);
   }
 
   /** Sends at once if there is a path, and opens no connection. */
@@ -78,6 +89,16 @@ public final class TopicChannel {
     return next != null && next.quality().carries(Priority.NORMAL);
   }
 
+  /** Returns whether a critical message could overtake one of that priority that counts as sent. */
+  public boolean mayBeOvertaken(String node, Priority priority) {
+    CommsPeer peer = peers.get(node);
+    return peer != null
+        && priority != Priority.CRITICAL
+        && (peer.via == null
+            ? links.isWriting(node, Lane.of(priority))
+            : priority == Priority.HIGH);
+  }
+
   Inbound inbound() {
     return inbound;
   }
@@ -93,7 +114,10 @@ public final class TopicChannel {
     } else if (message instanceof CommsMessage.Critical critical) {
       handleCritical(from, critical);
     } else if (message instanceof CommsMessage.CriticalProbe probe) {
-      enter(from, probe.session(), probe.receiver(), probe.floor());
+      CriticalReceiver session = enter(from, probe.session(), probe.receiver(), probe.floor());
+      if (session != null) {
+        session.probed(probe.number());
+      }
     } else if (message instanceof CommsMessage.CriticalAck ack) {
       CommsPeer peer = peers.get(from);
       if (peer != null) {

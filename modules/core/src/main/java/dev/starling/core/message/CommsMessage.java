@@ -14,6 +14,11 @@ public sealed interface CommsMessage extends Message {
     return Feature.COMMS;
   }
 
+  @Override
+  default Lane lane() {
+    return Lane.MEMBERS;
+  }
+
   /** Calls the method for this type of message. */
   void passTo(Handler handler);
 
@@ -48,6 +53,11 @@ public sealed interface CommsMessage extends Message {
     @Override
     public void check(MessageCheck check) {
       check.body(body);
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.of(priority);
     }
 
     @Override
@@ -96,6 +106,11 @@ public sealed interface CommsMessage extends Message {
     }
 
     @Override
+    public Lane lane() {
+      return Lane.CRITICAL;
+    }
+
+    @Override
     public Right right() {
       return Right.SEND;
     }
@@ -106,13 +121,29 @@ public sealed interface CommsMessage extends Message {
     }
   }
 
-  /** Asks for a {@link CriticalAck} with the state of the session. */
-  record CriticalProbe(long session, long receiver, long floor) implements Relayable {
+  /**
+   * Asks for a {@link CriticalAck} with the state of the session.
+   *
+   * @param number repeated in the answer; 0 from earlier releases
+   */
+  record CriticalProbe(long session, long receiver, long floor, long number) implements Relayable {
+    /** Creates the probe of an earlier release. */
+    public CriticalProbe(long session, long receiver, long floor) {
+      this(session, receiver, floor, 0);
+    }
+
     @Override
     public void check(MessageCheck check) {
+      check.count("probe", number);
       check.incarnation("session", session);
       check.incarnation("receiver", receiver);
       check.count("floor", floor);
+    }
+
+    /** Follows the messages that it asks about. */
+    @Override
+    public Lane lane() {
+      return Lane.CRITICAL;
     }
 
     @Override
@@ -133,16 +164,21 @@ public sealed interface CommsMessage extends Message {
    * @param handled number up to which all messages were handled
    * @param refused those of them, from the sender's floor on, that the subscribers of a topic did
    *     not take
+   * @param probe the number of the probe that this answers; 0 if it answers none
    */
-  record CriticalAck(long session, long receiver, long accepted, long handled, Set<Long> refused)
+  record CriticalAck(
+      long session, long receiver, long accepted, long handled, Set<Long> refused, long probe)
       implements Relayable {
+    /** The probe in all acknowledgements of earlier releases, and in those that they relay. */
+    public static final long UNNUMBERED = -1;
+
     public CriticalAck {
       refused = Set.copyOf(refused);
     }
 
-    /** Creates an acknowledgement that refuses nothing. */
+    /** Creates an acknowledgement of an earlier release that refuses nothing. */
     public CriticalAck(long session, long receiver, long accepted, long handled) {
-      this(session, receiver, accepted, handled, Set.of());
+      this(session, receiver, accepted, handled, Set.of(), UNNUMBERED);
     }
 
     @Override
@@ -151,7 +187,13 @@ public sealed interface CommsMessage extends Message {
       check.incarnation("receiver", receiver);
       check.count("accepted", accepted);
       check.count("handled", handled);
+      check.range("probe", probe, UNNUMBERED, MessageCheck.MAX_COUNT);
       refused.forEach(number -> check.count("refused", number));
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.SIGNAL;
     }
 
     @Override
@@ -178,6 +220,11 @@ public sealed interface CommsMessage extends Message {
     @Override
     public void check(MessageCheck check) {
       payload.check(check);
+    }
+
+    @Override
+    public Lane lane() {
+      return payload.lane();
     }
 
     @Override
@@ -211,6 +258,11 @@ public sealed interface CommsMessage extends Message {
       check.count("version", version);
       check.range("known_creation", knownCreation, 0, MessageCheck.MAX_CREATION);
       check.count("known_version", knownVersion);
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.SIGNAL;
     }
 
     @Override
@@ -326,10 +378,31 @@ public sealed interface CommsMessage extends Message {
    * @param incarnation incarnation of the origin
    * @param number identifies the message among those of the same origin and incarnation
    * @param hops number of links that the message has crossed when it arrives
+   * @param lifetimeMillis how long the next relay may keep it waiting
    */
   record Relayed(
-      String origin, long incarnation, long number, String target, int hops, Relayable payload)
+      String origin,
+      long incarnation,
+      long number,
+      String target,
+      int hops,
+      Relayable payload,
+      long lifetimeMillis)
       implements CommsMessage {
+    /** The lifetime of a message that has none. */
+    public static final long FOREVER = 0;
+
+    /** Creates a message without a lifetime. */
+    public Relayed(
+        String origin, long incarnation, long number, String target, int hops, Relayable payload) {
+      this(origin, incarnation, number, target, hops, payload, FOREVER);
+    }
+
+    /** Returns this message as it crosses the next link. */
+    public Relayed forwarded(long leftMillis) {
+      return new Relayed(origin, incarnation, number, target, hops + 1, payload, leftMillis);
+    }
+
     @Override
     public Feature feature() {
       return payload.feature();
@@ -339,7 +412,13 @@ public sealed interface CommsMessage extends Message {
     public void check(MessageCheck check) {
       check.incarnation("incarnation", incarnation);
       check.count("seq", number);
+      check.count("lifetime", lifetimeMillis);
       payload.check(check);
+    }
+
+    @Override
+    public Lane lane() {
+      return payload.lane();
     }
 
     @Override

@@ -48,7 +48,9 @@ public enum Feature {
   /** Grants, stores and takes named locks. */
   LOCKS,
   /** Announces and forwards the labels of processes. */
-  LABELS;
+  LABELS,
+  /** Reads bundles of messages, and confirms their bytes. */
+  BUNDLES;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 

@@ -17,6 +17,11 @@ public sealed interface LabelMessage extends Message {
     return Feature.LABELS;
   }
 
+  @Override
+  default Lane lane() {
+    return Lane.MEMBERS;
+  }
+
   /** Every member may describe itself. The protocol checks who may forward other records. */
   @Override
   default @Nullable Right right() {

@@ -14,6 +14,11 @@ public sealed interface LockMessage extends Message {
   }
 
   @Override
+  default Lane lane() {
+    return Lane.VOTES;
+  }
+
+  @Override
   default @Nullable Right right() {
     return Right.LEAD;
   }

@@ -17,7 +17,8 @@ public sealed interface Message
         TopologyMessage,
         ViewMessage,
         LabelMessage,
-        LockMessage {
+        LockMessage,
+        LinkMessage {
   /**
    * Returns the feature without which a node does not understand this message; null if all Starling
    * nodes understand it.
@@ -29,6 +30,9 @@ public sealed interface Message
    * of members without it are refused, so the protocol must work without them.
    */
   @Nullable Right right();
+
+  /** Returns the lane in which this message travels. */
+  Lane lane();
 
   /** Checks that each number is plausible, and each value within its limits. */
   void check(MessageCheck check);

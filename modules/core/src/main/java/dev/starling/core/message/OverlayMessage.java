@@ -19,6 +19,11 @@ public sealed interface OverlayMessage extends Message {
     return Feature.OVERLAY;
   }
 
+  @Override
+  default Lane lane() {
+    return Lane.STATE;
+  }
+
   /** Calls the method for this type of message. */
   void passTo(Handler handler);
 
@@ -198,6 +203,11 @@ public sealed interface OverlayMessage extends Message {
     }
 
     @Override
+    public Lane lane() {
+      return Lane.SIGNAL;
+    }
+
+    @Override
     public @Nullable Right right() {
       return null;
     }
@@ -217,6 +227,11 @@ public sealed interface OverlayMessage extends Message {
     public void check(MessageCheck check) {
       check.count("seq", number);
       check.vector(vector);
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.SIGNAL;
     }
 
     @Override

@@ -12,6 +12,11 @@ public sealed interface SessionMessage extends Message {
     return null;
   }
 
+  @Override
+  default Lane lane() {
+    return Lane.SIGNAL;
+  }
+
   /** Calls the method for this type of message. */
   void passTo(Handler handler);
 
@@ -161,6 +166,12 @@ public sealed interface SessionMessage extends Message {
   record Leave() implements SessionMessage {
     @Override
     public void check(MessageCheck check) {}
+
+    /** Follows the last changes of shared data. */
+    @Override
+    public Lane lane() {
+      return Lane.STATE;
+    }
 
     @Override
     public @Nullable Right right() {

@@ -16,6 +16,11 @@ public sealed interface TopologyMessage extends Message
     return Feature.TOPOLOGY;
   }
 
+  @Override
+  default Lane lane() {
+    return Lane.VOTES;
+  }
+
   /** Calls the method for this type of message. */
   void passTo(Handler handler);
 

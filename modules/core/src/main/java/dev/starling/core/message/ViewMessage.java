@@ -13,6 +13,11 @@ public sealed interface ViewMessage extends Message {
     return Feature.VIEWS;
   }
 
+  @Override
+  default Lane lane() {
+    return Lane.MEMBERS;
+  }
+
   /** A record can name a commander. */
   @Override
   default Right right() {

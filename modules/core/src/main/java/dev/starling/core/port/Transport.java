@@ -1,23 +1,24 @@
 package dev.starling.core.port;
 
-import dev.starling.core.message.Message;
-
 /**
  * Connections to other nodes. Calls return immediately. Their results are later inputs to the core,
  * never made within the call.
  */
-public interface Transport extends CommsTransport {
+public interface Transport {
   /**
    * Connects to a node. The result is exactly one call of {@code SessionManager.handleConnected} or
    * {@code handleDialFailed}.
    */
   void dial(String node);
 
-  /** Closes the connection to a node, if there is one. */
+  /** Closes the connection to a node, if there is one, after what was written to it. */
   void disconnect(String node);
 
-  /** Sends to a Starling node. Without a connection the message is dropped. */
-  void send(String node, Message message);
+  /**
+   * Returns a writer for the current connection to a node. Without one, it drops what it is given.
+   * {@link LinkWriter.Format#BUNDLES} is requested once, and lasts as long as the connection.
+   */
+  LinkWriter writer(String node, LinkWriter.Format format);
 
   /**
    * Returns the nanoseconds since anything was received from a node, including parts of a message;

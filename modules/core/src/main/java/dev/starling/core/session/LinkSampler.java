@@ -1,6 +1,7 @@
 package dev.starling.core.session;
 
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.Now;
@@ -18,13 +19,15 @@ public final class LinkSampler implements Timed {
 
   private final Membership members;
   private final CommsManager comms;
+  private final LinkScheduler links;
 
   /** Nodes that were pinged since the last {@link #advance}. */
   private final Set<String> pinged = new LinkedHashSet<>();
 
-  public LinkSampler(Membership members, CommsManager comms) {
+  public LinkSampler(Membership members, CommsManager comms, LinkScheduler links) {
     this.members = members;
     this.comms = comms;
+    this.links = links;
   }
 
   public void handlePinged(String node) {
@@ -55,7 +58,8 @@ public final class LinkSampler implements Timed {
   }
 
   private void sample(Now now, String node) {
+    long rttNanos = members.medianNanos(node, RTTS_PER_SAMPLE);
     comms.handleSample(
-        now, node, members.medianNanos(node, RTTS_PER_SAMPLE), members.loss(now, node));
+        now, node, links.unloadedNanos(now, node, rttNanos), members.loss(now, node));
   }
 }

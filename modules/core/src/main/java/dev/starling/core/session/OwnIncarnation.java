@@ -3,6 +3,7 @@ package dev.starling.core.session;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.label.LabelExchange;
+import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.Membership;
@@ -29,7 +30,7 @@ public final class OwnIncarnation {
   private final SwarmName swarm;
   private final List<String> features;
   private final RandomGenerator random;
-  private final Outbox outbox;
+  private final LinkScheduler links;
   private final Sessions sessions;
   private final Durability durability;
   private final Membership members;
@@ -47,7 +48,7 @@ public final class OwnIncarnation {
       SwarmName swarm,
       long micros,
       RandomGenerator random,
-      Outbox outbox,
+      LinkScheduler links,
       Sessions sessions,
       Durability durability,
       Membership members,
@@ -62,7 +63,7 @@ public final class OwnIncarnation {
     this.micros = micros;
     this.startedMicros = micros;
     this.random = random;
-    this.outbox = outbox;
+    this.links = links;
     this.sessions = sessions;
     this.durability = durability;
     this.members = members;
@@ -133,7 +134,7 @@ public final class OwnIncarnation {
     if (topology.endedIncarnation(to) > seen.orElse(0)) {
       seen = OptionalLong.of(topology.endedIncarnation(to));
     }
-    outbox.send(
+    links.send(
         to,
         new SessionMessage.Hello(micros, seen, release, features, swarm.get(), labels.forHello()));
   }
@@ -141,7 +142,7 @@ public final class OwnIncarnation {
   /** Tells a node that has greeted this one when this process has started. */
   void sendStart(Session to) {
     if (to.supports(Feature.TWINS)) {
-      outbox.send(to.node(), new SessionMessage.Started(startedMicros));
+      links.send(to.node(), new SessionMessage.Started(startedMicros));
     }
   }
 }

@@ -2,15 +2,17 @@ package dev.starling.core.session;
 
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
+import dev.starling.core.link.LinkPeer;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.LinkWriter.Format;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One connected peer, and what it has announced. */
-public final class Session {
+public final class Session implements LinkPeer {
   final ConnectedPeer peer;
 
   /** What the peer may do on this node. */
@@ -36,7 +38,7 @@ public final class Session {
     this.handshakeStartNanos = handshakeStartNanos;
   }
 
-  /** Returns the name of the peer. */
+  @Override
   public String node() {
     return peer.node();
   }
@@ -51,14 +53,20 @@ public final class Session {
     return rights.contains(right);
   }
 
-  /** Returns false if the peer has announced its features and lacks the one of that message. */
-  boolean understands(Message message) {
-    Feature feature = message.feature();
-    return feature == null || features == null || supports(feature);
+  @Override
+  public Format format() {
+    if (!supports(Feature.COMMS)) {
+      return Format.BEAM;
+    }
+    return supports(Feature.BUNDLES) ? Format.BUNDLES : Format.TERMS;
   }
 
-  /** Returns the shortest form of a message that the peer can read. */
-  Message shortened(Message message) {
+  @Override
+  public @Nullable Message readable(Message message) {
+    Feature feature = message.feature();
+    if (feature != null && features != null && !supports(feature)) {
+      return null;
+    }
     if (message instanceof OverlayMessage.Range range && supports(Feature.PACKED_RANGES)) {
       return range.toPacked();
     }

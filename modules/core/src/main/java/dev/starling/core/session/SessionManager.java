@@ -6,6 +6,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
@@ -40,10 +41,10 @@ public final class SessionManager implements Timed {
   private static final long FIRST_PING = 0;
 
   private final SwarmName swarm;
-  private final Outbox outbox;
+  private final LinkScheduler links;
   private final Sessions sessions;
   private final OwnIncarnation incarnation;
-  private final LinkSampler links;
+  private final LinkSampler sampler;
   private final Problems problems;
   private final Admission admission;
   private final Twins twins;
@@ -65,10 +66,10 @@ public final class SessionManager implements Timed {
       Rights rights,
       Duration pingInterval,
       SwarmName swarm,
-      Outbox outbox,
+      LinkScheduler links,
       Sessions sessions,
       OwnIncarnation incarnation,
-      LinkSampler links,
+      LinkSampler sampler,
       Problems problems,
       Connector connector,
       NodeMonitor monitor,
@@ -79,10 +80,10 @@ public final class SessionManager implements Timed {
       ProtocolList protocols) {
     this.self = self;
     this.swarm = swarm;
-    this.outbox = outbox;
+    this.links = links;
     this.sessions = sessions;
     this.incarnation = incarnation;
-    this.links = links;
+    this.sampler = sampler;
     this.problems = problems;
     this.connector = connector;
     this.monitor = monitor;
@@ -93,7 +94,7 @@ public final class SessionManager implements Timed {
     this.protocols = protocols;
     this.admission = new Admission(rights, problems);
     this.ownRights = rights.of(self);
-    this.twins = new Twins(self, monitor.members(), sessions, outbox, problems);
+    this.twins = new Twins(self, monitor.members(), sessions, links, problems);
     this.intervalNanos = pingInterval.toNanos();
   }
 
@@ -105,9 +106,9 @@ public final class SessionManager implements Timed {
     if (left) {
       if (peer.takesFirstMessage()) {
         // It may have lost its connection before this node left, and would list it as down.
-        outbox.send(peer.node(), new SessionMessage.Leave());
+        links.send(peer.node(), new SessionMessage.Leave());
       }
-      outbox.disconnect(peer.node());
+      links.disconnect(peer.node());
       return;
     }
     if (twins.refuse(now, peer)) {
@@ -122,6 +123,7 @@ public final class SessionManager implements Timed {
             now.nanos() + intervalNanos,
             now.nanos() - peer.handshakeNanos());
     sessions.add(session);
+    links.open(now, session);
     connector.handleConnected(now, peer.node());
     protocols.handleConnected(now, peer);
     if (closeIfOutdated(now, session)) {
@@ -131,7 +133,7 @@ public final class SessionManager implements Timed {
     monitor.handleIncarnation(now, peer.node(), peer.creation());
     if (peer.takesFirstMessage()) {
       incarnation.sendHello(peer.node());
-      outbox.pingBeam(peer.node(), FIRST_PING);
+      links.pingBeam(peer.node(), FIRST_PING);
     }
   }
 
@@ -181,6 +183,9 @@ public final class SessionManager implements Timed {
 
   /** A plain BEAM node answered {@link Transport#pingBeam}. */
   public void handleBeamAnswer(Now now, String node, long sequence) {
+    if (links.handleAnswer(now, node, sequence)) {
+      return;
+    }
     Session session = sessions.get(node);
     if (session != null && session.peer.visible() && !closeIfOutdated(now, session)) {
       join(now, session, now.nanos());
@@ -222,7 +227,7 @@ public final class SessionManager implements Timed {
       Set<Right> before = session.rights;
       session.rights = changed.of(session.node());
       if (session.kind == PeerKind.STARLING && !session.rights.equals(before)) {
-        outbox.disconnect(session.node());
+        links.disconnect(session.node());
       }
     }
   }
@@ -266,12 +271,14 @@ public final class SessionManager implements Timed {
 
     @Override
     public void handle(SessionMessage.Ping ping) {
-      outbox.send(from, new SessionMessage.Pong(ping.sequence()));
+      links.send(from, new SessionMessage.Pong(ping.sequence()));
     }
 
     @Override
     public void handle(SessionMessage.Pong pong) {
-      handleAnswer(now, from, pong.sequence());
+      if (!links.handleAnswer(now, from, pong.sequence())) {
+        handleAnswer(now, from, pong.sequence());
+      }
     }
 
     @Override
@@ -302,7 +309,7 @@ public final class SessionManager implements Timed {
     @Override
     public void handle(SessionMessage.Leave leave) {
       topology.handleLeft(now, from);
-      outbox.disconnect(from);
+      links.disconnect(from);
       handleLeft(now, from);
     }
   }
@@ -334,6 +341,7 @@ public final class SessionManager implements Timed {
     features.addAll(before);
     features.addAll(Feature.named(hello.features()));
     session.features = features;
+    links.open(now, session);
     join(now, session, now.nanos());
     monitor.handleIdentified(node, PeerKind.STARLING, hello.incarnation());
     twins.handleGreeted(node);
@@ -359,7 +367,7 @@ public final class SessionManager implements Timed {
       comms.handleReachabilityChanged(now, node);
     }
     if (sequence != FIRST_PING) {
-      links.handleAnswered(now, node);
+      sampler.handleAnswered(now, node);
     }
   }
 
@@ -410,7 +418,7 @@ public final class SessionManager implements Timed {
     sessions.remove(node);
     protocols.handleDisconnected(now, node);
     connector.handleGivenUp(now, node);
-    outbox.disconnect(node);
+    links.disconnect(node);
   }
 
   /**
@@ -441,7 +449,7 @@ public final class SessionManager implements Timed {
       // A peer that is not a member yet may be a Starling node whose hello has not arrived. BEAM
       // nodes ignore the message.
       if (session.kind == PeerKind.STARLING || !session.member) {
-        outbox.send(session.node(), new SessionMessage.Leave());
+        links.send(session.node(), new SessionMessage.Leave());
       }
     }
   }

@@ -3,6 +3,7 @@ package dev.starling.core.session;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Problem;
+import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.Membership;
@@ -41,7 +42,7 @@ final class Twins implements Timed {
   private final String self;
   private final Membership members;
   private final Sessions sessions;
-  private final Outbox outbox;
+  private final LinkScheduler links;
   private final Problems problems;
 
   /** The latest processes of each member, by creation. */
@@ -55,11 +56,12 @@ final class Twins implements Timed {
 
   private long refusedUntilNanos;
 
-  Twins(String self, Membership members, Sessions sessions, Outbox outbox, Problems problems) {
+  Twins(
+      String self, Membership members, Sessions sessions, LinkScheduler links, Problems problems) {
     this.self = self;
     this.members = members;
     this.sessions = sessions;
-    this.outbox = outbox;
+    this.links = links;
     this.problems = problems;
   }
 
@@ -111,10 +113,10 @@ final class Twins implements Timed {
             + ", and the one that started later is refused; stop it, or give it another --name");
     if (returning.readsRefusals()) {
       // Closing at once could reset the connection before the message is read.
-      outbox.send(node, new SessionMessage.Twin());
+      links.send(node, new SessionMessage.Twin());
       closeNanos.put(node, now.nanos() + CLOSE_AFTER_NANOS);
     } else {
-      outbox.disconnect(node);
+      links.disconnect(node);
     }
     return true;
   }
@@ -159,7 +161,7 @@ final class Twins implements Timed {
       String node = closeNanos.keySet().iterator().next();
       closeNanos.remove(node);
       if (!sessions.contains(node)) {
-        outbox.disconnect(node);
+        links.disconnect(node);
       }
     }
   }

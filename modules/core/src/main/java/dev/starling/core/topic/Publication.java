@@ -18,6 +18,7 @@ public final class Publication {
   final List<Value> values;
   final Priority priority;
   final long timeoutNanos;
+  final long lifetimeNanos;
   private final Runnable left;
   private final Consumer<SortedMap<String, SendOutcome>> done;
   private final SortedMap<String, SendOutcome> outcomes = new TreeMap<>();
@@ -33,6 +34,7 @@ public final class Publication {
    *
    * @param values exactly one if the priority is critical, since a subscriber can refuse each
    * @param timeoutNanos after this time, outcomes that are not final are reported as queued
+   * @param lifetimeNanos after this time, copies that still wait are dropped
    * @param left called when no copy waits for a link that was healthy
    * @param done called with the outcome for each node
    */
@@ -41,12 +43,14 @@ public final class Publication {
       List<Value> values,
       Priority priority,
       long timeoutNanos,
+      long lifetimeNanos,
       Runnable left,
       Consumer<SortedMap<String, SendOutcome>> done) {
     this.topic = topic;
     this.values = values;
     this.priority = priority;
     this.timeoutNanos = timeoutNanos;
+    this.lifetimeNanos = lifetimeNanos;
     this.left = left;
     this.done = done;
   }

@@ -3,6 +3,7 @@ package dev.starling.core.topic;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Completion;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.port.Now;
@@ -21,10 +22,14 @@ import java.util.function.LongSupplier;
  *
  * <p>A receiver finds a gap when a later number arrives. To show the loss of the last messages,
  * too, a critical <i>mark</i> with the last number follows them. It is sent only when none of them
- * waits any more, since it would overtake them.
+ * waits any more, since it would overtake them. While some may wait where this node cannot see
+ * them, as at a relay, marks have the priority of the stream instead, and are repeated.
  */
 final class Streams implements Timed {
   private static final long MARK_NANOS = 500_000_000;
+
+  /** Marks that are not critical follow each other after at most this many checks. */
+  private static final int MAX_CHECKS_BETWEEN_MARKS = 64;
 
   private final TopicChannel channel;
   private final Audience audience;
@@ -76,6 +81,9 @@ final class Streams implements Timed {
     /** Its messages and marks without a final outcome. */
     int open;
 
+    /** How often a mark was due since the last message. */
+    long checks;
+
     Reader(Subscriber subscriber, long settled) {
       this.subscriber = subscriber;
       this.settled = settled;
@@ -101,7 +109,8 @@ final class Streams implements Timed {
       if (reader.subscriber.live()) {
         String node = reader.subscriber.node();
         Completion last = message.copyFor(node, channel.isHealthy(node));
-        send(now, key, stream, reader, message.values, last);
+        reader.checks = 0;
+        send(now, key, stream, reader, message.values, key.priority(), message.lifetimeNanos, last);
       }
     }
     if (!unchecked) {
@@ -111,9 +120,15 @@ final class Streams implements Timed {
   }
 
   private void send(
-      Now now, Key key, Stream stream, Reader reader, List<Value> values, Completion last) {
+      Now now,
+      Key key,
+      Stream stream,
+      Reader reader,
+      List<Value> values,
+      Priority priority,
+      long lifetimeNanos,
+      Completion last) {
     long number = stream.number;
-    Priority priority = values.isEmpty() ? Priority.CRITICAL : key.priority();
     Envelope envelope =
         new Envelope(
             key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, values);
@@ -124,6 +139,7 @@ final class Streams implements Timed {
         envelope.toValue(),
         Math.max(1, values.size()),
         priority,
+        lifetimeNanos,
         outcome -> {
           reader.open--;
           if (priority == Priority.CRITICAL && hasArrived(outcome)) {
@@ -131,6 +147,23 @@ final class Streams implements Timed {
           }
           last.complete(outcome);
         });
+  }
+
+  private void mark(Now now, Key key, Stream stream, Reader reader) {
+    boolean critical = !channel.mayBeOvertaken(reader.subscriber.node(), key.priority());
+    long checks = ++reader.checks;
+    if (critical || Long.bitCount(checks) == 1 || checks % MAX_CHECKS_BETWEEN_MARKS == 0) {
+      Priority priority = critical ? Priority.CRITICAL : key.priority();
+      send(
+          now,
+          key,
+          stream,
+          reader,
+          List.of(),
+          priority,
+          CommsManager.NO_LIFETIME,
+          Completion.IGNORED);
+    }
   }
 
   private static boolean hasArrived(SendOutcome outcome) {
@@ -154,7 +187,7 @@ final class Streams implements Timed {
         if (reader.subscriber.live() && reader.settled < stream.number) {
           unchecked = true;
           if (reader.open == 0) {
-            send(now, entry.getKey(), stream, reader, List.of(), Completion.IGNORED);
+            mark(now, entry.getKey(), stream, reader);
           }
         }
       }

@@ -54,7 +54,16 @@ class CommsManagerTest {
   void aBodyOfATopicCountsForAllItsMessages() {
     List<SendOutcome> ended = new ArrayList<>();
     for (int count : List.of(9_000, 1_001, 1_000, 1)) {
-      a.comms.topics().send(world.now(), "b", Value.of(1), count, Priority.HIGH, ended::add);
+      a.comms
+          .topics()
+          .send(
+              world.now(),
+              "b",
+              Value.of(1),
+              count,
+              Priority.HIGH,
+              CommsManager.NO_LIFETIME,
+              ended::add);
     }
     assertEquals(List.of(FULL, FULL), ended);
     assertEquals(10_000, a.comms.links().get(0).queued());
@@ -151,13 +160,13 @@ class CommsManagerTest {
     List<SendOutcome> ended = new ArrayList<>();
     a.comms.handleConnected(world.now(), "b", PeerKind.BEAM, 0, 1);
     send(Value.of("now"), Priority.CRITICAL, ended::add);
-    assertEquals(List.of(Value.of("now")), a.plain);
-    a.holdsUrgent = true;
+    assertEquals(
+        new CommsMessage.Ordinary(Priority.CRITICAL, Value.of("now")), a.sent.remove().message());
+    a.links.writing = true;
     a.comms.handlePinged("b", 1);
     a.comms.handleAnswered("b", 1);
     assertEquals(List.of(), ended);
-    a.holdsUrgent = false;
-    a.pendingBytes = 1 << 20;
+    a.links.writing = false;
     a.comms.handlePinged("b", 2);
     a.comms.handleAnswered("b", 2);
     assertEquals(List.of(SendOutcome.DELIVERED), ended);

@@ -11,7 +11,6 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
-import dev.starling.core.port.CommsTransport;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,24 +25,11 @@ import org.junit.jupiter.api.Test;
 class ExampleTest {
   /** Everything that the embedding program has to implement. */
   private record Embedder(BiConsumer<String, Message> network, List<SwarmEvent> events)
-      implements CommsManager.Effects, CommsTransport {
+      implements CommsManager.Effects {
     @Override
     public void send(String node, Message message) {
       network.accept(node, message);
     }
-
-    @Override
-    public void sendPlain(String node, Value body, boolean urgent) {
-      throw new IllegalStateException("there are no BEAM nodes here");
-    }
-
-    @Override
-    public long pendingBytes(String node) {
-      return 0;
-    }
-
-    @Override
-    public void awaitReady(String node) {}
 
     @Override
     public boolean isKnown(String node) {
@@ -87,8 +73,12 @@ class ExampleTest {
         new Embedder((node, message) -> toTower.add((CommsMessage) message), new ArrayList<>());
     Embedder ofTower =
         new Embedder((node, message) -> toDrone.add((CommsMessage) message), atTower);
-    CommsManager drone = new CommsManager("drone", 1, CommsConfig.DEFAULT, ofDrone, ofDrone);
-    CommsManager tower = new CommsManager("tower", 2, CommsConfig.DEFAULT, ofTower, ofTower);
+    CommsManager drone =
+        new CommsManager(
+            "drone", 1, CommsConfig.DEFAULT, new UnlimitedLinks(() -> now, ofDrone::send), ofDrone);
+    CommsManager tower =
+        new CommsManager(
+            "tower", 2, CommsConfig.DEFAULT, new UnlimitedLinks(() -> now, ofTower::send), ofTower);
     drone.handleConnected(now, "tower", PeerKind.STARLING, 2, 2);
     tower.handleConnected(now, "drone", PeerKind.STARLING, 1, 1);
     drone.handleSample(now, "tower", 60_000_000, 0);

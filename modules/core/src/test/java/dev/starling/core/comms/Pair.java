@@ -3,10 +3,8 @@ package dev.starling.core.comms;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
-import dev.starling.core.port.CommsTransport;
 import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,7 +24,7 @@ final class Pair {
   record Sent(String to, Message message) {}
 
   /** One manager and its recorded effects. */
-  final class Node implements CommsManager.Effects, CommsTransport {
+  final class Node implements CommsManager.Effects {
     final String name;
     final long incarnation;
     final CommsManager comms;
@@ -34,15 +32,13 @@ final class Pair {
     final List<SwarmEvent.MessageReceived> received = new ArrayList<>();
     final List<Route> routes = new ArrayList<>();
     final Set<String> silent = new HashSet<>();
-    final List<Value> plain = new ArrayList<>();
-    long pendingBytes;
-    boolean holdsUrgent;
+    final UnlimitedLinks links = new UnlimitedLinks(Pair.this::now, this::send);
     boolean readsBatches = true;
 
     Node(String name, long incarnation, CommsConfig config) {
       this.name = name;
       this.incarnation = incarnation;
-      this.comms = new CommsManager(name, incarnation, config, this, this);
+      this.comms = new CommsManager(name, incarnation, config, links, this);
     }
 
     /** Receives a message from another node. */
@@ -59,24 +55,6 @@ final class Pair {
     public void send(String node, Message message) {
       sent.add(new Sent(node, message));
     }
-
-    @Override
-    public void sendPlain(String node, Value body, boolean urgent) {
-      plain.add(body);
-    }
-
-    @Override
-    public long pendingBytes(String node) {
-      return pendingBytes;
-    }
-
-    @Override
-    public boolean holdsUrgent(String node) {
-      return holdsUrgent;
-    }
-
-    @Override
-    public void awaitReady(String node) {}
 
     @Override
     public boolean isKnown(String node) {

@@ -26,6 +26,8 @@ final class CoreRules {
           "dev.starling.core.api",
           "dev.starling.core.message",
           "dev.starling.core.port",
+          "dev.starling.core.problem",
+          "dev.starling.core.link",
           "dev.starling.core.monitor",
           "dev.starling.core.overlay",
           "dev.starling.core.comms",
@@ -34,7 +36,6 @@ final class CoreRules {
           "dev.starling.core.label",
           "dev.starling.core.topic",
           "dev.starling.core.view",
-          "dev.starling.core.problem",
           "dev.starling.core.session",
           "dev.starling.core.lifecycle",
           "dev.starling.core");

@@ -1,7 +1,7 @@
 package dev.starling.core.session;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
@@ -19,11 +19,11 @@ class SessionFeaturesTest {
     Session session =
         new Session(new ConnectedPeer("b@127.0.0.1", 1, true, true, 0), Set.of(), 0, 0);
     Message vote = new VoteMessage.TermReleased(1);
-    assertTrue(session.understands(vote), "its hello has not arrived");
+    assertNotNull(session.readable(vote), "its hello has not arrived");
 
     session.features = Feature.named(List.of("overlay", "later"));
-    assertFalse(session.understands(vote));
-    assertTrue(session.understands(new OverlayMessage.Offer()));
-    assertTrue(session.understands(new SessionMessage.Ping(1)));
+    assertNull(session.readable(vote));
+    assertNotNull(session.readable(new OverlayMessage.Offer()));
+    assertNotNull(session.readable(new SessionMessage.Ping(1)));
   }
 }

@@ -31,6 +31,7 @@ import dev.starling.swarm.internal.leader.CommanderWatch;
 import dev.starling.swarm.internal.leader.LeaseCalls;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.PendingCalls;
+import dev.starling.swarm.internal.messaging.Bundles;
 import dev.starling.swarm.internal.messaging.ConnectionReports;
 import dev.starling.swarm.internal.messaging.ErlTransport;
 import dev.starling.swarm.internal.messaging.MeshCompletion;
@@ -105,7 +106,8 @@ final class NodeParts {
             .callbackExecutor(Runnable::run)
             .build();
     this.executor = new ListenerExecutor(settings.listenerExecutor(), node.name());
-    ErlTransport transport = new ErlTransport(node, new TransportOutcomes());
+    Bundles bundles = new Bundles(node, memory.largestMessageBytes());
+    ErlTransport transport = new ErlTransport(node, bundles, new TransportOutcomes());
     this.leases = leaseCalls();
     this.loop =
         new CoreLoop(node.eventLoop(), sink -> core(incarnation, transport, sink), this::emit);
@@ -138,7 +140,7 @@ final class NodeParts {
             node,
             loop::isConnectedBeam,
             named -> loop.input((core, now) -> core.connector().handleReported(now, named)));
-    this.counters = startServers();
+    this.counters = startServers(bundles);
     boolean preferTls = settings.tls() != null && settings.tls().mode() == TlsMode.PREFER;
     node.addListener(
         new ConnectionReports(loop, transport, connector, mesh, preferTls, this::emit));
@@ -196,12 +198,12 @@ final class NodeParts {
   }
 
   /** Starts the processes and functions that other nodes use. */
-  private NodeCounters startServers() {
+  private NodeCounters startServers(Bundles bundles) {
     Requests requests =
         BeamServers.start(
             node, this::self, beamViews.toLocalSwarm(node.name(), permissions, executor.beam()));
     StarlingServer server =
-        new StarlingServer(this::received, this::refused, requests, System::nanoTime);
+        new StarlingServer(bundles, this::received, this::refused, requests, System::nanoTime);
     node.spawn(MessageCodec.NAME, server).permanent();
     node.registerFunction("erlang", "nodes", 0, call -> MeshCompletion.nodes(node));
     PlainMessageServer plain =
@@ -301,11 +303,6 @@ final class NodeParts {
     @Override
     public void beamAnswered(String from, long sequence) {
       loop.input((core, now) -> core.sessions().handleBeamAnswer(now, from, sequence));
-    }
-
-    @Override
-    public void ready(String to) {
-      loop.input((core, now) -> core.comms().handleReady(now, to));
     }
   }
 }

@@ -273,7 +273,8 @@ public final class CommsChecker implements Observer {
     }
     long[] last = Arrays.copyOfRange(rtts, Math.max(0, rtts.length - SAMPLED), rtts.length);
     Arrays.sort(last);
-    double millis = last[last.length / 2] / 1e6;
+    double millis =
+        self.core().links().unloadedNanos(self.now(), node, last[last.length / 2]) / 1e6;
     int grade = 0;
     while (grade < BOUNDS_MS.length && millis >= BOUNDS_MS[grade]) {
       grade++;

@@ -24,8 +24,9 @@ final class Codec {
 
   private record Encoded(Message message, Frame frame) {}
 
-  /** A decoded message, with the number and the hash of its bytes. Receivers share it. */
-  record Frame(Message message, int bytes, int hash) {}
+  /** A decoded message, with its bytes and their hash. Receivers share it. */
+  @SuppressWarnings("ArrayRecordComponent") // Frames are not compared.
+  record Frame(Message message, byte[] bytes, int hash) {}
 
   /**
    * From now on a receiver gets the object that was sent, if the decoded message equals it. A
@@ -49,7 +50,7 @@ final class Codec {
     buffer.readBytes(bytes);
     Message decoded = decode(bytes);
     Message received = sharesMessages && decoded.equals(message) ? message : decoded;
-    Frame frame = new Frame(received, bytes.length, Arrays.hashCode(bytes));
+    Frame frame = new Frame(received, bytes, Arrays.hashCode(bytes));
     last.put(message.getClass(), new Encoded(message, frame));
     return frame;
   }

@@ -29,7 +29,6 @@ public record CoreInput(
     WRITE,
     SEND,
     HANDLED,
-    READY,
     PROMOTE,
     CALL,
     KEPT,

@@ -1,6 +1,5 @@
 package dev.starling.testkit.world;
 
-import dev.starling.core.comms.CommsManager;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.DialFailure;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class Network {
   private static final long DIAL_TIMEOUT_NANOS = 7_000_000_000L;
   private static final long TICK_TIMEOUT_NANOS = 60_000_000_000L;
-  private static final long READY_LOOK_NANOS = 20_000_000;
   private static final long RESET_SPREAD_NANOS = 5_000_000;
 
   private final World world;
@@ -292,6 +290,7 @@ final class Network {
 
   /** Closes the connection at one end, at the request of its core. */
   void close(SimulatedProcess end, String other) {
+    end.flush();
     VirtualConnection connection = end.closeEnd(other);
     if (connection != null) {
       sendClose(end, connection);
@@ -334,15 +333,19 @@ final class Network {
         });
   }
 
-  void send(SimulatedProcess from, String to, Message message) {
-    VirtualConnection connection = from.connections.get(to);
-    if (connection != null) {
-      SimulatedProcess other = connection.other(from);
-      Codec.Frame frame = codec.transfer(message);
-      messages++;
-      bytes += frame.bytes();
-      connection.from(from).send(() -> arrive(connection, from, other, frame), frame.bytes());
-    }
+  /** Encodes and counts a message that is about to be sent. */
+  Codec.Frame encode(Message message) {
+    Codec.Frame frame = codec.transfer(message);
+    messages++;
+    bytes += frame.bytes().length;
+    return frame;
+  }
+
+  /** Sends one Erlang message of that size, which completes these messages of Starling. */
+  void send(
+      SimulatedProcess from, VirtualConnection connection, List<Codec.Frame> frames, int size) {
+    SimulatedProcess other = connection.other(from);
+    connection.from(from).send(() -> arrive(connection, from, other, frames), size);
   }
 
   /**
@@ -369,40 +372,15 @@ final class Network {
     return true;
   }
 
-  /** Returns the bytes that wait because a link is cut or stalled. */
-  long pendingBytes(SimulatedProcess from, String to) {
-    VirtualConnection connection = from.connections.get(to);
-    return connection == null ? 0 : connection.from(from).pendingBytes();
-  }
-
-  /**
-   * Informs the core once when fewer than {@link CommsManager#READY_BYTES} wait; polls for that.
-   */
-  void awaitReady(SimulatedProcess from, String to) {
-    VirtualConnection connection = from.connections.get(to);
-    if (connection != null && connection.from(from).await()) {
-      pollUntilReady(connection, from, to);
+  private void arrive(
+      VirtualConnection connection,
+      SimulatedProcess from,
+      SimulatedProcess to,
+      List<Codec.Frame> frames) {
+    if (frames.isEmpty()) {
+      connection.to(to).lastReceivedNanos = world.nowNanos();
     }
-  }
-
-  private void pollUntilReady(VirtualConnection connection, SimulatedProcess from, String to) {
-    world
-        .eventQueue()
-        .after(
-            READY_LOOK_NANOS,
-            () -> {
-              if (from.isDead() || !connection.isOpenAt(from)) {
-                return;
-              }
-              if (connection.from(from).pendingBytes() >= CommsManager.READY_BYTES) {
-                pollUntilReady(connection, from, to);
-                return;
-              }
-              connection.from(from).awaitNoMore();
-              from.input(
-                  CoreInput.of(CoreInput.Kind.READY, to),
-                  (core, now) -> core.comms().handleReady(now, to));
-            });
+    to.inOneTurn(() -> frames.forEach(frame -> arrive(connection, from, to, frame)));
   }
 
   private void arrive(

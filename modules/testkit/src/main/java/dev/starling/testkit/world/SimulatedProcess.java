@@ -3,16 +3,17 @@ package dev.starling.testkit.world;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -59,6 +60,8 @@ public final class SimulatedProcess implements Transport {
   private final LostTime lostTime = new LostTime();
   private final Queue<PendingInput> inbox = new ArrayDeque<>();
   private final Queue<PendingInput> turn = new ArrayDeque<>();
+  private final Set<VirtualWriter> unflushed = new LinkedHashSet<>();
+  private boolean gathering;
   private boolean handling;
   private boolean turning;
 
@@ -377,6 +380,9 @@ public final class SimulatedProcess implements Transport {
       handleOne(turn.remove());
     }
     handling = false;
+    if (!gathering) {
+      flush();
+    }
     setTimerSoon();
   }
 
@@ -474,21 +480,39 @@ public final class SimulatedProcess implements Transport {
   }
 
   @Override
-  public void send(String target, Message intended) {
+  public LinkWriter writer(String target, LinkWriter.Format format) {
+    return new VirtualWriter(this, target, format);
+  }
+
+  /** Shows a message to the observers, and returns what is sent in its place; null if nothing. */
+  @Nullable Message sending(String target, Message intended) {
     if (lost.test(target, intended)) {
-      return;
+      return null;
     }
     Message message = world.electionBug().sent(this, target, intended);
     pings += message instanceof SessionMessage.Ping ? 1 : 0;
     for (Observer observer : observers) {
       observer.messageSent(target, message);
     }
-    world.network().send(this, target, message);
+    return message;
   }
 
-  @Override
-  public void sendPlain(String target, Value body, boolean urgent) {
-    throw new AssertionError(target + " is not a plain Erlang node");
+  void flushLater(VirtualWriter writer) {
+    unflushed.add(writer);
+  }
+
+  /** Sends the bundles that were written in this turn. */
+  void flush() {
+    unflushed.forEach(VirtualWriter::flush);
+    unflushed.clear();
+  }
+
+  /** Runs an action whose inputs are handled together, so that their answers share bundles. */
+  void inOneTurn(Runnable inputs) {
+    gathering = true;
+    inputs.run();
+    gathering = false;
+    flush();
   }
 
   @Override
@@ -497,20 +521,6 @@ public final class SimulatedProcess implements Transport {
     return connection == null
         ? Long.MAX_VALUE
         : world.nowNanos() - connection.to(this).lastReceivedNanos;
-  }
-
-  /**
-   * Returns the bytes that wait because the link is cut or stalled, like a full buffer of the
-   * kernel.
-   */
-  @Override
-  public long pendingBytes(String target) {
-    return world.network().pendingBytes(this, target);
-  }
-
-  @Override
-  public void awaitReady(String target) {
-    world.network().awaitReady(this, target);
   }
 
   @Override

@@ -103,7 +103,7 @@ final class TcpStream {
   }
 
   /** Returns the bytes that the kernel has not accepted yet. */
-  long pendingBytes() {
+  private long pendingBytes() {
     return Math.max(0, writtenBytes - sentBytes - UNSENT_BYTES);
   }
 

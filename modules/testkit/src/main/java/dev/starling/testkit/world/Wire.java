@@ -1,6 +1,5 @@
 package dev.starling.testkit.world;
 
-import dev.starling.core.comms.CommsManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -17,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class Wire {
   private static final long LEAST_NANOS = 100_000;
   private static final long SPREAD_NANOS = 2_000_000;
-
-  /** Size of the kernel buffers at both ends. If more waits, the core must pause sending. */
-  private static final long BUFFER_BYTES = 2_048;
 
   /** The length, control message and addressee that the distribution puts before a message. */
   private static final int FRAME_HEADER_BYTES = 55;
@@ -177,9 +173,7 @@ final class Wire {
     Runnable onBytes = () -> {};
 
     private final List<Held> held = new ArrayList<>();
-    private long heldBytes;
 
-    private boolean awaited;
     private long lastArrivalNanos;
     private boolean stalled;
     private boolean closed;
@@ -190,22 +184,16 @@ final class Wire {
       send(arrival, 0);
     }
 
-    /** Carries a frame. While the lane is blocked, {@code bytes} count as pending at the sender. */
+    /** Carries a frame with a payload of that size. */
     void send(Runnable arrival, int bytes) {
       if (isBlocked() || !held.isEmpty()) {
         if (held.isEmpty()) {
           waiting.add(this);
         }
         held.add(new Held(arrival, bytes));
-        heldBytes += bytes;
       } else {
         travel(arrival, bytes);
       }
-    }
-
-    long pendingBytes() {
-      long blockedBytes = heldBytes <= BUFFER_BYTES ? 0 : heldBytes + CommsManager.READY_BYTES;
-      return blockedBytes + (stream == null ? 0 : stream.pendingBytes());
     }
 
     /** Lets the packets of each lane acknowledge those of the other. */
@@ -242,17 +230,6 @@ final class Wire {
       }
     }
 
-    /** Returns false if the sender already waits for fewer pending bytes. */
-    boolean await() {
-      boolean first = !awaited;
-      awaited = true;
-      return first;
-    }
-
-    void awaitNoMore() {
-      awaited = false;
-    }
-
     /** Delays all frames until {@link #resume}. */
     void stall() {
       stalled = true;
@@ -272,7 +249,6 @@ final class Wire {
         return;
       }
       waiting.remove(this);
-      heldBytes = 0;
       held.forEach(frame -> travel(frame.arrival(), frame.bytes()));
       held.clear();
     }

@@ -42,7 +42,7 @@ public record BufferMemory(long bytes) {
   }
 
   /** Returns the maximum size of a message of the distribution protocol, in both directions. */
-  int largestMessageBytes() {
+  public int largestMessageBytes() {
     return (int) Math.max(MIN_MESSAGE_BYTES, Math.min(share(), MAX_MESSAGE_BYTES));
   }
 

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Link;
+import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Priority;
@@ -45,6 +46,8 @@ public interface CoreAccess {
 
   /** Returns the links from the latest snapshot. */
   List<Link> links();
+
+  List<LinkTraffic> traffic();
 
   /** Returns the numbers of messages by priority from the latest snapshot. */
   Map<Priority, MessageCounts> messageCounts();

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Link;
+import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.OverlaySnapshot;
@@ -126,6 +127,11 @@ public final class CoreLoop implements CoreAccess {
   @Override
   public List<Link> links() {
     return snapshots.links;
+  }
+
+  @Override
+  public List<LinkTraffic> traffic() {
+    return snapshots.traffic;
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.loop;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Link;
+import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.OverlaySnapshot;
@@ -45,6 +46,7 @@ final class CoreSnapshots {
   volatile Readiness readiness;
   volatile List<NodeHealth> nodes = List.of();
   volatile List<Link> links = List.of();
+  volatile List<LinkTraffic> traffic = List.of();
   volatile Map<Priority, MessageCounts> messageCounts = Map.of();
   volatile long incarnation;
   volatile CoreMetrics metrics;
@@ -102,6 +104,7 @@ final class CoreSnapshots {
     allowedNanos = now.nanos() + Math.max(untilAllowedNanos(now), -BURST_NANOS) + gapNanos;
     nodes = core.monitor().members().snapshot(now);
     links = core.comms().links();
+    traffic = core.links().traffic(now);
     messageCounts = core.comms().counts();
     topology = core.topology().snapshot(now);
     incarnation = core.incarnation();

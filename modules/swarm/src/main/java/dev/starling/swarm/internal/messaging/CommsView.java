@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
+import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Right;
@@ -9,12 +10,15 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.Lifetime;
 import dev.starling.swarm.internal.loop.PendingCalls;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -41,6 +45,16 @@ public final class CommsView implements Comms {
 
   @Override
   public Dispatch send(String node, Value message, Priority priority) {
+    return send(node, message, priority, CommsManager.NO_LIFETIME);
+  }
+
+  @Override
+  public Dispatch send(String node, Value message, Priority priority, Duration lifetime) {
+    Lifetime.check(priority);
+    return send(node, message, priority, Lifetime.toNanos(lifetime));
+  }
+
+  private Dispatch send(String node, Value message, Priority priority, long lifetimeNanos) {
     CompletableFuture<SendOutcome> outcome = calls.open();
     CompletableFuture<SendOutcome> completion = calls.open();
     if (completion.isDone()) {
@@ -70,6 +84,7 @@ public final class CommsView implements Comms {
                             node,
                             message,
                             priority,
+                            lifetimeNanos,
                             last -> loop.afterInput(() -> completion.complete(last)));
                 loop.afterInput(() -> outcome.complete(first));
               } catch (Throwable t) {
@@ -100,6 +115,11 @@ public final class CommsView implements Comms {
   @Override
   public List<Link> links() {
     return loop.links();
+  }
+
+  @Override
+  public List<LinkTraffic> traffic() {
+    return loop.traffic();
   }
 
   @Override

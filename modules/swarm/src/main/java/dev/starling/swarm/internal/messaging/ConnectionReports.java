@@ -70,6 +70,7 @@ public final class ConnectionReports implements NodeListener {
     if (isOnPurpose) {
       transport.parted(info.node());
     }
+    transport.disconnected(info.node());
     loop.input((core, now) -> core.sessions().handleDisconnected(now, info.node()));
     connector.handleDisconnected(info.node());
     reportPlain(info.node(), false);
@@ -101,10 +102,8 @@ public final class ConnectionReports implements NodeListener {
   @Override
   public void messageLost(String from, String process) {
     if (process.equals(MessageCodec.NAME) || process.equals(ErlTransport.COMMS)) {
-      String text =
-          "messages that it sends are dropped, because they are damaged or too large for the"
-              + " memory of this node; send smaller ones, or raise -Xmx or --buffer-memory here";
-      loop.input((core, now) -> core.sessions().handleRefused(now, from, false, text));
+      loop.input(
+          (core, now) -> core.sessions().handleRefused(now, from, false, StarlingServer.LOST));
     }
   }
 

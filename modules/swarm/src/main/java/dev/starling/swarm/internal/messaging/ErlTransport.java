@@ -1,9 +1,7 @@
 package dev.starling.swarm.internal.messaging;
 
-import dev.starling.core.api.Value;
-import dev.starling.core.comms.CommsManager;
-import dev.starling.core.message.Message;
 import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.Transport;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.connection.ConnectException;
@@ -11,17 +9,8 @@ import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
-import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.term.Atom;
-import dev.starling.erldist.term.Term;
-import dev.starling.erldist.term.TupleTerm;
-import dev.starling.swarm.internal.wire.MessageCodec;
-import dev.starling.swarm.internal.wire.MessageEncoder;
-import dev.starling.swarm.internal.wire.MessageType;
-import dev.starling.swarm.internal.wire.MessageTypes;
-import dev.starling.swarm.internal.wire.ValueCodec;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -39,25 +28,16 @@ public final class ErlTransport implements Transport {
   public static final String COMMS = "swarm_comms";
 
   static final Atom SWARM_MSG = Atom.of("swarm_msg");
-  private static final long CHECK_INTERVAL_MICROS = 500;
   private static final long PARTED_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_PARTED = 1_024;
 
   private final ErlNode node;
   private final Outcomes outcomes;
-  private final MessageEncoder encoder = new MessageEncoder();
-
-  /** The senders of messages in {@link MessageType.Lane}. */
-  private final LocalProcess ordinary;
-
-  private final LocalProcess critical;
-  private final LocalProcess state;
+  private final TermWriter.Senders senders;
+  private final Bundles bundles;
 
   /** Nodes that disconnected this one on purpose, and until when that is respected. */
   private final Map<String, Long> partedUntilNanos = new BoundedMap<>(MAX_PARTED, false);
-
-  /** Nodes whose send buffer is full; the value tells whether critical messages wait, too. */
-  private final Map<String, Boolean> waiting = new HashMap<>();
 
   /** Receives the results of asynchronous calls. */
   public interface Outcomes {
@@ -69,19 +49,14 @@ public final class ErlTransport implements Transport {
     void dialFailed(String node, DialFailure failure, String detail, List<String> nodesThere);
 
     void beamAnswered(String node, long sequence);
-
-    void ready(String node);
   }
 
-  public ErlTransport(ErlNode node, Outcomes outcomes) {
+  public ErlTransport(ErlNode node, Bundles bundles, Outcomes outcomes) {
     this.node = node;
     this.outcomes = outcomes;
-    this.ordinary = node.spawn(ErlTransport::ignore).permanent();
-    this.critical = node.spawn(ErlTransport::ignore).permanent();
-    this.state = node.spawn(ErlTransport::ignore).permanent();
+    this.bundles = bundles;
+    this.senders = new TermWriter.Senders(node);
   }
-
-  private static void ignore(LocalProcess self, Term message) {}
 
   @Override
   public void dial(String to) {
@@ -139,73 +114,25 @@ public final class ErlTransport implements Transport {
 
   @Override
   public void disconnect(String from) {
-    node.disconnect(from);
+    bundles.disconnect(from);
+  }
+
+  /** The connection to a node has ended. */
+  void disconnected(String from) {
+    bundles.end(from);
   }
 
   @Override
-  public void send(String to, Message message) {
-    Term term = encoder.encode(message);
-    switch (MessageTypes.of(message).lane()) {
-      case CONTROL -> node.send(MessageCodec.NAME, to, term);
-      case CRITICAL -> critical.send(MessageCodec.NAME, to, term);
-      case ORDINARY -> ordinary.send(MessageCodec.NAME, to, term);
-      case STATE -> state.send(MessageCodec.NAME, to, term);
-    }
-  }
-
-  @Override
-  public void sendPlain(String to, Value body, boolean urgent) {
-    (urgent ? critical : ordinary)
-        .send(COMMS, to, TupleTerm.of(SWARM_MSG, ValueCodec.toTerm(body)));
+  public LinkWriter writer(String to, LinkWriter.Format format) {
+    return format == LinkWriter.Format.BUNDLES
+        ? bundles.begin(to)
+        : new TermWriter(senders, to, format == LinkWriter.Format.BEAM);
   }
 
   @Override
   public long silentNanos(String from) {
     Connection connection = node.connection(from);
     return connection == null ? Long.MAX_VALUE : connection.silentNanos();
-  }
-
-  @Override
-  public long pendingBytes(String to) {
-    Connection connection = node.connection(to);
-    return connection == null ? 0 : connection.pendingBytes();
-  }
-
-  @Override
-  public long committedBytes(String to) {
-    Connection connection = node.connection(to);
-    return connection == null ? 0 : connection.committedBytes();
-  }
-
-  @Override
-  public boolean holdsUrgent(String to) {
-    Connection connection = node.connection(to);
-    return connection != null && connection.hasLargeMessageOf(critical.pid());
-  }
-
-  @Override
-  public void awaitReady(String to) {
-    boolean isNew = !waiting.containsKey(to);
-    waiting.merge(to, committedBytes(to) >= CommsManager.URGENT_BYTES, Boolean::logicalOr);
-    if (isNew) {
-      // First after the flush at the end of this turn, then often enough for slow links.
-      node.eventLoop().execute(() -> checkReady(to));
-    }
-  }
-
-  private void checkReady(String to) {
-    boolean ready =
-        waiting.getOrDefault(to, false)
-            ? committedBytes(to) < CommsManager.URGENT_BYTES
-            : pendingBytes(to) < CommsManager.READY_BYTES;
-    if (ready) {
-      waiting.remove(to);
-      outcomes.ready(to);
-    } else {
-      var unused =
-          node.eventLoop()
-              .schedule(() -> checkReady(to), CHECK_INTERVAL_MICROS, TimeUnit.MICROSECONDS);
-    }
   }
 
   @Override

@@ -1,16 +1,23 @@
 package dev.starling.swarm.internal.messaging;
 
+import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.codec.TermDecoder;
+import dev.starling.erldist.codec.TermFormatException;
+import dev.starling.erldist.codec.TermLimits;
 import dev.starling.erldist.internal.Throttle;
 import dev.starling.erldist.node.From;
 import dev.starling.erldist.node.GenServer;
 import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.Requests;
+import dev.starling.swarm.internal.wire.BundleReader;
 import dev.starling.swarm.internal.wire.MessageCodec;
+import io.netty.buffer.ByteBuf;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -18,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.zip.DataFormatException;
 
 /**
  * The process {@code starling}, which receives the messages of other Starling nodes and answers the
@@ -28,6 +36,12 @@ public final class StarlingServer implements GenServer {
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
   private static final int MAX_LOGGED_PEERS = 256;
 
+  static final String LOST =
+      "messages that it sends are dropped, because they are damaged or too large for the"
+          + " memory of this node; send smaller ones, or raise -Xmx or --buffer-memory here";
+
+  private final Bundles bundles;
+  private final TermDecoder decoder = new TermDecoder(TermLimits.DEFAULT);
   private final BiConsumer<String, Message> receiver;
   private final Refused refusals;
   private final Requests requests;
@@ -55,10 +69,12 @@ public final class StarlingServer implements GenServer {
    * @param requests the requests of BEAM nodes
    */
   public StarlingServer(
+      Bundles bundles,
       BiConsumer<String, Message> receiver,
       Refused refusals,
       Requests requests,
       LongSupplier nanoClock) {
+    this.bundles = bundles;
     this.receiver = receiver;
     this.refusals = refusals;
     this.requests = requests;
@@ -80,10 +96,13 @@ public final class StarlingServer implements GenServer {
 
   @Override
   public void messageFrom(String node, LocalProcess self, Term message) {
-    if (message instanceof TupleTerm tuple
+    BundleReader reader = bundles.reader(node);
+    if (reader != null && message instanceof BinaryTerm bundle) {
+      handleBundle(node, reader, bundle);
+    } else if (message instanceof TupleTerm tuple
         && tuple.arity() > 0
         && tuple.get(0).equals(MessageCodec.TAG)) {
-      handleEnvelope(node, tuple);
+      handle(node, MessageCodec.receive(tuple, System.currentTimeMillis()));
     } else {
       GenServer.super.messageFrom(node, self, message);
     }
@@ -104,8 +123,34 @@ public final class StarlingServer implements GenServer {
     malformed.increment();
   }
 
-  private void handleEnvelope(String node, TupleTerm envelope) {
-    MessageCodec.Decoded decoded = MessageCodec.receive(envelope, System.currentTimeMillis());
+  private void handleBundle(String node, BundleReader reader, BinaryTerm bundle) {
+    long epochMillis = System.currentTimeMillis();
+    try {
+      reader.read(
+          bundle.toByteArray(),
+          new BundleReader.Messages() {
+            @Override
+            public void received(Lane lane, ByteBuf message) {
+              try {
+                handle(node, MessageCodec.receive(decoder.decode(message), epochMillis));
+              } catch (TermFormatException e) {
+                lost(lane);
+              }
+            }
+
+            @Override
+            public void lost(Lane lane) {
+              logRarely("{1}: {0}", LOST, node);
+              refusals.refused(node, lane == Lane.STATE, LOST);
+            }
+          });
+    } catch (DataFormatException e) {
+      handle(node, new MessageCodec.Malformed("bundle", "bundle: " + e.getMessage()));
+      bundles.disconnect(node); // Later bundles depend on this one.
+    }
+  }
+
+  private void handle(String node, MessageCodec.Decoded decoded) {
     if (decoded instanceof MessageCodec.Known known) {
       receiver.accept(node, known.message());
       if (known.refused() > 0) {

@@ -9,6 +9,7 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
@@ -23,6 +24,7 @@ import dev.starling.swarm.TopicException.Reason;
 import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.InputQueue;
+import dev.starling.swarm.internal.loop.Lifetime;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -47,7 +49,7 @@ import java.util.function.Consumer;
 /** Implements {@link Topic} for one group of users. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class Topics {
-  /** The heap of the values of one batch. A more urgent message waits for at most one batch. */
+  /** The heap of the values of one batch. */
   private static final long BATCH_BYTES = 16 << 10;
 
   private final CoreAccess loop;
@@ -89,7 +91,7 @@ public final class Topics {
   /** See {@link dev.starling.swarm.Swarm#topic(String, Codec)}. */
   public <T> Topic<T> topic(String name, Codec<T> codec) {
     SharedKey.checkName(name);
-    return new Named<>(name, Objects.requireNonNull(codec));
+    return new Named<>(name, Objects.requireNonNull(codec), CommsManager.NO_LIFETIME);
   }
 
   /** See {@link dev.starling.swarm.Swarm#topics}. */
@@ -104,7 +106,7 @@ public final class Topics {
   }
 
   private CompletionStage<Receipt> publish(
-      String topic, Value value, Priority priority, long timeoutNanos) {
+      String topic, Value value, Priority priority, long timeoutNanos, long lifetimeNanos) {
     try {
       TopicManager.LIMITS.checkValue(value);
     } catch (OverlayException e) {
@@ -117,10 +119,14 @@ public final class Topics {
       return receipt; // The node is closing.
     }
     long bytes = ValueMemory.bytes(value);
-    Runnable left = hub.pace.enter(bytes, loop.backlog().mayWait());
+    // A value that waited here would be older than its lifetime says.
+    Runnable left =
+        lifetimeNanos == CommsManager.NO_LIFETIME
+            ? hub.pace.enter(bytes, loop.backlog().mayWait())
+            : () -> {};
     loop.backlog().enter(bytes);
     Call call = new Call(value, bytes, left, receipt);
-    if (!loop.input(new Batch(topic, priority, timeoutNanos, call))) {
+    if (!loop.input(new Batch(topic, priority, timeoutNanos, lifetimeNanos, call))) {
       loop.backlog().leave(bytes);
       left.run();
       calls.fail(receipt);
@@ -139,13 +145,15 @@ public final class Topics {
     private final String topic;
     private final Priority priority;
     private final long timeoutNanos;
+    private final long lifetimeNanos;
     private final List<Call> all = new ArrayList<>(1);
     private long bytes;
 
-    Batch(String topic, Priority priority, long timeoutNanos, Call first) {
+    Batch(String topic, Priority priority, long timeoutNanos, long lifetimeNanos, Call first) {
       this.topic = topic;
       this.priority = priority;
       this.timeoutNanos = timeoutNanos;
+      this.lifetimeNanos = lifetimeNanos;
       this.all.add(first);
       this.bytes = first.bytes();
     }
@@ -156,6 +164,7 @@ public final class Topics {
           && next.topic.equals(topic)
           && next.priority == priority
           && next.timeoutNanos == timeoutNanos
+          && next.lifetimeNanos == lifetimeNanos
           && priority != Priority.CRITICAL
           && bytes + next.bytes <= BATCH_BYTES) {
         all.addAll(next.all);
@@ -177,7 +186,8 @@ public final class Topics {
         core.topics()
             .publish(
                 now,
-                new Publication(topic, values, priority, timeoutNanos, this::left, this::done));
+                new Publication(
+                    topic, values, priority, timeoutNanos, lifetimeNanos, this::left, this::done));
       } else {
         left();
         loop.afterInput(() -> all.forEach(call -> refuse(topic, "publish", call.receipt())));
@@ -258,10 +268,17 @@ public final class Topics {
   private final class Named<T> implements Topic<T> {
     private final String name;
     private final Codec<T> codec;
+    private final long lifetimeNanos;
 
-    Named(String name, Codec<T> codec) {
+    Named(String name, Codec<T> codec, long lifetimeNanos) {
       this.name = name;
       this.codec = codec;
+      this.lifetimeNanos = lifetimeNanos;
+    }
+
+    @Override
+    public Topic<T> withLifetime(Duration lifetime) {
+      return new Named<>(name, codec, Lifetime.toNanos(lifetime));
     }
 
     @Override
@@ -286,7 +303,11 @@ public final class Topics {
     private CompletionStage<Receipt> send(T value, Priority priority, long timeoutNanos) {
       Objects.requireNonNull(value, "a topic has no null values");
       Objects.requireNonNull(priority, "the priority is null");
-      return Topics.this.publish(name, codec.encodeOver(null, value), priority, timeoutNanos);
+      if (lifetimeNanos != CommsManager.NO_LIFETIME) {
+        Lifetime.check(priority);
+      }
+      return Topics.this.publish(
+          name, codec.encodeOver(null, value), priority, timeoutNanos, lifetimeNanos);
     }
 
     @Override

@@ -11,7 +11,6 @@ import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
-import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,6 @@ final class CatchUpCodec {
           MessageType.of(
               OverlayMessage.Fetch.class,
               "overlay_fetch",
-              Lane.STATE,
               (fetch, out) -> {
                 out.put("exchange", fetch.exchange());
                 out.put(
@@ -36,7 +34,6 @@ final class CatchUpCodec {
           MessageType.of(
               OverlayMessage.News.class,
               "overlay_news",
-              Lane.STATE,
               (news, out) -> {
                 OverlayCodec.putRange(news.range().toPacked(), out);
                 out.put("checksum", term(news.checksum()));
@@ -47,7 +44,6 @@ final class CatchUpCodec {
           MessageType.of(
               OverlayMessage.Inspect.class,
               "overlay_inspect",
-              Lane.STATE,
               (inspect, out) -> {
                 out.put("exchange", inspect.exchange());
                 out.put("from", Integer.toUnsignedLong(inspect.from()));
@@ -63,7 +59,6 @@ final class CatchUpCodec {
           MessageType.of(
               OverlayMessage.Checksums.class,
               "overlay_checksums",
-              Lane.STATE,
               (checksums, out) -> {
                 out.put("exchange", checksums.exchange());
                 out.put("from", Integer.toUnsignedLong(checksums.from()));
@@ -77,7 +72,6 @@ final class CatchUpCodec {
           MessageType.of(
               OverlayMessage.Follow.class,
               "overlay_follow",
-              Lane.STATE,
               (follow, out) -> {
                 out.put(
                     "start",

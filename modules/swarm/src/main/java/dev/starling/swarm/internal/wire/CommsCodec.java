@@ -13,7 +13,6 @@ import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
-import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +36,6 @@ final class CommsCodec {
           MessageType.of(
               CommsMessage.Ordinary.class,
               "message",
-              Lane.ORDINARY,
               (message, out) -> {
                 out.put("priority", message.priority());
                 out.put("body", ValueCodec.toExactTerm(message.body()));
@@ -46,7 +44,6 @@ final class CommsCodec {
           MessageType.of(
               CommsMessage.Critical.class,
               "critical",
-              Lane.CRITICAL,
               (message, out) -> {
                 out.put("session", message.session());
                 out.put("receiver", message.receiver());
@@ -66,24 +63,31 @@ final class CommsCodec {
           MessageType.of(
               CommsMessage.CriticalProbe.class,
               "critical_probe",
-              Lane.CONTROL,
               (probe, out) -> {
                 out.put("session", probe.session());
                 out.put("receiver", probe.receiver());
                 out.put("floor", probe.floor());
+                if (probe.number() != 0) {
+                  out.put("probe", probe.number());
+                }
               },
               in ->
                   new CommsMessage.CriticalProbe(
-                      in.integer("session"), in.integer("receiver"), in.integer("floor"))),
+                      in.integer("session"),
+                      in.integer("receiver"),
+                      in.integer("floor"),
+                      optional(in, "probe", 0))),
           MessageType.of(
               CommsMessage.CriticalAck.class,
               "critical_ack",
-              Lane.CONTROL,
               (ack, out) -> {
                 out.put("session", ack.session());
                 out.put("receiver", ack.receiver());
                 out.put("accepted", ack.accepted());
                 out.put("handled", ack.handled());
+                if (ack.probe() != CommsMessage.CriticalAck.UNNUMBERED) {
+                  out.put("probe", ack.probe());
+                }
                 if (!ack.refused().isEmpty()) {
                   out.put(
                       "refused",
@@ -97,17 +101,16 @@ final class CommsCodec {
                       in.integer("receiver"),
                       in.integer("accepted"),
                       in.integer("handled"),
-                      refused(in))),
+                      refused(in),
+                      optional(in, "probe", CommsMessage.CriticalAck.UNNUMBERED))),
           MessageType.of(
               CommsMessage.Topical.class,
               "topic",
-              Lane.ORDINARY,
               (message, out) -> encodePayload(message.payload(), out),
               CommsCodec::topical),
           MessageType.of(
               CommsMessage.TopicSync.class,
               "topic_sync",
-              Lane.CONTROL,
               (sync, out) -> {
                 out.put("version", sync.version());
                 out.put("known_creation", sync.knownCreation());
@@ -123,7 +126,6 @@ final class CommsCodec {
           MessageType.of(
               CommsMessage.LinksDigest.class,
               "links_digest",
-              Lane.CONTROL,
               (digest, out) -> {
                 out.put("version", digest.version());
                 out.put("digest", digest.digest());
@@ -132,19 +134,13 @@ final class CommsCodec {
           MessageType.of(
               CommsMessage.LinksPull.class,
               "links_pull",
-              Lane.CONTROL,
               CommsCodec::encodeLinksPull,
               CommsCodec::linksPull),
           MessageType.of(
-              CommsMessage.Links.class,
-              "links",
-              Lane.CONTROL,
-              CommsCodec::encodeLinks,
-              CommsCodec::links),
+              CommsMessage.Links.class, "links", CommsCodec::encodeLinks, CommsCodec::links),
           MessageType.of(
               CommsMessage.Relayed.class,
               "relayed",
-              Lane.CRITICAL,
               CommsCodec::encodeRelayed,
               CommsCodec::relayed));
 
@@ -221,6 +217,9 @@ final class CommsCodec {
     out.put("seq", message.number());
     out.put("target", message.target());
     out.put("hops", message.hops());
+    if (message.lifetimeMillis() != CommsMessage.Relayed.FOREVER) {
+      out.put("lifetime", message.lifetimeMillis());
+    }
     encodePayload(message.payload(), out);
   }
 
@@ -269,7 +268,13 @@ final class CommsCodec {
         in.integer("seq"),
         in.text("target"),
         (int) count("hops", in.integer("hops"), 255),
-        content);
+        content,
+        optional(in, "lifetime", CommsMessage.Relayed.FOREVER));
+  }
+
+  private static long optional(FieldReader in, String key, long otherwise) throws FieldException {
+    Term term = in.get(key);
+    return term == null ? otherwise : FieldReader.integer(key, term);
   }
 
   private static long count(String key, long value, long max) throws FieldException {

@@ -9,7 +9,6 @@ import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
-import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -28,7 +27,6 @@ final class LabelCodec {
           MessageType.of(
               LabelMessage.Records.class,
               LABELS,
-              Lane.STATE,
               (message, out) -> {
                 out.put(
                     RECORDS,
@@ -39,13 +37,11 @@ final class LabelCodec {
           MessageType.of(
               LabelMessage.Follow.class,
               "labels_follow",
-              Lane.STATE,
               (follow, out) -> out.put("known", ViewCodec.pack(follow.known())),
               in -> new LabelMessage.Follow(ViewCodec.unpack("known", in.get("known")))),
           MessageType.of(
               LabelMessage.Unfollow.class,
               "labels_unfollow",
-              Lane.STATE,
               (unfollow, out) -> {},
               in -> new LabelMessage.Unfollow()));
 

@@ -4,7 +4,6 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.ShardSet;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
-import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.List;
 
 /** The format of the messages of named locks, which {@code docs/protocols/locks.md} describes. */
@@ -18,25 +17,18 @@ final class LockCodec {
           MessageType.of(
               LockMessage.Request.class,
               "lock_request",
-              Lane.STATE,
               LockCodec::encodeRequest,
               LockCodec::request),
           MessageType.of(
-              LockMessage.Answer.class,
-              "lock_answer",
-              Lane.STATE,
-              LockCodec::encodeAnswer,
-              LockCodec::answer),
+              LockMessage.Answer.class, "lock_answer", LockCodec::encodeAnswer, LockCodec::answer),
           MessageType.of(
               LockMessage.Fetch.class,
               "lock_fetch",
-              Lane.STATE,
               (fetch, out) -> out.put(TERM, fetch.term()),
               in -> new LockMessage.Fetch(in.integer(TERM))),
           MessageType.of(
               LockMessage.Copy.class,
               "lock_copy",
-              Lane.STATE,
               (copy, out) -> {
                 out.put(TERM, copy.term());
                 out.put(LOCKS, copy.locks().text());
@@ -45,13 +37,11 @@ final class LockCodec {
           MessageType.of(
               LockMessage.Store.class,
               "lock_store",
-              Lane.STATE,
               (store, out) -> out.put(LOCKS, store.locks().text()),
               in -> new LockMessage.Store(locks(in))),
           MessageType.of(
               LockMessage.Stored.class,
               "lock_stored",
-              Lane.STATE,
               (stored, out) -> {
                 out.put(TERM, stored.term());
                 out.put("version", stored.version());

@@ -10,25 +10,9 @@ import dev.starling.swarm.internal.wire.FieldReader.FieldException;
  *
  * @param type the record with its content
  * @param kind its name on the wire
- * @param lane the messages that it may have to wait for
  */
 public record MessageType<M extends Message>(
-    Class<M> type, Atom kind, Lane lane, Encoder<M> encoder, Decoder<M> decoder) {
-
-  /**
-   * Messages that are sent by the same Erlang process, and so arrive in order. A large message
-   * delays later ones of the same lane only.
-   */
-  public enum Lane {
-    /** Small messages that must not wait, such as heartbeats and acknowledgements. */
-    CONTROL,
-    /** Critical messages of users, and relayed messages. */
-    CRITICAL,
-    /** All other messages of users. */
-    ORDINARY,
-    /** Replicated state and elections. */
-    STATE
-  }
+    Class<M> type, Atom kind, Encoder<M> encoder, Decoder<M> decoder) {
 
   /** Writes the fields of a message. */
   interface Encoder<M> {
@@ -43,8 +27,8 @@ public record MessageType<M extends Message>(
   }
 
   static <M extends Message> MessageType<M> of(
-      Class<M> type, String kind, Lane lane, Encoder<M> encoder, Decoder<M> decoder) {
-    return new MessageType<>(type, Atom.of(kind), lane, encoder, decoder);
+      Class<M> type, String kind, Encoder<M> encoder, Decoder<M> decoder) {
+    return new MessageType<>(type, Atom.of(kind), encoder, decoder);
   }
 
   MapTerm fields(M message) {

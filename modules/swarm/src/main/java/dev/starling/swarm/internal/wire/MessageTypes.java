@@ -21,7 +21,8 @@ public final class MessageTypes {
                   TopologyCodec.TYPES,
                   ViewCodec.TYPES,
                   LabelCodec.TYPES,
-                  LockCodec.TYPES)
+                  LockCodec.TYPES,
+                  LinkCodec.TYPES)
               .flatMap(List::stream)
               .toList());
 

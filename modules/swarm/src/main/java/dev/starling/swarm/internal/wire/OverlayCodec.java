@@ -18,7 +18,6 @@ import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
-import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -55,7 +54,6 @@ final class OverlayCodec {
           MessageType.of(
               OverlayMessage.State.class,
               "overlay_state",
-              Lane.STATE,
               (state, out) -> {
                 out.put("full", state.full());
                 putVector(out, state.vector());
@@ -68,7 +66,6 @@ final class OverlayCodec {
           MessageType.of(
               OverlayMessage.Summary.class,
               "overlay_summary",
-              Lane.STATE,
               (summary, out) -> {
                 out.put("vector_digest", summary.vectorDigest());
                 out.put("digest", summary.digest());
@@ -80,19 +77,16 @@ final class OverlayCodec {
           MessageType.of(
               OverlayMessage.StateRequest.class,
               "overlay_state_request",
-              Lane.STATE,
               (request, out) -> {},
               in -> new OverlayMessage.StateRequest()),
           MessageType.of(
               OverlayMessage.Changes.class,
               "overlay_changes",
-              Lane.STATE,
               OverlayCodec::putChanges,
               OverlayCodec::readChanges),
           MessageType.of(
               OverlayMessage.Ack.class,
               "overlay_ack",
-              Lane.STATE,
               (ack, out) -> {
                 out.put("seq", ack.number());
                 out.put("go_on", ack.goOn());
@@ -108,7 +102,6 @@ final class OverlayCodec {
           MessageType.of(
               OverlayMessage.Nack.class,
               "overlay_nack",
-              Lane.STATE,
               (nack, out) -> {
                 out.put("seq", nack.number());
                 putVector(out, nack.vector());
@@ -117,13 +110,11 @@ final class OverlayCodec {
           MessageType.of(
               OverlayMessage.Offer.class,
               "overlay_offer",
-              Lane.STATE,
               (offer, out) -> {},
               in -> new OverlayMessage.Offer()),
           MessageType.of(
               OverlayMessage.Pull.class,
               "overlay_pull",
-              Lane.STATE,
               (pull, out) -> {
                 out.put("exchange", pull.exchange());
                 out.put("next", Integer.toUnsignedLong(pull.next()));
@@ -132,13 +123,11 @@ final class OverlayCodec {
           MessageType.of(
               OverlayMessage.Range.class,
               "overlay_range",
-              Lane.STATE,
               OverlayCodec::putRange,
               OverlayCodec::readRange),
           MessageType.of(
               OverlayMessage.RemainingLives.class,
               "overlay_lives",
-              Lane.STATE,
               OverlayCodec::putLives,
               in -> new OverlayMessage.RemainingLives(readLives(in))));
 

@@ -12,7 +12,6 @@ import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
-import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -23,46 +22,38 @@ final class SessionCodec {
 
   static final List<MessageType<?>> TYPES =
       List.of(
-          MessageType.of(
-              Hello.class, "hello", Lane.CONTROL, SessionCodec::encodeHello, SessionCodec::hello),
+          MessageType.of(Hello.class, "hello", SessionCodec::encodeHello, SessionCodec::hello),
           MessageType.of(
               Ping.class,
               "ping",
-              Lane.CONTROL,
               (ping, out) -> out.put("seq", ping.sequence()),
               in -> new Ping(in.integer("seq"))),
           MessageType.of(
               Pong.class,
               "pong",
-              Lane.CONTROL,
               (pong, out) -> out.put("seq", pong.sequence()),
               in -> new Pong(in.integer("seq"))),
           MessageType.of(
               Probe.class,
               "probe",
-              Lane.CONTROL,
               (probe, out) -> out.put("target", probe.target()),
               in -> new Probe(in.text("target"))),
           MessageType.of(
               Probed.class,
               "probed",
-              Lane.CONTROL,
               (probed, out) -> out.put("target", probed.target()),
               in -> new Probed(in.text("target"))),
           MessageType.of(
               SessionMessage.Started.class,
               "started",
-              Lane.CONTROL,
               (started, out) -> out.put("incarnation", started.incarnation()),
               in -> new SessionMessage.Started(in.integer("incarnation"))),
           MessageType.of(
               SessionMessage.Twin.class,
               "twin",
-              Lane.CONTROL,
               (twin, out) -> {},
               in -> new SessionMessage.Twin()),
-          // In the lane of the changes that a node sends before it leaves, so that it arrives last.
-          MessageType.of(Leave.class, "leave", Lane.STATE, (leave, out) -> {}, in -> new Leave()));
+          MessageType.of(Leave.class, "leave", (leave, out) -> {}, in -> new Leave()));
 
   private SessionCodec() {}
 

@@ -17,7 +17,6 @@ import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
-import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,19 +33,16 @@ final class TopologyCodec {
           MessageType.of(
               TopologyMessage.State.class,
               "topology_state",
-              Lane.STATE,
               TopologyCodec::encodeState,
               TopologyCodec::state),
           MessageType.of(
               TopologyMessage.Roles.class,
               "topology_roles",
-              Lane.STATE,
               TopologyCodec::encodeRoles,
               TopologyCodec::roles),
           MessageType.of(
               VoteMessage.Request.class,
               "topology_claim",
-              Lane.STATE,
               (request, out) -> {
                 out.put("term", request.term());
                 out.put("seq", request.number());
@@ -78,7 +74,6 @@ final class TopologyCodec {
           MessageType.of(
               VoteMessage.Granted.class,
               "topology_support",
-              Lane.STATE,
               (granted, out) -> {
                 out.put("term", granted.term());
                 out.put("seq", granted.number());
@@ -100,7 +95,6 @@ final class TopologyCodec {
           MessageType.of(
               VoteMessage.Denied.class,
               "topology_refusal",
-              Lane.STATE,
               (denied, out) -> {
                 out.put("term", denied.term());
                 out.put("seq", denied.number());
@@ -119,25 +113,21 @@ final class TopologyCodec {
           MessageType.of(
               VoteMessage.Resize.class,
               "topology_resize",
-              Lane.STATE,
               (resize, out) -> out.put("wanted", resize.wanted()),
               in -> new VoteMessage.Resize(count("wanted", in.get("wanted")))),
           MessageType.of(
               VoteMessage.TermReleased.class,
               "topology_release",
-              Lane.STATE,
               (released, out) -> out.put("term", released.term()),
               in -> new VoteMessage.TermReleased(number(in, "term", 0))),
           MessageType.of(
               VoteMessage.HistoryRequest.class,
               "topology_ask",
-              Lane.STATE,
               (request, out) -> out.put("seq", request.number()),
               in -> new VoteMessage.HistoryRequest(in.integer("seq"))),
           MessageType.of(
               VoteMessage.History.class,
               "topology_told",
-              Lane.STATE,
               (history, out) -> {
                 out.put("seq", history.number());
                 out.put("promised", history.promised());

@@ -12,7 +12,6 @@ import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
-import dev.starling.swarm.internal.wire.MessageType.Lane;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +27,11 @@ final class ViewCodec {
           MessageType.of(
               ViewMessage.Digest.class,
               "view_digest",
-              Lane.CONTROL,
               (digest, out) -> out.put("digest", digest.digest()),
               in -> new ViewMessage.Digest(in.integer("digest"))),
           MessageType.of(
               ViewMessage.Offer.class,
               "view_offer",
-              Lane.CONTROL,
               (offer, out) -> {
                 out.put("ids", pack(offer.ids()));
                 out.put("versions", pack(offer.versions()));
@@ -45,25 +42,21 @@ final class ViewCodec {
           MessageType.of(
               ViewMessage.Request.class,
               "view_request",
-              Lane.CONTROL,
               (request, out) -> out.put("ids", pack(request.ids())),
               in -> new ViewMessage.Request(unpack("ids", in.get("ids")))),
           MessageType.of(
               ViewMessage.Records.class,
               "view_records",
-              Lane.STATE,
               ViewCodec::encodeRecords,
               ViewCodec::records),
           MessageType.of(
               ViewMessage.Close.class,
               "view_close",
-              Lane.CONTROL,
               (close, out) -> {},
               in -> new ViewMessage.Close()),
           MessageType.of(
               ViewMessage.Keep.class,
               "view_keep",
-              Lane.CONTROL,
               (keep, out) -> {},
               in -> new ViewMessage.Keep()));
 

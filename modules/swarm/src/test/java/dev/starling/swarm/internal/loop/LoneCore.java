@@ -7,9 +7,8 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.TopologyConfig;
-import dev.starling.core.api.Value;
-import dev.starling.core.message.Message;
 import dev.starling.core.port.EventSink;
+import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.core.view.ViewConfig;
@@ -58,18 +57,9 @@ public final class LoneCore {
     public void disconnect(String node) {}
 
     @Override
-    public void send(String node, Message message) {}
-
-    @Override
-    public void sendPlain(String node, Value body, boolean urgent) {}
-
-    @Override
-    public long pendingBytes(String node) {
-      return 0;
+    public LinkWriter writer(String node, LinkWriter.Format format) {
+      throw new AssertionError("a lone node has no connection to " + node);
     }
-
-    @Override
-    public void awaitReady(String node) {}
 
     @Override
     public void pingBeam(String node, long sequence) {}

@@ -33,7 +33,6 @@ class MessageTypesTest {
         MessageType.of(
             SessionMessage.Probed.class,
             "probe",
-            MessageType.Lane.CONTROL,
             (probed, out) -> {},
             in -> new SessionMessage.Probed("x")));
     assertThrows(IllegalStateException.class, () -> new MessageTypes(types));
@@ -52,6 +51,7 @@ class MessageTypesTest {
             "topology",
             "comms",
             "relays",
+            "links",
             "views",
             "labels",
             "topics",

@@ -15,7 +15,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class TopicCodecTest {
-  private static final Topical ACK = new Topical(new CriticalAck(7, 8, 3, 3, Set.of(2L)));
+  private static final Topical ACK =
+      new Topical(new CriticalAck(7, 8, 3, 3, Set.of(2L), CriticalAck.UNNUMBERED));
 
   @Test
   void examplesInTheDocumentationAreCorrect() throws Exception {
@@ -35,7 +36,7 @@ class TopicCodecTest {
     assertInstanceOf(MessageCodec.Malformed.class, receive(new Topical(ACK)));
     Set<Long> many = LongStream.rangeClosed(1, 1_025).boxed().collect(Collectors.toSet());
     assertInstanceOf(
-        MessageCodec.Malformed.class, receive(new Topical(new CriticalAck(7, 8, 3, 3, many))));
+        MessageCodec.Malformed.class, receive(new Topical(new CriticalAck(7, 8, 3, 3, many, 0))));
   }
 
   private static MessageCodec.Decoded receive(Message message) {

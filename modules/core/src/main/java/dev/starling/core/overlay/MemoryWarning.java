@@ -1,9 +1,9 @@
-package dev.starling.core.problem;
+package dev.starling.core.overlay;
 
 import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Problem;
-import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
 
 /** Shows a problem while the shared state has hardly any memory left. */
 public final class MemoryWarning {

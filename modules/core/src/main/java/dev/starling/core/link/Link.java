@@ -1,0 +1,416 @@
+package dev.starling.core.link;
+
+import dev.starling.core.api.LinkTraffic;
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.LinkMessage;
+import dev.starling.core.message.LinkMessage.Load;
+import dev.starling.core.message.Message;
+import dev.starling.core.message.SessionMessage;
+import dev.starling.core.port.LinkWriter;
+import dev.starling.core.port.LinkWriter.Format;
+import dev.starling.core.port.Now;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The sending side of one connection. */
+final class Link {
+  /** No message takes more at once, however fast the link is. */
+  static final int MAX_PIECE_BYTES = 16_384;
+
+  /** What a message has beside its content. */
+  private static final int ENVELOPE_BYTES = 256;
+
+  /** So much of a control message is written at once, even if the window is full. */
+  static final int CONTROL_BYTES = 2_048;
+
+  /** If more messages wait in a lane, they go to the connection, which has a limit in bytes. */
+  static final int MAX_QUEUED = 4_096;
+
+  /** Marks of nodes without bundles are pings, with higher numbers than those of the monitor. */
+  static final long FIRST_PING = 1L << 52;
+
+  /** A node that leaves cannot wait for receipts, and may exceed the window by this much. */
+  private static final int LAST_BYTES = 64 << 10;
+
+  /** While it matters, a mark follows the last one after this time, with other traffic. */
+  private static final long MARK_AGAIN_NANOS = 2_000_000_000;
+
+  /** Timers are too coarse for a shorter pause. */
+  private static final long MIN_PAUSE_NANOS = 5_000_000;
+
+  /** Compression pays off from this round trip on, up to that rate. */
+  private static final long SLOW_NANOS = 10_000_000;
+
+  private static final double SLOW_BYTES_PER_SECOND = 500_000;
+
+  /** More than pings and their answers need. */
+  private static final double IDLE_BYTES_PER_SECOND = 400;
+
+  final String node;
+  final Format format;
+  final PathDelay delay = new PathDelay();
+  final Window window = new Window();
+  final Usage usage;
+
+  /** Whether the scheduler will look at this link after the current input. */
+  boolean touched;
+
+  boolean isOverloadReported;
+
+  private final LinkPeer peer;
+  private final LinkWriter writer;
+  private final Shared shared;
+  private final Flight flight;
+  private final Turns turns = new Turns();
+  private final Map<Lane, Queue<Message>> queued = new EnumMap<>(Lane.class);
+  private final Set<Lane> unfinished = EnumSet.noneOf(Lane.class);
+  private final List<Message> riders = new ArrayList<>(0);
+
+  private long criticalBytes;
+  private long confirmedNanos;
+  private long writtenBeforeInput;
+  private boolean pulling;
+
+  /**
+   * Whether the link waits until {@link #resumeNanos}, between two pieces or for the path to drain.
+   */
+  private boolean paused;
+
+  private boolean draining;
+  private long resumeNanos;
+  private boolean leaving;
+
+  /** What the links of a node have in common. */
+  interface Shared {
+    @Nullable Source source(Lane lane);
+
+    Tides tides();
+
+    void pingBeam(String node, long sequence);
+
+    /** The link has to be {@linkplain Link#resume resumed} in time. */
+    void paused(Link link);
+  }
+
+  Link(Now now, LinkPeer peer, LinkWriter writer, Shared shared) {
+    this.node = peer.node();
+    this.format = peer.format();
+    this.peer = peer;
+    this.writer = writer;
+    this.shared = shared;
+    this.flight = new Flight(format == Format.BUNDLES ? 0 : FIRST_PING, now.nanos());
+    this.usage = new Usage(now.nanos());
+  }
+
+  /** Writes a message now if it may, and otherwise before anything that its lane pulls. */
+  void send(Message message) {
+    Lane lane = message.lane();
+    boolean isNext = !unfinished.contains(lane) && isEmpty(queued.get(lane));
+    if (isNext && (lane.isControl() || (turns.isEmpty() && hasRoom()))) {
+      write(lane, message);
+    } else {
+      Queue<Message> queue = queued.computeIfAbsent(lane, none -> new ArrayDeque<>());
+      queue.add(message);
+      turns.add(lane);
+      if (queue.size() > MAX_QUEUED) {
+        drain(lane);
+      }
+    }
+  }
+
+  private static boolean isEmpty(@Nullable Queue<Message> queue) {
+    return queue == null || queue.isEmpty();
+  }
+
+  void sendLater(Message message) {
+    riders.add(message);
+    if (riders.size() > MAX_QUEUED) {
+      sendRiders();
+    }
+  }
+
+  private void sendRiders() {
+    riders.forEach(this::send);
+    riders.clear();
+  }
+
+  void wake(Lane lane, boolean bulk) {
+    turns.add(lane);
+    if (lane == Lane.STATE) {
+      turns.setBulk(bulk);
+    }
+  }
+
+  /** Lets the lanes take turns until the window is full, or none has anything to send. */
+  void pull(Now now) {
+    if (pulling) {
+      return; // A source has called back. The loop below sees what it has added.
+    }
+    pulling = true;
+    try {
+      for (Lane lane = next(); lane != null; lane = next()) {
+        long before = writer.writtenBytes();
+        if (takeTurn(now, lane)) {
+          long bytes = writer.writtenBytes() - before;
+          criticalBytes += lane == Lane.CRITICAL ? bytes : 0;
+          turns.wrote(lane, bytes);
+          markIfDue(now);
+        }
+      }
+    } finally {
+      pulling = false;
+    }
+  }
+
+  /** One piece of critical messages is always allowed, so that a single one waits for nothing. */
+  private @Nullable Lane next() {
+    if (turns.isEmpty()) {
+      return null;
+    }
+    if (turns.contains(Lane.CRITICAL)
+        && criticalBytes - flight.confirmed().criticalBytes() < window.pieceBytes()) {
+      return Lane.CRITICAL;
+    }
+    return hasRoom() ? turns.next() : null;
+  }
+
+  private boolean hasRoom() {
+    long room = window.bytes() - (writer.writtenBytes() - flight.confirmed().bytes());
+    return leaving ? room + LAST_BYTES > 0 : room > 0 && !paused;
+  }
+
+  /** Writes one message or piece. Returns false if the lane has none. */
+  private boolean takeTurn(Now now, Lane lane) {
+    Queue<Message> queue = queued.get(lane);
+    if (unfinished.contains(lane)) {
+      if (writer.resume(lane, pieceBytes())) {
+        unfinished.remove(lane);
+      }
+    } else if (queue != null && !queue.isEmpty()) {
+      write(lane, queue.remove());
+    } else {
+      // Before the call, in which the source may wake the lane again.
+      turns.remove(lane);
+      Source source = shared.source(lane);
+      Message message = source == null ? null : source.poll(now, node, lane, pieceBytes());
+      if (message == null) {
+        return false;
+      }
+      turns.add(lane);
+      write(lane, message);
+    }
+    return true;
+  }
+
+  private int pieceBytes() {
+    return Math.min(window.pieceBytes(), MAX_PIECE_BYTES);
+  }
+
+  private void write(Lane lane, Message message) {
+    Message readable = peer.readable(message);
+    // A source fills a piece with its content, and the rest of its message should go along.
+    int maxBytes = Math.max(pieceBytes() + ENVELOPE_BYTES, lane.isControl() ? CONTROL_BYTES : 0);
+    if (readable != null && !writer.write(readable, maxBytes)) {
+      unfinished.add(lane);
+      turns.add(lane);
+    }
+  }
+
+  /** Writes all that was sent in a lane, whatever the window says. Its source is not asked. */
+  private void drain(Lane lane) {
+    Queue<Message> queue = queued.get(lane);
+    while (unfinished.contains(lane) || !isEmpty(queue)) {
+      if (unfinished.contains(lane)) {
+        writer.resume(lane, Integer.MAX_VALUE);
+        unfinished.remove(lane);
+      } else if (queue != null) {
+        write(lane, queue.remove());
+      }
+    }
+  }
+
+  /** Writes all that was sent, because the connection is about to end. */
+  void drain() {
+    sendRiders();
+    for (Lane lane : Lane.values()) {
+      drain(lane);
+    }
+  }
+
+  void handleLeave() {
+    leaving = true;
+  }
+
+  /** Ends an input that has touched this link. */
+  void finishInput(Now now) {
+    pull(now);
+    boolean wrote = writer.writtenBytes() != writtenBeforeInput;
+    if (wrote) {
+      sendRiders();
+    }
+    boolean full = !turns.isEmpty();
+    usage.setFull(now.nanos(), full);
+    boolean isOld = now.nanos() - flight.last().sentNanos() >= MARK_AGAIN_NANOS;
+    boolean tellsLoad = format == Format.BUNDLES && shared.tides().isLoadedItself(now);
+    if ((full && !paused && flight.oldest() == null) || (wrote && isOld && (full || tellsLoad))) {
+      mark(now);
+    } else {
+      markIfDue(now);
+    }
+    writtenBeforeInput = writer.writtenBytes();
+  }
+
+  private void markIfDue(Now now) {
+    long bytes = orderedBytes() - flight.last().bytes();
+    if (bytes >= window.pieceBytes() * 2 / 3) {
+      mark(now);
+      pause(now, window.gapNanos(bytes));
+    }
+  }
+
+  private void pause(Now now, long nanos) {
+    if (nanos >= MIN_PAUSE_NANOS && !draining) {
+      wakeIn(now, nanos);
+      paused = true;
+    }
+  }
+
+  private void wakeIn(Now now, long nanos) {
+    if (!paused && !draining) {
+      shared.paused(this);
+    }
+    resumeNanos = now.nanos() + nanos;
+  }
+
+  /**
+   * Measures the path once its queue is empty. A full link sends nothing that can wait until then.
+   */
+  void letPathDrain(Now now) {
+    long nanos = Math.min(delay.recentQueueNanos() * 5 / 4, 4 * window.targetNanos());
+    if (now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS && nanos >= MIN_PAUSE_NANOS) {
+      wakeIn(now, nanos);
+      draining = true;
+      paused = usage.isMostlyFull();
+    }
+  }
+
+  long untilResumeNanos(Now now) {
+    return resumeNanos - now.nanos();
+  }
+
+  /** Ends the pause. Returns false if another one follows. */
+  boolean resume(Now now) {
+    paused &= draining;
+    if (draining) {
+      draining = false;
+      mark(now);
+      resumeNanos = now.nanos() + MIN_PAUSE_NANOS; // The mark travels alone.
+    }
+    return !paused;
+  }
+
+  /** Returns the bytes that arrive before a mark that is written now. */
+  private long orderedBytes() {
+    return writer.writtenBytes() - writer.overtakableBytes();
+  }
+
+  void mark(Now now) {
+    long number = flight.add(orderedBytes(), criticalBytes, now.nanos());
+    switch (format) {
+      case BEAM -> shared.pingBeam(node, number);
+      case TERMS -> send(new SessionMessage.Ping(number));
+      case BUNDLES -> send(new LinkMessage.Mark(number, shared.tides().millis(now), load(now)));
+    }
+  }
+
+  private Load load(Now now) {
+    if (!shared.tides().isLoadedItself(now)) {
+      return Load.NONE;
+    }
+    return isQueueing(now) ? Load.HERE : Load.NEARBY;
+  }
+
+  /** Returns whether the traffic of this link has lately waited in the path. */
+  private boolean isQueueing(Now now) {
+    return queueNanos(now) >= Tides.QUEUE_NANOS
+        && (usage.bytesPerSecond() > IDLE_BYTES_PER_SECOND
+            || usage.wasFullSince(flight.confirmed().sentNanos()));
+  }
+
+  /** Returns the delay of the last mark; 0 if that says nothing any more. */
+  private long queueNanos(Now now) {
+    return now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS ? delay.queueNanos() : 0;
+  }
+
+  /** The peer has sent a mark. */
+  void handleMark(Now now, LinkMessage.Mark mark) {
+    Tides tides = shared.tides();
+    delay.sampleReturn(tides.period(now), tides.millis(now) - mark.atMillis());
+    tides.handleHeard(now, mark.load());
+    send(new LinkMessage.Receipt(mark.number(), tides.millis(now)));
+  }
+
+  /**
+   * The peer has answered a mark.
+   *
+   * @param aheadMillis how far its clock at the arrival was ahead of this node's clock now. With 0,
+   *     for a peer that does not tell, the whole round trip counts as the way there
+   */
+  void handleReceipt(Now now, long number, long aheadMillis) {
+    long before = flight.confirmed().bytes();
+    Flight.Mark mark = flight.confirm(number);
+    if (mark != null) {
+      long roundTripNanos = now.nanos() - mark.sentNanos();
+      long period = shared.tides().period(now);
+      delay.sample(period, roundTripNanos, aheadMillis + roundTripNanos / 1_000_000, -aheadMillis);
+      confirmedNanos = now.nanos();
+      usage.confirmed(mark.bytes() - before);
+      boolean full = usage.wasFullSince(mark.sentNanos());
+      window.confirmed(mark.bytes() - before, delay, full, usage.bytesPerSecond());
+      double rate = Math.max(usage.bytesPerSecond(), usage.capacityBytesPerSecond());
+      writer.setSlow(delay.baseNanos() >= SLOW_NANOS && rate < SLOW_BYTES_PER_SECOND);
+      if (isQueueing(now)) {
+        shared.tides().handleQueueing(now);
+      }
+    }
+  }
+
+  /** Ends the interval of measurement if that is due, and returns whether it was. */
+  boolean measure(Now now) {
+    if (!usage.isOver(now.nanos(), delay.baseNanos() + window.targetNanos())) {
+      return false;
+    }
+    if (!usage.next(now.nanos())) {
+      window.unused(usage.bytesPerSecond());
+    }
+    return true;
+  }
+
+  boolean isWriting(Lane lane) {
+    return unfinished.contains(lane) || writer.holds(lane);
+  }
+
+  boolean isIdle() {
+    return turns.isEmpty() && writer.overtakableBytes() == 0;
+  }
+
+  LinkTraffic traffic(Now now) {
+    Flight.Mark oldest = flight.oldest();
+    long overdueNanos = oldest == null ? 0 : now.nanos() - oldest.sentNanos() - delay.baseNanos();
+    double capacity = usage.capacityBytesPerSecond();
+    return new LinkTraffic(
+        node,
+        Math.round(8 * usage.bytesPerSecond()),
+        capacity == 0 ? OptionalLong.empty() : OptionalLong.of(Math.round(8 * capacity)),
+        Math.max(queueNanos(now), overdueNanos),
+        usage.isOverloaded());
+  }
+}

@@ -1,0 +1,342 @@
+package dev.starling.core.link;
+
+import dev.starling.core.api.LinkTraffic;
+import dev.starling.core.api.Problem;
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.LinkMessage;
+import dev.starling.core.message.Message;
+import dev.starling.core.port.LinkWriter.Format;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.port.Transport;
+import dev.starling.core.problem.Problems;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one place through which everything leaves a node. It keeps a {@link Link} for each
+ * connection. Not thread-safe.
+ */
+public final class LinkScheduler implements Protocol, Links {
+  static final Problems.Cause OVERLOADED = new Problems.Cause(Problem.Kind.PEER, "link-overloaded");
+
+  private static final long TRAFFIC_NANOS = 500_000_000;
+
+  private final String self;
+  private final Transport transport;
+  private final Problems problems;
+  private final Map<String, Link> links = new HashMap<>();
+  private final Map<Lane, Source> sources = new EnumMap<>(Lane.class);
+  private final Tides tides = new Tides(this::commonClockAheadMillis);
+  private final Link.Shared shared = new SharedParts();
+
+  /** Links that the current input has concerned. */
+  private final Queue<Link> touched = new ArrayDeque<>();
+
+  private final List<Link> paused = new ArrayList<>();
+  private long pausedPeriod;
+  private boolean left;
+
+  /** Null if it has to be rebuilt. */
+  private @Nullable List<LinkTraffic> traffic = List.of();
+
+  private long trafficNanos;
+
+  /** Creates a scheduler without links. */
+  public LinkScheduler(String self, Transport transport, Problems problems) {
+    this.self = self;
+    this.transport = transport;
+    this.problems = problems;
+  }
+
+  /** A connection was established, or the node at its other end has shown what it can do. */
+  public void open(Now now, LinkPeer peer) {
+    Link before = links.get(peer.node());
+    if (before != null && before.format == peer.format()) {
+      return;
+    }
+    remove(peer.node());
+    boolean bundles = peer.format() == Format.BUNDLES;
+    Link link = new Link(now, peer, transport.writer(peer.node(), peer.format()), shared);
+    links.put(peer.node(), link);
+    if (bundles) {
+      link.mark(now); // Measures the path while it is still empty.
+    }
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    remove(node);
+  }
+
+  private void remove(String node) {
+    Link link = links.remove(node);
+    traffic = null;
+    if (link != null) {
+      touched.remove(link);
+      paused.remove(link);
+      problems.solved(OVERLOADED, node);
+    }
+  }
+
+  /**
+   * Sends a message after the earlier ones of its lane, in the shortest form that the node can
+   * read. It is dropped if there is no connection, or if the node lacks the feature for it.
+   */
+  public void send(String node, Message message) {
+    Link link = touch(node);
+    if (link == null) {
+      transport.writer(node, Format.TERMS).write(message, Integer.MAX_VALUE);
+    } else if (left) {
+      // Nothing is sent later, and the last message must not overtake the others.
+      link.drain();
+      link.send(message);
+      link.drain();
+    } else {
+      link.send(message);
+    }
+  }
+
+  /** Pings a plain BEAM node. */
+  public void pingBeam(String node, long sequence) {
+    touch(node);
+    transport.pingBeam(node, sequence);
+  }
+
+  /** Closes the connection to a node, if there is one. What waits for room is lost. */
+  public void disconnect(String node) {
+    remove(node);
+    transport.disconnect(node);
+  }
+
+  private @Nullable Link touch(String node) {
+    Link link = links.get(node);
+    if (link != null && !link.touched) {
+      link.touched = true;
+      touched.add(link);
+    }
+    return link;
+  }
+
+  @Override
+  public void pullFrom(Lane lane, Source source) {
+    sources.put(lane, source);
+  }
+
+  @Override
+  public void wake(String node, Lane lane) {
+    wake(node, lane, false);
+  }
+
+  @Override
+  public void wakeBulk(String node) {
+    wake(node, Lane.STATE, true);
+  }
+
+  private void wake(String node, Lane lane, boolean bulk) {
+    Link link = touch(node);
+    if (link != null) {
+      link.wake(lane, bulk);
+    }
+  }
+
+  @Override
+  public void pull(Now now, String node) {
+    Link link = touch(node);
+    if (link != null) {
+      link.pull(now);
+    }
+  }
+
+  @Override
+  public void sendLater(String node, Message message) {
+    Link link = links.get(node);
+    if (link != null) {
+      link.sendLater(message);
+    }
+  }
+
+  @Override
+  public boolean isWriting(String node, Lane lane) {
+    Link link = links.get(node);
+    return link != null && link.isWriting(lane);
+  }
+
+  @Override
+  public boolean isIdle(String node) {
+    Link link = links.get(node);
+    return link == null || link.isIdle();
+  }
+
+  /** A node with bundles has sent a mark or a receipt. */
+  public void handleMessage(Now now, String from, LinkMessage message) {
+    Link link = touch(from);
+    if (link == null || link.format != Format.BUNDLES) {
+      return;
+    }
+    if (message instanceof LinkMessage.Mark mark) {
+      link.handleMark(now, mark);
+    } else if (message instanceof LinkMessage.Receipt receipt) {
+      link.handleReceipt(now, receipt.mark(), receipt.atMillis() - tides.millis(now));
+    }
+  }
+
+  /** A node has answered a ping. Returns whether that ping was a mark, and not the monitor's. */
+  public boolean handleAnswer(Now now, String from, long sequence) {
+    boolean isMark = sequence > Link.FIRST_PING;
+    Link link = isMark ? touch(from) : null;
+    if (link != null) {
+      link.handleReceipt(now, sequence, 0);
+    }
+    return isMark;
+  }
+
+  /**
+   * Returns the round trip that describes a link itself, without what the traffic of the swarm has
+   * added to it.
+   *
+   * @param pingNanos a typical round trip of recent pings
+   */
+  public long unloadedNanos(Now now, String node, long pingNanos) {
+    Link link = links.get(node);
+    return link != null && link.delay.isMeasured() && tides.isLoaded(now)
+        ? Math.min(pingNanos, link.delay.baseNanos())
+        : pingNanos;
+  }
+
+  /** Returns the measurements of all links, sorted by node name. Immutable. */
+  public List<LinkTraffic> traffic(Now now) {
+    List<LinkTraffic> current = traffic;
+    if (current == null || now.nanos() - trafficNanos >= TRAFFIC_NANOS) {
+      current =
+          links.values().stream()
+              .map(link -> link.traffic(now))
+              .sorted(Comparator.comparing(LinkTraffic::node))
+              .toList();
+      traffic = current;
+      trafficNanos = now.nanos();
+    }
+    return current;
+  }
+
+  /**
+   * Lets the links send. This protocol comes last, so that it sees all that an input has caused.
+   */
+  @Override
+  public void settle(Now now) {
+    for (Link link = touched.poll(); link != null; link = touched.poll()) {
+      try {
+        link.finishInput(now);
+      } finally {
+        link.touched = false;
+      }
+      if (link.measure(now)) {
+        reportOverload(now, link);
+      }
+    }
+  }
+
+  private void reportOverload(Now now, Link link) {
+    if (!link.usage.isOverloaded()) {
+      problems.solved(OVERLOADED, link.node);
+    } else if (!link.isOverloadReported) {
+      String text =
+          String.format(
+              Locale.ROOT,
+              "more is offered than the link to this node carries, about %,.0f kbit/s, so messages"
+                  + " and shared data below the priority critical arrive late; unless this is a"
+                  + " transfer that will end, send less, or give messages a lifetime",
+              link.usage.capacityBytesPerSecond() / 125);
+      problems.report(now.epochMillis(), OVERLOADED, link.node, text);
+    }
+    link.isOverloadReported = link.usage.isOverloaded();
+  }
+
+  @Override
+  public void handleLeave(Now now) {
+    left = true;
+    for (Link link : inOrder()) {
+      link.handleLeave();
+      link.pull(now);
+    }
+  }
+
+  /** Pauses the loaded links at the start of a period, each until its queue has drained. */
+  @Override
+  public void advance(Now now) {
+    if (tides.isLoaded(now) && tides.period(now) != pausedPeriod) {
+      pausedPeriod = tides.period(now);
+      inOrder().forEach(link -> link.letPathDrain(now));
+    }
+    for (int i = paused.size() - 1; i >= 0; i--) {
+      Link link = paused.get(i);
+      if (link.untilResumeNanos(now) <= 0) {
+        touch(link.node);
+        if (link.resume(now)) {
+          paused.remove(i);
+        }
+      }
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    long until = touched.isEmpty() ? Long.MAX_VALUE : 0;
+    if (tides.isLoaded(now)) {
+      until = Math.min(until, tides.untilEndNanos(now, pausedPeriod));
+    }
+    for (Link link : paused) {
+      until = Math.min(until, link.untilResumeNanos(now));
+    }
+    return until;
+  }
+
+  private List<Link> inOrder() {
+    return links.values().stream().sorted(Comparator.comparing(link -> link.node)).toList();
+  }
+
+  /** All nodes follow the clock of the one with the lowest name that they are connected to. */
+  private long commonClockAheadMillis() {
+    String lowest = self;
+    long aheadMillis = 0;
+    for (Link link : links.values()) {
+      if (link.format == Format.BUNDLES
+          && link.delay.isMeasured()
+          && link.node.compareTo(lowest) < 0) {
+        lowest = link.node;
+        aheadMillis = link.delay.peerClockAheadMillis();
+      }
+    }
+    return aheadMillis;
+  }
+
+  private final class SharedParts implements Link.Shared {
+    @Override
+    public @Nullable Source source(Lane lane) {
+      return sources.get(lane);
+    }
+
+    @Override
+    public Tides tides() {
+      return tides;
+    }
+
+    @Override
+    public void pingBeam(String node, long sequence) {
+      transport.pingBeam(node, sequence);
+    }
+
+    @Override
+    public void paused(Link link) {
+      paused.add(link);
+    }
+  }
+}

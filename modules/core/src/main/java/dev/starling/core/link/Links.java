@@ -1,0 +1,29 @@
+package dev.starling.core.link;
+
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.Message;
+import dev.starling.core.port.Now;
+
+/** What protocols use of the {@link LinkScheduler}. Without a connection, calls have no effect. */
+public interface Links {
+  /** Sets the source of a lane, for all links. */
+  void pullFrom(Lane lane, Source source);
+
+  /** The source of a lane has something for a node. It is asked after this input, or later. */
+  void wake(String node, Lane lane);
+
+  /** Same as {@link #wake} for shared data that catch up. They rank below all other lanes. */
+  void wakeBulk(String node);
+
+  /** Asks the sources that are awake within this call, as long as the link has room. */
+  void pull(Now now, String node);
+
+  /** Sends a small message with the next one that leaves anyway, such as a ping. */
+  void sendLater(String node, Message message);
+
+  /** Returns whether a part of a message of that lane has yet to leave. */
+  boolean isWriting(String node, Lane lane);
+
+  /** Returns whether nothing waits for a link. */
+  boolean isIdle(String node);
+}

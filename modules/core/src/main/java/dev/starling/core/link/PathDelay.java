@@ -1,0 +1,84 @@
+package dev.starling.core.link;
+
+/**
+ * Separates the delay of the path itself from the time that bytes wait in its queues. The former is
+ * the lowest recent delay, as in LEDBAT (RFC 6817).
+ *
+ * <p>A one-way delay contains the unknown difference of two clocks, which cancels out. Unlike the
+ * round trip, it does not contain the queue of the opposite direction.
+ */
+final class PathDelay {
+  private final Lowest roundTripNanos = new Lowest();
+  private final Lowest thereMillis = new Lowest();
+  private final Lowest backMillis = new Lowest();
+  private long queueNanos;
+  private long recentQueueNanos;
+  private long smoothedNanos;
+
+  /** The lowest sample of the last two periods that had any; 0 before the first. */
+  private static final class Lowest {
+    private long period = -1;
+    private long current;
+    private long before;
+
+    void add(long inPeriod, long sample) {
+      if (inPeriod != period) {
+        before = period < 0 ? sample : current;
+        current = sample;
+        period = inPeriod;
+      }
+      current = Math.min(current, sample);
+    }
+
+    long get() {
+      return Math.min(current, before);
+    }
+  }
+
+  /** Takes the times of a mark of this node, in a {@linkplain Tides#period period}. */
+  void sample(long period, long roundTrip, long there, long back) {
+    sampleReturn(period, back);
+    roundTripNanos.add(period, roundTrip);
+    thereMillis.add(period, there);
+    // The round trip bounds the error of clocks that drift, and of a peer that lies.
+    double oneWayNanos = (there - thereMillis.get()) * 1e6;
+    queueNanos = (long) Math.min(oneWayNanos, (double) roundTrip - baseNanos());
+    recentQueueNanos = Math.max(queueNanos, recentQueueNanos - (recentQueueNanos - queueNanos) / 8);
+    smoothedNanos = smoothedNanos == 0 ? roundTrip : (3 * smoothedNanos + roundTrip) / 4;
+  }
+
+  /** Takes the one-way delay of something that the peer has sent. */
+  void sampleReturn(long period, long back) {
+    backMillis.add(period, back);
+  }
+
+  boolean isMeasured() {
+    return roundTripNanos.period >= 0;
+  }
+
+  /** Returns the round trip without queues, even if both directions were never empty at once. */
+  long baseNanos() {
+    return (long)
+        Math.max(0, Math.min(roundTripNanos.get(), (thereMillis.get() + backMillis.get()) * 1e6));
+  }
+
+  /** Returns how long the last mark has waited on its way to the peer. */
+  long queueNanos() {
+    return queueNanos;
+  }
+
+  /** Returns about the longest time that the last marks have waited. */
+  long recentQueueNanos() {
+    return recentQueueNanos;
+  }
+
+  /** Returns the mean of the last round trips, with their queues. */
+  long smoothedNanos() {
+    return smoothedNanos;
+  }
+
+  /** Returns how far the clock of the peer is ahead. */
+  long peerClockAheadMillis() {
+    return (thereMillis.get() - backMillis.get()) / 2;
+  }
+}

@@ -1,0 +1,94 @@
+package dev.starling.core.link;
+
+import dev.starling.core.message.LinkMessage.Load;
+import dev.starling.core.port.Now;
+import java.util.function.LongSupplier;
+
+/**
+ * Times the moments at which loaded links let their path drain, and knows whether any is loaded.
+ *
+ * <p>The delay of a path can only be measured while its queues are empty. Otherwise the queue would
+ * pass for a longer path, and another one would be added to it, again and again. Connections that
+ * share a radio must therefore all pause at once, so the nodes take the time from the same clock.
+ */
+final class Tides {
+  static final long PERIOD_MILLIS = 8_000;
+
+  /** A shorter delay is noise. */
+  static final long QUEUE_NANOS = 5_000_000;
+
+  /** Load is remembered for as long as it affects the round trips that classify a link. */
+  private static final long LOAD_NANOS = 6_000_000_000L;
+
+  private final LongSupplier commonClockAheadMillis;
+  private boolean started;
+  private long startNanos;
+  private long startMillis;
+  private long period;
+  private long endNanos;
+  private long ownLoadEndNanos;
+  private long loadEndNanos;
+
+  /**
+   * Creates a clock that starts at its first use.
+   *
+   * @param commonClockAheadMillis how far the clock that all nodes follow is ahead of this one
+   */
+  Tides(LongSupplier commonClockAheadMillis) {
+    this.commonClockAheadMillis = commonClockAheadMillis;
+  }
+
+  /** Returns the time of a clock that starts with the wall clock, and then never jumps. */
+  long millis(Now now) {
+    if (!started) {
+      started = true;
+      startNanos = now.nanos();
+      startMillis = Math.max(now.epochMillis(), 0);
+      endNanos = startNanos;
+      ownLoadEndNanos = startNanos;
+      loadEndNanos = startNanos;
+    }
+    return startMillis + (now.nanos() - startNanos) / 1_000_000;
+  }
+
+  /** Returns the number of the current period, from 1. Each begins with a pause. */
+  long period(Now now) {
+    long millis = millis(now);
+    if (now.nanos() - endNanos >= 0) {
+      period++;
+      long common = millis + commonClockAheadMillis.getAsLong();
+      long leftMillis = PERIOD_MILLIS - Math.floorMod(common, PERIOD_MILLIS);
+      boolean isEarly = leftMillis < PERIOD_MILLIS / 2 && now.nanos() - endNanos < 1_000_000_000;
+      endNanos = now.nanos() + (leftMillis + (isEarly ? PERIOD_MILLIS : 0)) * 1_000_000;
+    }
+    return period;
+  }
+
+  long untilEndNanos(Now now, long ofPeriod) {
+    return ofPeriod == period ? endNanos - now.nanos() : 0;
+  }
+
+  /** Traffic from or to this node waits in a path. */
+  void handleQueueing(Now now) {
+    ownLoadEndNanos = now.nanos() + LOAD_NANOS;
+    loadEndNanos = ownLoadEndNanos;
+  }
+
+  /** A peer has told of its load. It travels no further than to the neighbors of both ends. */
+  void handleHeard(Now now, Load load) {
+    if (load == Load.HERE) {
+      handleQueueing(now);
+    } else if (load == Load.NEARBY) {
+      loadEndNanos = now.nanos() + LOAD_NANOS;
+    }
+  }
+
+  boolean isLoadedItself(Now now) {
+    return started && ownLoadEndNanos - now.nanos() > 0;
+  }
+
+  /** Returns whether traffic of this node or of a neighbor may delay any link of this node. */
+  boolean isLoaded(Now now) {
+    return started && loadEndNanos - now.nanos() > 0;
+  }
+}

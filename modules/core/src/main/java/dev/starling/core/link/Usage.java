@@ -1,0 +1,100 @@
+package dev.starling.core.link;
+
+/** Measures, in intervals, what a link carries and for how long it is full. */
+final class Usage {
+  /** A link that is full for this long is overloaded. It recovers three times as fast. */
+  static final long OVERLOAD_NANOS = 30_000_000_000L;
+
+  private static final long MIN_INTERVAL_NANOS = 1_000_000_000;
+
+  /** A link counts as full in an interval in which it is so for this share of the time. */
+  private static final double FULL_SHARE = 0.8;
+
+  private long startNanos;
+  private long confirmedBytes;
+
+  private boolean full;
+  private long changedNanos;
+  private long fullNanos;
+
+  private double bytesPerSecond;
+  private double capacityBytesPerSecond;
+  private long overloadNanos;
+  private boolean mostlyFull;
+  private boolean overloaded;
+
+  Usage(long nowNanos) {
+    this.startNanos = nowNanos;
+    this.changedNanos = nowNanos - OVERLOAD_NANOS;
+  }
+
+  /** Sets whether something waits for room. */
+  void setFull(long nowNanos, boolean next) {
+    if (next != full) {
+      fullNanos = fullNanos(nowNanos);
+      full = next;
+      changedNanos = nowNanos;
+    }
+  }
+
+  private long fullNanos(long nowNanos) {
+    return fullNanos + (full ? Math.min(nowNanos - changedNanos, nowNanos - startNanos) : 0);
+  }
+
+  boolean wasFullSince(long nanos) {
+    return full || changedNanos - nanos >= 0;
+  }
+
+  void confirmed(long bytes) {
+    confirmedBytes += bytes;
+  }
+
+  /** Returns whether the interval is long enough to hold several windows. */
+  boolean isOver(long nowNanos, long roundTripNanos) {
+    return nowNanos - startNanos >= Math.max(MIN_INTERVAL_NANOS, 4 * roundTripNanos);
+  }
+
+  /** Begins the next interval. Returns whether the link was full at any time in the last one. */
+  boolean next(long nowNanos) {
+    long nanos = nowNanos - startNanos;
+    boolean wasFull = wasFullSince(startNanos);
+    bytesPerSecond = confirmedBytes * 1e9 / nanos;
+    // A link that confirms nothing is silent, not slow.
+    mostlyFull = fullNanos(nowNanos) >= FULL_SHARE * nanos && confirmedBytes > 0;
+    if (mostlyFull) {
+      boolean similar = Math.abs(bytesPerSecond - capacityBytesPerSecond) < bytesPerSecond / 2;
+      capacityBytesPerSecond =
+          similar ? (3 * capacityBytesPerSecond + bytesPerSecond) / 4 : bytesPerSecond;
+      overloadNanos = Math.min(overloadNanos + nanos, OVERLOAD_NANOS);
+    } else {
+      if (capacityBytesPerSecond > 0 && bytesPerSecond > 2 * capacityBytesPerSecond) {
+        capacityBytesPerSecond = 0;
+      }
+      overloadNanos = Math.max(overloadNanos - 3 * nanos, 0);
+    }
+    overloaded = overloadNanos == OVERLOAD_NANOS || (overloaded && overloadNanos > 0);
+    startNanos = nowNanos;
+    confirmedBytes = 0;
+    fullNanos = 0;
+    return wasFull;
+  }
+
+  /** Returns what was confirmed in the last interval. */
+  double bytesPerSecond() {
+    return bytesPerSecond;
+  }
+
+  /** Returns what the link carried when it was last full; 0 if unknown, or clearly outdated. */
+  double capacityBytesPerSecond() {
+    return capacityBytesPerSecond;
+  }
+
+  /** Returns whether the link was full for most of the last interval. */
+  boolean isMostlyFull() {
+    return mostlyFull;
+  }
+
+  boolean isOverloaded() {
+    return overloaded;
+  }
+}

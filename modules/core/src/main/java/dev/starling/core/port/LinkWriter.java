@@ -1,0 +1,49 @@
+package dev.starling.core.port;
+
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.Message;
+
+/** Writes to one connection. What is written in one turn of the event loop leaves together. */
+public interface LinkWriter {
+  /** What a node reads, and how it confirms bytes. */
+  enum Format {
+    /**
+     * Gets the messages of users as {@code {swarm_msg, Body}}, and answers pings of {@code
+     * net_kernel}. Also any node before its hello.
+     */
+    BEAM,
+    /** A Starling node that reads one term for each message, and answers pings. */
+    TERMS,
+    /** Reads bundles, and answers marks. */
+    BUNDLES
+  }
+
+  /**
+   * Writes a message, or begins to. Its lane must have no unfinished message.
+   *
+   * @param maxBytes ignored by a writer that cannot divide messages
+   * @return false if a part is left for {@link #resume}
+   */
+  boolean write(Message message, int maxBytes);
+
+  /** Writes the next piece of the unfinished message of a lane. Returns whether it was the last. */
+  default boolean resume(Lane lane, int maxBytes) {
+    return true;
+  }
+
+  /** Returns how many bytes were written so far, as they appear in the connection. */
+  long writtenBytes();
+
+  /** Returns how many of the written bytes belong to large messages that a ping would overtake. */
+  default long overtakableBytes() {
+    return 0;
+  }
+
+  /** Returns whether such a message belongs to that lane. */
+  default boolean holds(Lane lane) {
+    return false;
+  }
+
+  /** Sets whether bytes on this link cost more than the processor time to save them. */
+  default void setSlow(boolean slow) {}
+}

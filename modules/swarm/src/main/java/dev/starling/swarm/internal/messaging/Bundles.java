@@ -1,0 +1,174 @@
+package dev.starling.swarm.internal.messaging;
+
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.Message;
+import dev.starling.core.port.LinkWriter;
+import dev.starling.erldist.bytes.MemoryBudget;
+import dev.starling.erldist.codec.TermEncoder;
+import dev.starling.erldist.connection.Connection;
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.swarm.internal.wire.BundleReader;
+import dev.starling.swarm.internal.wire.BundleWriter;
+import dev.starling.swarm.internal.wire.MessageCodec;
+import dev.starling.swarm.internal.wire.MessageEncoder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** The connections that carry bundles. Used only on the event loop. */
+public final class Bundles {
+  /** Bounds the memory for compression. Further slow links go without. */
+  static final int MAX_COMPRESSING = 64;
+
+  /** A larger buffer for encoding is not kept beyond its turn. */
+  private static final int KEPT_BYTES = 64 << 10;
+
+  private final ErlNode node;
+  private final MessageEncoder encoder = new MessageEncoder();
+  private final int maxMessageBytes;
+  private final MemoryBudget unfinished;
+  private final Map<String, Stream> streams = new HashMap<>();
+
+  /** Streams with a bundle that leaves at the end of this turn. */
+  private final Queue<Stream> open = new ArrayDeque<>();
+
+  private final Runnable endOfTurn = this::endOfTurn;
+  private boolean endScheduled;
+  private int compressing;
+
+  /** The bytes of the last term, which several members often get in a row. */
+  private ByteBuf encoded = Unpooled.buffer();
+
+  private @Nullable Term encodedTerm;
+
+  /**
+   * Creates an instance without connections.
+   *
+   * @param maxMessageBytes a larger message of a peer is dropped. The unfinished messages of all
+   *     peers may take twice as much
+   */
+  public Bundles(ErlNode node, int maxMessageBytes) {
+    this.node = node;
+    this.maxMessageBytes = maxMessageBytes;
+    this.unfinished = new MemoryBudget(2L * maxMessageBytes);
+  }
+
+  /** From now on, the current connection to a node carries bundles in both directions. */
+  LinkWriter begin(String peer) {
+    end(peer);
+    Connection connection = node.connection(peer);
+    Stream stream = new Stream(peer, connection != null && connection.peer().encrypted());
+    stream.ended = connection == null;
+    if (!stream.ended) {
+      streams.put(peer, stream);
+    }
+    return stream;
+  }
+
+  /** Returns null if the connection to that node carries no bundles. */
+  @Nullable BundleReader reader(String peer) {
+    Stream stream = streams.get(peer);
+    return stream == null ? null : stream.reader;
+  }
+
+  /** Sends what was written, and closes the connection. */
+  void disconnect(String peer) {
+    Stream stream = streams.get(peer);
+    if (stream != null) {
+      stream.writer.flush();
+    }
+    end(peer);
+    node.disconnect(peer);
+  }
+
+  /** The connection to a node has ended. Nothing of it may reach the next one. */
+  void end(String peer) {
+    Stream stream = streams.remove(peer);
+    if (stream != null) {
+      stream.setSlow(false);
+      stream.ended = true;
+      stream.writer.close();
+      stream.reader.close();
+    }
+  }
+
+  private void endOfTurn() {
+    endScheduled = false;
+    for (Stream stream = open.poll(); stream != null; stream = open.poll()) {
+      stream.isOpen = false;
+      if (!stream.ended) {
+        stream.writer.flush();
+      }
+    }
+    if (encoded.capacity() > KEPT_BYTES) {
+      encoded = Unpooled.buffer();
+      encodedTerm = null;
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would take as long as encoding.
+  private ByteBuf encode(Message message) {
+    Term term = encoder.encode(message);
+    if (term != encodedTerm) {
+      encodedTerm = null;
+      TermEncoder.encode(term, encoded.clear());
+      encodedTerm = term;
+    }
+    return encoded.readerIndex(0);
+  }
+
+  private final class Stream implements LinkWriter {
+    final BundleWriter writer;
+    final BundleReader reader = new BundleReader(maxMessageBytes, unfinished);
+    boolean isOpen;
+    boolean ended;
+
+    Stream(String peer, boolean encrypted) {
+      this.writer =
+          new BundleWriter(
+              bundle -> node.send(MessageCodec.NAME, peer, BinaryTerm.wrap(bundle)), encrypted);
+    }
+
+    @Override
+    public boolean write(Message message, int maxBytes) {
+      return !prepare() || writer.write(message.lane(), encode(message), maxBytes);
+    }
+
+    @Override
+    public boolean resume(Lane lane, int maxBytes) {
+      return !prepare() || writer.resume(lane, maxBytes);
+    }
+
+    /** Returns false if the connection has ended. */
+    private boolean prepare() {
+      if (!isOpen && !ended) {
+        isOpen = true;
+        open.add(this);
+        if (!endScheduled) {
+          endScheduled = true;
+          node.eventLoop().execute(endOfTurn);
+        }
+      }
+      return !ended;
+    }
+
+    @Override
+    public long writtenBytes() {
+      return writer.writtenBytes();
+    }
+
+    @Override
+    public void setSlow(boolean slow) {
+      if (!ended && slow != writer.isCompressing() && (!slow || compressing < MAX_COMPRESSING)) {
+        compressing += slow ? 1 : -1;
+        writer.setCompressing(slow);
+      }
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package dev.starling.swarm.internal.wire;
+
+import dev.starling.core.message.LinkMessage.Load;
+import dev.starling.core.message.LinkMessage.Mark;
+import dev.starling.core.message.LinkMessage.Receipt;
+import java.util.List;
+
+/** The format of marks and receipts, which {@code docs/protocols/links.md} describes. */
+final class LinkCodec {
+  static final List<MessageType<?>> TYPES =
+      List.of(
+          MessageType.of(
+              Mark.class,
+              "mark",
+              (mark, out) -> {
+                out.put("seq", mark.number());
+                out.put("at", mark.atMillis());
+                out.put("load", mark.load().ordinal());
+              },
+              in -> new Mark(in.integer("seq"), in.integer("at"), load(in.integer("load")))),
+          MessageType.of(
+              Receipt.class,
+              "receipt",
+              (receipt, out) -> {
+                out.put("seq", receipt.mark());
+                out.put("at", receipt.atMillis());
+              },
+              in -> new Receipt(in.integer("seq"), in.integer("at"))));
+
+  private LinkCodec() {}
+
+  private static Load load(long level) {
+    return level <= 0 ? Load.NONE : level == 1 ? Load.NEARBY : Load.HERE;
+  }
+}

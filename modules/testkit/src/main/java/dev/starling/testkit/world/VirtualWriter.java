@@ -1,0 +1,111 @@
+package dev.starling.testkit.world;
+
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.Message;
+import dev.starling.core.port.LinkWriter;
+import dev.starling.swarm.internal.wire.BundleReader;
+import dev.starling.swarm.internal.wire.BundleWriter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.zip.DataFormatException;
+import org.jspecify.annotations.Nullable;
+
+/** Writes to one simulated connection: single messages, or bundles with the production code. */
+final class VirtualWriter implements LinkWriter {
+  private final SimulatedProcess process;
+  private final String target;
+  private final @Nullable VirtualConnection connection;
+  private final @Nullable BundleWriter bundles;
+  private final BundleReader reader = new BundleReader(Integer.MAX_VALUE);
+
+  /** Messages that the reader has yet to restore. They are decoded already. */
+  private final Map<Lane, Queue<Codec.Frame>> written = new EnumMap<>(Lane.class);
+
+  private long singleBytes;
+
+  VirtualWriter(SimulatedProcess process, String target, Format format) {
+    this.process = process;
+    this.target = target;
+    this.connection = process.connections.get(target);
+    this.bundles = format == Format.BUNDLES ? new BundleWriter(this::send, false) : null;
+  }
+
+  @Override
+  public boolean write(Message intended, int maxBytes) {
+    Message message = process.sending(target, intended);
+    if (message == null || connection == null) {
+      return true;
+    }
+    Network network = process.world().network();
+    Codec.Frame frame = network.encode(message);
+    if (bundles == null) {
+      singleBytes += BundleWriter.ENVELOPE_BYTES + frame.bytes().length;
+      network.send(process, connection, List.of(frame), frame.bytes().length);
+      return true;
+    }
+    written.computeIfAbsent(intended.lane(), lane -> new ArrayDeque<>(2)).add(frame);
+    process.flushLater(this);
+    return bundles.write(intended.lane(), Unpooled.wrappedBuffer(frame.bytes()), maxBytes);
+  }
+
+  @Override
+  public boolean resume(Lane lane, int maxBytes) {
+    process.flushLater(this);
+    return bundles == null || bundles.resume(lane, maxBytes);
+  }
+
+  void flush() {
+    if (bundles != null) {
+      bundles.flush();
+    }
+  }
+
+  /** Reads a bundle at once, and sends the messages that it completes with its size. */
+  private void send(byte[] bundle) {
+    List<Codec.Frame> frames = new ArrayList<>(2);
+    try {
+      reader.read(
+          bundle,
+          new BundleReader.Messages() {
+            @Override
+            public void received(Lane lane, ByteBuf message) {
+              Codec.Frame frame = written.getOrDefault(lane, new ArrayDeque<>(0)).remove();
+              if (!message.equals(Unpooled.wrappedBuffer(frame.bytes()))) {
+                throw new AssertionError("a bundle has changed " + frame.message());
+              }
+              frames.add(frame);
+            }
+
+            @Override
+            public void lost(Lane lane) {
+              throw new AssertionError("a bundle has lost a message of the lane " + lane);
+            }
+          });
+    } catch (DataFormatException e) {
+      throw new AssertionError("a bundle cannot be read", e);
+    }
+    if (connection != null && connection.isOpenAt(process)) {
+      process.world().network().send(process, connection, frames, bundle.length);
+    }
+  }
+
+  @Override
+  public long writtenBytes() {
+    return bundles == null ? singleBytes : bundles.writtenBytes();
+  }
+
+  /** Bytes cost nothing on other wires, and thousands of them would need too much memory. */
+  @Override
+  public void setSlow(boolean slow) {
+    if (bundles != null && connection != null) {
+      Wire wire = process.world().network().wire(process.host, connection.other(process).host);
+      bundles.setCompressing(slow && wire.isShaped());
+    }
+  }
+}
