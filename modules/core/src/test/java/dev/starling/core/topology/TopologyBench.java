@@ -47,8 +47,10 @@ final class TopologyBench implements TopologyManager.Effects {
   /** Votes that are not stored yet. */
   final List<Vote> beingKept = new ArrayList<>();
 
+  boolean keepsAtOnce = true;
+
   private final TreeSet<String> connected = new TreeSet<>();
-  private final boolean keepsAtOnce;
+  private final LockKeeper locks;
   private long elapsedNanos;
   private long suspendedMillis;
 
@@ -59,12 +61,18 @@ final class TopologyBench implements TopologyManager.Effects {
    * @param keepsAtOnce whether votes are stored immediately; otherwise {@link #kept} stores them
    */
   TopologyBench(int quorum, Vote kept, boolean keepsAtOnce) {
+    this(Quorum.ofSize(quorum), kept, LockKeeper.NONE);
     this.keepsAtOnce = keepsAtOnce;
+  }
+
+  /** Starts a node that stores its votes immediately. */
+  TopologyBench(Quorum quorum, Vote kept, LockKeeper locks) {
+    this.locks = locks;
     this.topology =
         new TopologyManager(
             SELF,
             1,
-            TopologyConfig.DEFAULT.withQuorum(Quorum.ofSize(quorum)),
+            TopologyConfig.DEFAULT.withQuorum(quorum),
             ElectionOptions.DEFAULT,
             HealthConfig.DEFAULT,
             new Connected(),
@@ -254,6 +262,6 @@ final class TopologyBench implements TopologyManager.Effects {
 
   @Override
   public LockKeeper locks() {
-    return LockKeeper.NONE;
+    return locks;
   }
 }
