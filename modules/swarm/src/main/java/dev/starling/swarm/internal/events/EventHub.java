@@ -2,18 +2,14 @@ package dev.starling.swarm.internal.events;
 
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
-import dev.starling.erldist.bytes.BoundedQueue;
-import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.Subscription;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -28,7 +24,6 @@ public final class EventHub {
   static final int MAX_WAITING = 10_000;
 
   private static final Logger LOG = BackgroundLogger.of("dev.starling.events");
-  private static final long NONE = -1;
 
   private final Executor executor;
   private final long maxBytes;
@@ -61,15 +56,15 @@ public final class EventHub {
     if (subscribers.isEmpty()) {
       return;
     }
-    long bytes = BufferMemory.bytes(event);
+    Waiting waiting = new Waiting(event);
     for (Subscriber subscriber : subscribers) {
-      subscriber.offer(event, bytes);
+      subscriber.add(waiting);
     }
   }
 
   /** Delivers an event to one listener only. Call from the thread that calls {@link #emit}. */
   public void emitTo(Subscription subscription, SwarmEvent event) {
-    ((Subscriber) subscription).offer(event, BufferMemory.bytes(event));
+    ((Subscriber) subscription).add(new Waiting(event));
   }
 
   public Subscription subscribe(Consumer<? super SwarmEvent> listener) {
@@ -120,75 +115,83 @@ public final class EventHub {
     subscribers.clear();
   }
 
-  private final class Subscriber implements Subscription, Runnable {
+  private sealed interface Entry extends SerialQueue.Item {}
+
+  /** An event with its size. All queues share it. */
+  private record Waiting(SwarmEvent event, long bytes) implements Entry {
+    Waiting(SwarmEvent event) {
+      this(event, BufferMemory.bytes(event));
+    }
+  }
+
+  /** All events that were lost in a row. Changed only while it is in the queue. */
+  private static final class Gap implements Entry {
+    final long atMillis;
+    long count = 1;
+
+    Gap(long atMillis) {
+      this.atMillis = atMillis;
+    }
+
+    @Override
+    public long bytes() {
+      return 0;
+    }
+  }
+
+  private final class Subscriber extends SerialQueue<Entry> implements Subscription {
     private final Predicate<SwarmEvent> wanted;
     private final Consumer<? super SwarmEvent> listener;
-
-    /** Has one extra place for an EventsMissed. */
-    private final BoundedQueue<SwarmEvent> waiting =
-        new BoundedQueue<>(MAX_WAITING + 1, new MemoryBudget(maxBytes));
-
-    /** Events waiting or being handled. Incrementing it from zero starts a run. */
-    private final AtomicInteger count = new AtomicInteger();
-
-    /** Number of events lost since the EventsMissed at the end of the queue, or NONE. */
-    private final AtomicLong missed = new AtomicLong(NONE);
-
     private volatile boolean closed;
 
     Subscriber(Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener) {
+      super(executor, MAX_WAITING, maxBytes);
       this.wanted = wanted;
       this.listener = listener;
     }
 
-    void offer(SwarmEvent event, long bytes) {
-      if (!wanted.test(event)) {
+    void add(Waiting waiting) {
+      if (!wanted.test(waiting.event())) {
         return;
       }
-      if (missed.get() != NONE
-          && missed.getAndUpdate(lost -> lost == NONE ? NONE : lost + 1) != NONE) {
-        dropped.increment();
-      } else if (count.get() >= MAX_WAITING || !enqueue(event, bytes)) {
-        dropped.increment();
-        missed.set(1);
+      if (addOrBeginGap(waiting)) {
         LOG.log(
             Level.WARNING,
             "a listener is too slow and loses events; {0} events are waiting: {1}",
-            count.get(),
+            size(),
             listener.getClass().getName());
-        enqueue(new EventsMissed(event.atMillis(), 1), 0);
+      }
+      if (!wake()) {
+        close(); // The swarm has closed, so nobody receives its last events.
       }
     }
 
-    private boolean enqueue(SwarmEvent event, long bytes) {
-      if (!waiting.offer(event, bytes)) {
-        return false;
+    /** Returns whether a gap has begun. */
+    private synchronized boolean addOrBeginGap(Waiting waiting) {
+      if (last() instanceof Gap gap) {
+        dropped.increment();
+        gap.count++;
+      } else if (!offer(waiting)) {
+        dropped.increment();
+        force(new Gap(waiting.event().atMillis()));
+        return true;
       }
-      if (count.getAndIncrement() == 0) {
-        try {
-          executor.execute(this);
-        } catch (RejectedExecutionException e) {
-          close(); // The swarm has closed, so nobody receives its last events.
-        }
-      }
-      return true;
+      return false;
     }
 
     @Override
-    public void run() {
-      do {
-        SwarmEvent event = Objects.requireNonNull(waiting.poll());
-        if (event instanceof EventsMissed first) {
-          event = new EventsMissed(first.atMillis(), missed.getAndSet(NONE));
+    protected void handle(Entry entry) {
+      SwarmEvent event =
+          entry instanceof Gap gap
+              ? new EventsMissed(gap.atMillis, gap.count)
+              : ((Waiting) entry).event();
+      if (!closed) {
+        try {
+          listener.accept(event);
+        } catch (Throwable t) {
+          failures.record("a listener threw an exception", t);
         }
-        if (!closed) {
-          try {
-            listener.accept(event);
-          } catch (Throwable t) {
-            failures.record("a listener threw an exception", t);
-          }
-        }
-      } while (count.decrementAndGet() > 0);
+      }
     }
 
     @Override

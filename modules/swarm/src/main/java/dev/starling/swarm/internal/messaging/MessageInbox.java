@@ -2,22 +2,18 @@ package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
-import dev.starling.erldist.bytes.BoundedQueue;
-import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.events.FailureLog;
+import dev.starling.swarm.internal.events.SerialQueue;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -30,23 +26,25 @@ import org.jspecify.annotations.Nullable;
  * are unhandled. They also wait if there is no handler. Other messages are dropped if the queue is
  * full or there is no handler.
  */
-public final class MessageInbox {
+public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   static final int MAX_WAITING = 10_000;
   private static final int ACK_BATCH_SIZE = 64;
   private static final long LONG_RUN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Logger LOG = BackgroundLogger.of("dev.starling.messages");
 
-  private final Executor executor;
   private final Outcomes outcomes;
   private final long maxWaitNanos;
   private final LongSupplier nanoClock;
-  private final Queue<Critical> critical = new ConcurrentLinkedQueue<>();
-  private final BoundedQueue<MessageReceived> others;
-  private final AtomicBoolean running = new AtomicBoolean();
   private final LongAdder unhandled = new LongAdder();
   private final FailureLog failures = new FailureLog(LOG, Level.WARNING, System::nanoTime);
-  private volatile List<Handler> handlers = List.of();
+  private List<Handler> handlers = List.of();
+
+  /** The handlers of the message that was taken last. */
+  private List<Handler> current = List.of();
+
+  /** The critical messages that are handled and not acknowledged. Only for the present run. */
+  private final List<Long> done = new ArrayList<>();
 
   /** The message that handlers are working on, or null. */
   private volatile @Nullable Started started;
@@ -62,7 +60,8 @@ public final class MessageInbox {
     void expired(List<Long> numbers);
   }
 
-  private record Critical(MessageReceived message, long atNanos) {}
+  /** A message in the queue. Only a critical one has a time, and only the others have a size. */
+  record Waiting(MessageReceived message, long bytes, long atNanos) implements Item {}
 
   private record Started(String from, long atNanos) {}
 
@@ -87,8 +86,7 @@ public final class MessageInbox {
       Outcomes outcomes,
       Duration maxWait,
       LongSupplier nanoClock) {
-    this.executor = executor;
-    this.others = new BoundedQueue<>(MAX_WAITING, new MemoryBudget(maxBytes));
+    super(executor, MAX_WAITING, maxBytes);
     this.outcomes = outcomes;
     this.maxWaitNanos = maxWait.toNanos();
     this.nanoClock = nanoClock;
@@ -112,7 +110,7 @@ public final class MessageInbox {
       more.add(handler);
       handlers = List.copyOf(more);
     }
-    wakeIfNeeded();
+    wake();
     return () -> remove(handler);
   }
 
@@ -123,12 +121,16 @@ public final class MessageInbox {
   /** Adds a received message. */
   public void add(MessageReceived message) {
     if (message.priority() == Priority.CRITICAL) {
-      critical.add(new Critical(message, nanoClock.getAsLong()));
-    } else if (handlers.isEmpty() || !others.offer(message, BufferMemory.bytes(message))) {
+      forceUrgent(new Waiting(message, 0, nanoClock.getAsLong()));
+    } else if (!offerToHandlers(new Waiting(message, BufferMemory.bytes(message), 0))) {
       unhandled.increment();
       return;
     }
-    wakeIfNeeded();
+    wake();
+  }
+
+  private synchronized boolean offerToHandlers(Waiting waiting) {
+    return !isPaused() && offer(waiting);
   }
 
   /**
@@ -138,94 +140,75 @@ public final class MessageInbox {
    */
   public void expire() {
     reportLongRun();
-    while (handlers.isEmpty() && others.poll() != null) {
-      unhandled.increment();
-    }
-    List<Long> numbers = new ArrayList<>();
-    Critical oldest = critical.peek();
-    while (handlers.isEmpty()
-        && oldest != null
-        && nanoClock.getAsLong() - oldest.atNanos() >= maxWaitNanos) {
-      if (critical.remove(oldest)) {
-        unhandled.increment();
-        numbers.add(oldest.message().number());
+    List<Waiting> expired = List.of();
+    synchronized (this) {
+      if (isPaused()) {
+        expired = dropUrgentWhile(old -> nanoClock.getAsLong() - old.atNanos() >= maxWaitNanos);
+        unhandled.add(size() + expired.size());
+        clear();
       }
-      oldest = critical.peek();
     }
-    if (!numbers.isEmpty()) {
-      outcomes.expired(numbers);
+    if (!expired.isEmpty()) {
+      outcomes.expired(expired.stream().map(old -> old.message().number()).toList());
     }
   }
 
   private void reportLongRun() {
-    Started current = started;
-    if (current != null
-        && !current.equals(reported)
-        && nanoClock.getAsLong() - current.atNanos() >= LONG_RUN_NANOS) {
-      reported = current;
+    Started run = started;
+    if (run != null
+        && !run.equals(reported)
+        && nanoClock.getAsLong() - run.atNanos() >= LONG_RUN_NANOS) {
+      reported = run;
       LOG.log(
           Level.WARNING,
           "a message handler has been busy with a message from {0} for {1} s; no other message is"
               + " handled until it returns",
-          current.from(),
+          run.from(),
           TimeUnit.NANOSECONDS.toSeconds(LONG_RUN_NANOS));
     }
   }
 
-  private void wakeIfNeeded() {
-    if (!handlers.isEmpty()
-        && !(critical.isEmpty() && others.isEmpty())
-        && running.compareAndSet(false, true)) {
-      executor.execute(this::run);
+  @Override
+  protected boolean isPaused() {
+    return handlers.isEmpty();
+  }
+
+  @Override
+  protected void taken(Waiting waiting) {
+    current = handlers;
+  }
+
+  /** First acknowledges handled messages if this one is not critical. */
+  @Override
+  protected void handle(Waiting waiting) {
+    MessageReceived message = waiting.message();
+    boolean critical = message.priority() == Priority.CRITICAL;
+    if (!critical || done.size() >= ACK_BATCH_SIZE) {
+      acknowledge();
+    }
+    started = new Started(message.from(), nanoClock.getAsLong());
+    for (Handler handler : current) {
+      call(handler, message);
+    }
+    started = null;
+    if (critical) {
+      done.add(message.number());
     }
   }
 
-  private void run() {
-    List<Long> done = new ArrayList<>();
-    try {
-      // Read the handlers before taking a message, so that no message is taken without a handler.
-      List<Handler> current = handlers;
-      for (MessageReceived next = next(current, done); next != null; next = next(current, done)) {
-        started = new Started(next.from(), nanoClock.getAsLong());
-        for (Handler handler : current) {
-          handle(handler, next);
-        }
-        started = null;
-        if (next.priority() == Priority.CRITICAL) {
-          done.add(next.number());
-        }
-        current = handlers;
-      }
-    } finally {
-      try {
-        acknowledge(done);
-      } finally {
-        running.set(false);
-      }
-    }
-    wakeIfNeeded();
+  @Override
+  protected void drained() {
+    acknowledge();
   }
 
-  /** Returns the next message. First acknowledges handled ones if the next is not critical. */
-  private @Nullable MessageReceived next(List<Handler> current, List<Long> done) {
-    Critical first = current.isEmpty() ? null : critical.poll();
-    if (first == null || done.size() >= ACK_BATCH_SIZE) {
-      acknowledge(done);
-    }
-    if (first != null) {
-      return first.message();
-    }
-    return current.isEmpty() ? null : others.poll();
-  }
-
-  private void acknowledge(List<Long> done) {
+  private void acknowledge() {
     if (!done.isEmpty()) {
       outcomes.handled(List.copyOf(done));
       done.clear();
     }
   }
 
-  private void handle(Handler handler, MessageReceived message) {
+  private void call(Handler handler, MessageReceived message) {
     try {
       handler.action.accept(message);
     } catch (Throwable t) {

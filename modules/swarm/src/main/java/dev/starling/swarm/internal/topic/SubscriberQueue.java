@@ -6,17 +6,15 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicEvent.Cause;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import dev.starling.swarm.internal.events.SerialQueue;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The messages that wait for one subscriber, with the gaps between them. Thread-safe. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
-final class SubscriberQueue<T> {
+final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
   static final int MAX_WAITING = 100_000;
 
   /** A queue holds this many bytes, however much the others hold. */
@@ -28,15 +26,8 @@ final class SubscriberQueue<T> {
   final String topic;
   private final Codec<T> codec;
   private final Consumer<? super TopicEvent<T>> listener;
-  private final Executor executor;
   private final TopicHub hub;
-  private final Deque<Item> items = new ArrayDeque<>();
-  private int waiting;
-  private long bytes;
-  private boolean running;
   private volatile boolean closed;
-
-  private sealed interface Item {}
 
   /** A message with its size. All queues of its topic share it. */
   record Waiting(String from, Priority priority, Value value, long bytes) implements Item {
@@ -49,6 +40,11 @@ final class SubscriberQueue<T> {
   private static final class Gap implements Item {
     long slow;
     long lost;
+
+    @Override
+    public long bytes() {
+      return 0;
+    }
   }
 
   SubscriberQueue(
@@ -57,10 +53,10 @@ final class SubscriberQueue<T> {
       Consumer<? super TopicEvent<T>> listener,
       Executor executor,
       TopicHub hub) {
+    super(executor, MAX_WAITING, Long.MAX_VALUE);
     this.topic = topic;
     this.codec = codec;
     this.listener = listener;
-    this.executor = executor;
     this.hub = hub;
   }
 
@@ -69,81 +65,67 @@ final class SubscriberQueue<T> {
    * their memory, and each grows only while it holds less than is free. So slow subscribers leave
    * room for others.
    */
-  synchronized boolean offer(List<Waiting> messages) {
+  boolean offer(List<Waiting> messages) {
+    boolean all = addAll(messages);
+    wake();
+    return all;
+  }
+
+  private synchronized boolean addAll(List<Waiting> messages) {
     if (closed) {
       return false;
     }
     int added = 0;
-    while (added < messages.size() && hasRoom()) {
-      Waiting message = messages.get(added++);
-      items.add(message);
-      waiting++;
-      bytes += message.bytes();
-      hub.freeBytes.addAndGet(-message.bytes());
+    while (added < messages.size()
+        && bytes() < Math.max(OWN_BYTES, hub.freeBytes.get())
+        && offer(messages.get(added))) {
+      hub.freeBytes.addAndGet(-messages.get(added++).bytes());
     }
     int missed = messages.size() - added;
     if (missed > 0) {
       gap().slow += missed;
       hub.count(Cause.SLOW, missed);
     }
-    wake();
     return missed == 0;
   }
 
-  private boolean hasRoom() {
-    return waiting < MAX_WAITING && bytes < Math.max(OWN_BYTES, hub.freeBytes.get());
-  }
-
-  synchronized void lost(long count) {
-    if (!closed) {
-      gap().lost += count;
-      hub.count(Cause.LOST, count);
-      wake();
+  void lost(long count) {
+    synchronized (this) {
+      if (!closed) {
+        gap().lost += count;
+        hub.count(Cause.LOST, count);
+      }
     }
+    wake();
   }
 
   private Gap gap() {
-    if (items.peekLast() instanceof Gap last) {
+    if (last() instanceof Gap last) {
       return last;
     }
     Gap gap = new Gap();
-    items.add(gap);
+    force(gap);
     return gap;
-  }
-
-  private void wake() {
-    if (!running) {
-      running = true;
-      executor.execute(this::run);
-    }
   }
 
   synchronized void close() {
     closed = true;
-    items.clear();
-    hub.freeBytes.addAndGet(bytes);
-    bytes = 0;
+    hub.freeBytes.addAndGet(bytes());
+    clear();
   }
 
-  private synchronized @Nullable Item next() {
-    Item item = items.poll();
-    running = item != null;
+  @Override
+  protected void taken(Item item) {
+    hub.freeBytes.addAndGet(item.bytes());
+  }
+
+  @Override
+  protected void handle(Item item) {
     if (item instanceof Waiting taken) {
-      waiting--;
-      bytes -= taken.bytes();
-      hub.freeBytes.addAndGet(taken.bytes());
-    }
-    return item;
-  }
-
-  private void run() {
-    for (Item item = next(); item != null; item = next()) {
-      if (item instanceof Waiting taken) {
-        deliver(taken);
-      } else if (item instanceof Gap gap) {
-        miss(gap.lost, Cause.LOST, "dropped by their publisher's node, or lost on the way");
-        miss(gap.slow, Cause.SLOW, "the subscriber is too slow, and its queue was full");
-      }
+      deliver(taken);
+    } else if (item instanceof Gap gap) {
+      miss(gap.lost, Cause.LOST, "dropped by their publisher's node, or lost on the way");
+      miss(gap.slow, Cause.SLOW, "the subscriber is too slow, and its queue was full");
     }
   }
 

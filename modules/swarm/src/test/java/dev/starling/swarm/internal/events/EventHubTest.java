@@ -87,8 +87,7 @@ class EventHubTest {
       assertTrue(batches[i].await(10, TimeUnit.SECONDS), "the other listener hears batch " + i);
     }
     assertEquals(EventHub.MAX_WAITING + excess, heard.size());
-    // The event that is being handled also counts as waiting.
-    assertEquals(excess + 1, hub.dropped());
+    assertEquals(excess, hub.dropped());
     release.countDown();
   }
 
