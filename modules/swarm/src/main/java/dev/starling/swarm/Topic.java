@@ -38,7 +38,8 @@ public interface Topic<T> {
    * publishes faster than a healthy link can follow.
    *
    * @return completes when the outcome is final for each of these nodes. Fails with a {@link
-   *     TopicException}, which is also logged, if this node lacks the right to send
+   *     TopicException}, which is also logged, if this node lacks the right to send, and with a
+   *     {@link SwarmException} if an internal error interrupts the sending
    * @throws TopicException if the value exceeds 1,023 KiB or 31 levels, or contains text that is
    *     not valid Unicode
    * @throws dev.starling.core.api.ValueException if the value cannot be converted

@@ -154,7 +154,8 @@ final class TopicChecker {
             Publication.NO_TIMEOUT,
             CommsManager.NO_LIFETIME,
             () -> {},
-            all -> messages.forEach(message -> done(message, all)));
+            all -> messages.forEach(message -> done(message, all)),
+ error -> {});
     process.core().topics().publish(now, batch);
   }
 

@@ -21,6 +21,7 @@ public final class Publication {
   final long lifetimeNanos;
   private final Runnable left;
   private final Consumer<SortedMap<String, SendOutcome>> done;
+  private final Consumer<Throwable> failed;
   private final SortedMap<String, SendOutcome> outcomes = new TreeMap<>();
 
   // Each counts one more until all copies are made.
@@ -30,13 +31,15 @@ public final class Publication {
   private Runnable stopTimer = () -> {};
 
   /**
-   * Describes values to publish. Each callback is called once, within an input.
+   * Describes values to publish. The callbacks run within an input: {@code left} once, and either
+   * {@code done} or {@code failed} once.
    *
    * @param values exactly one if the priority is critical, since a subscriber can refuse each
    * @param timeoutNanos after this time, outcomes that are not final are reported as queued
    * @param lifetimeNanos after this time, copies that still wait are dropped
    * @param left called when no copy waits for a link that was healthy
    * @param done called with the outcome for each node
+   * @param failed called with an error that has interrupted the publishing
    */
   public Publication(
       String topic,
@@ -45,7 +48,8 @@ public final class Publication {
       long timeoutNanos,
       long lifetimeNanos,
       Runnable left,
-      Consumer<SortedMap<String, SendOutcome>> done) {
+      Consumer<SortedMap<String, SendOutcome>> done,
+      Consumer<Throwable> failed) {
     this.topic = topic;
     this.values = values;
     this.priority = priority;
@@ -53,6 +57,7 @@ public final class Publication {
     this.lifetimeNanos = lifetimeNanos;
     this.left = left;
     this.done = done;
+    this.failed = failed;
   }
 
   /** Adds a copy, and returns the callback for its outcome. */
@@ -76,6 +81,19 @@ public final class Publication {
     }
     if (--open == 0) {
       report();
+    }
+  }
+
+  /** The publishing was interrupted, so some copies may never have an outcome. */
+  void fail(Throwable cause) {
+    if (openOnHealthyLinks > 0) {
+      openOnHealthyLinks = -1;
+      left.run();
+    }
+    if (!reported) {
+      reported = true;
+      stopTimer.run();
+      failed.accept(cause);
     }
   }
 

@@ -14,7 +14,6 @@ import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,7 +69,7 @@ public final class TopicManager implements Protocol {
 
   /** Publications that wait for the subscriptions of some newcomers. */
   private static final class Held {
-    final List<Publication> messages = new ArrayList<>();
+    final Deque<Publication> messages = new ArrayDeque<>();
     boolean released;
   }
 
@@ -125,7 +124,12 @@ public final class TopicManager implements Protocol {
   /** Sends values that are together within the {@link #LIMITS} to all subscribers. */
   public void publish(Now now, Publication message) {
     if (!newcomers.isEmpty()) {
-      awaitNewcomers(now);
+      try {
+        awaitNewcomers(now);
+      } catch (RuntimeException | Error e) {
+        message.fail(e);
+        throw e;
+      }
     }
     if (held.isEmpty()) {
       send(now, message);
@@ -139,7 +143,6 @@ public final class TopicManager implements Protocol {
     List<String> recent = List.copyOf(newcomers.keySet());
     newcomers.clear();
     Held batch = new Held();
-    held.add(batch);
     confirmations.request(
         now,
         recent,
@@ -148,11 +151,19 @@ public final class TopicManager implements Protocol {
           batch.released = true;
           sendReleased(then);
         });
+    if (!batch.released) {
+      held.add(batch);
+    }
   }
 
   private void sendReleased(Now now) {
     while (!held.isEmpty() && held.element().released) {
-      held.remove().messages.forEach(message -> send(now, message));
+      Publication next = held.element().messages.poll();
+      if (next == null) {
+        held.remove();
+      } else {
+        send(now, next);
+      }
     }
   }
 
@@ -165,6 +176,15 @@ public final class TopicManager implements Protocol {
   }
 
   private void send(Now now, Publication message) {
+    try {
+      makeCopies(now, message);
+    } catch (RuntimeException | Error e) {
+      message.fail(e);
+      throw e;
+    }
+  }
+
+  private void makeCopies(Now now, Publication message) {
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
       boolean taken = subscribers.take(message.topic, self, message.priority, message.values);
@@ -238,6 +258,7 @@ public final class TopicManager implements Protocol {
   @Override
   public void advance(Now now) {
     confirmations.advance(now);
+    sendReleased(now); // An error may have interrupted it.
     streams.advance(now);
     while (untilTimeoutNanos(now) <= 0) {
       timeouts.first().message().report();

@@ -17,6 +17,7 @@ import dev.starling.core.topic.Publication;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.swarm.Receipt;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicException;
@@ -187,7 +188,7 @@ public final class Topics {
             .publish(
                 now,
                 new Publication(
-                    topic, values, priority, timeoutNanos, lifetimeNanos, this::left, this::done));
+                    topic, values, priority, timeoutNanos, lifetimeNanos, this::left, this::done, this::failed));
       } else {
         left();
         loop.afterInput(() -> all.forEach(call -> refuse(topic, "publish", call.receipt())));
@@ -196,6 +197,16 @@ public final class Topics {
 
     private void left() {
       all.forEach(call -> call.left().run());
+    }
+
+    private void failed(Throwable cause) {
+      SwarmException failure =
+          new SwarmException(
+              "topic "
+                  + topic
+                  + ": an internal error ended the publishing; some subscribers may have the message",
+              cause);
+      loop.afterInput(() -> all.forEach(call -> call.receipt().completeExceptionally(failure)));
     }
 
     private void done(SortedMap<String, SendOutcome> outcomes) {
