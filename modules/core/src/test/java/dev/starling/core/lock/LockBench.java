@@ -43,7 +43,12 @@ final class LockBench implements LockManager.Effects {
     this.others = others;
     this.locks =
         new LockManager(
-            "m", kept, Durability.none(), now -> election().mandate(), new SplittableRandom(1)::nextLong, this);
+            "m",
+            kept,
+            Durability.none(),
+            now -> election().mandate(),
+            new SplittableRandom(1)::nextLong,
+            this);
     LockKeeper keeper =
         new LockKeeper() {
           @Override

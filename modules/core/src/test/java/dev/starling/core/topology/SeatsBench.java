@@ -118,7 +118,17 @@ public final class SeatsBench {
     node.receive(
         name,
         new TopologyMessage.State(
-            incarnation, birth, standing, 0, Role.AUTO, birth, VoteMemory.KEPT, null, null, List.of(), profile));
+            incarnation,
+            birth,
+            standing,
+            0,
+            Role.AUTO,
+            birth,
+            VoteMemory.KEPT,
+            null,
+            null,
+            List.of(),
+            profile));
   }
 
   private long memory(String name) {
@@ -140,7 +150,15 @@ public final class SeatsBench {
     node.receive(
         from,
         new VoteMessage.Request(
-            term, 1, from.charAt(0), won, List.of(), 0, LEASE.toMillis(), voters, VoteMessage.Verdict.NONE));
+            term,
+            1,
+            from.charAt(0),
+            won,
+            List.of(),
+            0,
+            LEASE.toMillis(),
+            voters,
+            VoteMessage.Verdict.NONE));
     for (TopologyBench.Sent sent : node.sent.subList(before, node.sent.size())) {
       if (sent.to().equals(from) && sent.message() instanceof VoteMessage.Granted) {
         return "granted";

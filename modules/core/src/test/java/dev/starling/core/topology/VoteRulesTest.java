@@ -1,7 +1,6 @@
 package dev.starling.core.topology;
 
 import static dev.starling.core.topology.SeatsBench.BOUND;
-import static dev.starling.core.topology.SeatsBench.LEASE;
 import static dev.starling.core.topology.SeatsBench.OLD_TERM;
 import static dev.starling.core.topology.SeatsBench.TERM;
 import static dev.starling.core.topology.SeatsBench.voters;

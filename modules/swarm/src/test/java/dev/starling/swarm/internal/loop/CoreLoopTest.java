@@ -3,13 +3,23 @@ package dev.starling.swarm.internal.loop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Value;
+import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.EventSink;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Replica;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -83,6 +93,41 @@ class CoreLoopTest {
     for (int i = 0; i < 200; i++) {
       assertEquals(true, shown.poll(10, TimeUnit.SECONDS));
     }
+  }
+
+  @Test
+  void otherWorkRunsBetweenTheEventsOfALargeState() throws Exception {
+    int keys = 1_000;
+    CoreLoop other = loop(event -> {});
+    CompletableFuture<CausalStore<OverlayKey, Value.Dictionary>> written =
+        new CompletableFuture<>();
+    other.input(
+        (core, now) -> {
+          core.overlay().handleRenamed(Replica.of("b@h", 1));
+          for (int i = 0; i < keys; i++) {
+            core.overlay().put(now, OverlayKind.ENTITY, "e" + i, Value.map(Map.of()));
+          }
+          written.complete(core.overlay().staged());
+        });
+    CausalStore<OverlayKey, Value.Dictionary> state = written.get(10, TimeUnit.SECONDS);
+    List<Integer> groups = new ArrayList<>(List.of(0));
+    CountDownLatch all = new CountDownLatch(keys);
+    CoreLoop loop =
+        loop(
+            event -> {
+              if (event instanceof SwarmEvent.OverlayChanged) {
+                int last = groups.size() - 1;
+                if (groups.set(last, groups.get(last) + 1) == 0) {
+                  executor.execute(() -> groups.add(0));
+                }
+                all.countDown();
+              }
+            });
+
+    loop.input((core, now) -> core.overlay().merge(now, state, WriteCallback.IGNORED));
+
+    assertTrue(all.await(10, TimeUnit.SECONDS));
+    assertEquals(256, executor.submit(() -> Collections.max(groups)).get());
   }
 
   @Test
