@@ -1,5 +1,7 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.options.DurationText;
+import java.time.Duration;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.TerminalWriter;
 import dev.starling.erldist.input.TypedValues;
@@ -66,6 +68,9 @@ public final class Cli {
     commandLine.setErr(commandLine.getErr());
     commandLine.registerConverter(int.class, text -> (int) whole(text, Integer.MAX_VALUE));
     commandLine.registerConverter(long.class, text -> whole(text, Long.MAX_VALUE));
+    // The help shows a default duration as a user would write it.
+    commandLine.setDefaultValueProvider(
+        option -> option.initialValue() instanceof Duration time && !time.isZero() ? DurationText.format(time) : null);
     // By default, picocli would change or misinterpret some values.
     commandLine.setExpandAtFiles(false);
     commandLine.setSplitQuotedStrings(true);

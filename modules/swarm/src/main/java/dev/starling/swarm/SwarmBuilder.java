@@ -8,6 +8,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.internal.NettyVersion;
 import dev.starling.erldist.tls.TlsFiles;
@@ -81,7 +82,7 @@ public final class SwarmBuilder {
   private boolean joinOnly;
   private String swarmName = "";
   private Map<String, String> tags = Map.of();
-  private Duration leaveTimeout = Duration.ofSeconds(25);
+  private Duration leaveTimeout = Lifecycle.DEFAULT_LEAVE_TIMEOUT;
   private boolean handOverOnShutdown = true;
   private Role role = TopologyConfig.DEFAULT.role();
   private Duration discoveryGrace = TopologyConfig.DEFAULT.discoveryGrace();

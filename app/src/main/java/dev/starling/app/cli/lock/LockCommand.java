@@ -79,7 +79,7 @@ public final class LockCommand extends AppCommand {
       converter = DurationText.class,
       description =
           "How long the lock lasts without a renewal. It should be several times the --lease of"
-              + " the nodes (default: 30s).")
+              + " the nodes (default: ${DEFAULT-VALUE}).")
   private Duration ttl = Duration.ofSeconds(30);
 
   @Option(

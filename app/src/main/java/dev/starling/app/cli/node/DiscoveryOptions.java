@@ -1,5 +1,7 @@
 package dev.starling.app.cli.node;
 
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.TopologyConfig;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.Secret;
 import dev.starling.app.cli.options.Word;
@@ -178,20 +180,18 @@ public final class DiscoveryOptions {
       names = "--discovery-grace",
       paramLabel = "DURATION",
       converter = DurationText.class,
-      defaultValue = "6s",
       description =
           "How long a node that finds no other node waits before it becomes commander (default:"
               + " ${DEFAULT-VALUE}).")
-  private Duration discoveryGrace = Duration.ofSeconds(6);
+  private Duration discoveryGrace = TopologyConfig.DEFAULT.discoveryGrace();
 
   @Option(
       names = "--forget-after",
       paramLabel = "DURATION",
       converter = DurationText.class,
-      defaultValue = "1h",
       description =
           "How long a node that is down is listed and redialed (default:" + " ${DEFAULT-VALUE}).")
-  private Duration forgetAfter = Duration.ofHours(1);
+  private Duration forgetAfter = HealthConfig.DEFAULT.forgetAfter();
 
   /** Accepts the names of the available strategies, and {@code none}. */
   static final class StrategyName implements ITypeConverter<String> {

@@ -1,5 +1,6 @@
 package dev.starling.app.cli.node;
 
+import dev.starling.core.api.CommsConfig;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.SizeText;
 import dev.starling.swarm.SwarmBuilder;
@@ -13,11 +14,10 @@ final class MessageOptions {
       names = "--critical-deadline",
       paramLabel = "DURATION",
       converter = DurationText.class,
-      defaultValue = "60s",
       description =
           "How long a critical message is retried before it is dropped (default:"
               + " ${DEFAULT-VALUE}).")
-  private Duration criticalDeadline = Duration.ofSeconds(60);
+  private Duration criticalDeadline = CommsConfig.DEFAULT.criticalDeadline();
 
   @Option(
       names = "--buffer-memory",

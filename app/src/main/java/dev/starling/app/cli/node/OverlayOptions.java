@@ -1,5 +1,6 @@
 package dev.starling.app.cli.node;
 
+import dev.starling.core.api.OverlayConfig;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.EnumNames;
 import dev.starling.app.cli.options.SizeText;
@@ -16,21 +17,19 @@ final class OverlayOptions {
       names = "--sync-interval",
       paramLabel = "DURATION",
       converter = DurationText.class,
-      defaultValue = "500ms",
       description =
           "Interval at which nodes acknowledge changes and compare their state while it changes"
               + " (default: ${DEFAULT-VALUE}).")
-  private Duration syncInterval = Duration.ofMillis(500);
+  private Duration syncInterval = OverlayConfig.DEFAULT.syncInterval();
 
   @Option(
       names = "--anti-entropy-interval",
       paramLabel = "DURATION",
       converter = DurationText.class,
-      defaultValue = "60s",
       description =
           "Interval at which nodes compare their state while nothing changes (default:"
               + " ${DEFAULT-VALUE}).")
-  private Duration antiEntropyInterval = Duration.ofSeconds(60);
+  private Duration antiEntropyInterval = OverlayConfig.DEFAULT.antiEntropyInterval();
 
   @Option(
       names = "--data-dir",

@@ -1,5 +1,6 @@
 package dev.starling.app.cli.node;
 
+import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.EnumNames;
 import dev.starling.app.cli.options.Word;
@@ -19,8 +20,6 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Options for the election of a commander. */
 public final class TopologyOptions {
-  private static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofSeconds(25);
-
   @Option(
       names = "--voters",
       paramLabel = "NUMBER",
@@ -72,20 +71,19 @@ public final class TopologyOptions {
       converter = DurationText.class,
       description =
           "How long a node that is stopped may take to hand over its command, vote and data. Keep"
-              + " it below the time after which the process is killed (default: 25s).")
-  private Duration leaveTimeout = DEFAULT_LEAVE_TIMEOUT;
+              + " it below the time after which the process is killed (default: ${DEFAULT-VALUE}).")
+  private Duration leaveTimeout = Lifecycle.DEFAULT_LEAVE_TIMEOUT;
 
   @Option(
       names = "--quorum-size",
       paramLabel = "VOTERS",
       converter = QuorumSize.class,
-      defaultValue = "1",
       description =
           "For a fixed set of nodes, in place of --voters: number of votes that a commander needs,"
               + " including its own. Must be the same on all"
               + " nodes, and more than half of the voters. 1: no vote, each partition has its own"
               + " commander (default: ${DEFAULT-VALUE}).")
-  private int quorumSize = 1;
+  private int quorumSize = TopologyConfig.DEFAULT.quorum().size();
 
   @Option(
       names = "--role",

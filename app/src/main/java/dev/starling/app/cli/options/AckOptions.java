@@ -33,7 +33,7 @@ public final class AckOptions {
       converter = Timeout.class,
       description =
           "How long to wait for other nodes, at most 15s. After that the outcome is unknown, and"
-              + " the exit code is 5 (default: 10s).")
+              + " the exit code is 5 (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ofSeconds(10);
 
   private static final class AckConverter extends EnumNames<Ack> {

@@ -19,6 +19,9 @@ public final class DurationText implements ITypeConverter<Duration> {
       return millis + "ms";
     }
     long seconds = millis / 1_000;
+    if (seconds > 0 && seconds % 3_600 == 0) {
+      return seconds / 3_600 + "h";
+    }
     return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
   }
 }

@@ -9,6 +9,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.problem.Problems;
@@ -20,6 +21,7 @@ import dev.starling.core.topology.Participation;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.topology.Unfinished;
 import dev.starling.crdt.VersionVector;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #isHandoverOver} or at its deadline, {@link #finish}. Each step may be repeated.
  */
 public final class Lifecycle implements Protocol {
+  /** How long a node may take to leave, unless its user sets another time. */
+  public static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofSeconds(25);
+
   /**
    * With this many peers, their data is not compared after each input. Inputs are frequent then.
    */
@@ -69,6 +74,16 @@ public final class Lifecycle implements Protocol {
   private @Nullable Participation leaving;
 
   private @Nullable Long lookedNanos;
+
+  /** Whether the members or the election have changed since {@link #updateData}. */
+  private boolean changed;
+
+  /** Whether the data of a connected member was still on its way then. */
+  private boolean expectsData;
+
+  /** The last decision of the election that was followed. */
+  private long decisions = -1;
+
   private long votersVersion;
   private @Nullable String reportedProblem;
   private @Nullable String reportedDifference;
@@ -99,14 +114,42 @@ public final class Lifecycle implements Protocol {
   @Override
   public void settle(Now now) {
     awaitsLabels = (awaitsLabels || lacksData()) && labels.isIncomplete(now);
-    int peers = sessions.all().size();
-    if (!joined
-        && (peers < MANY_PEERS
-            || lookedNanos == null
-            || now.nanos() - lookedNanos >= peers * LOOK_NANOS_PER_PEER)) {
+    long decided = topology.mandate(now).decisions();
+    changed |= decided != decisions;
+    if (!joined && (changed || expectsData) && mayLook(now)) {
+      changed = false;
       lookedNanos = now.nanos();
       updateData(now);
     }
+    if (decided != decisions) {
+      decisions = decided;
+      followElection(now);
+    }
+  }
+
+  private boolean mayLook(Now now) {
+    int peers = sessions.all().size();
+    return peers < MANY_PEERS
+        || lookedNanos == null
+        || now.nanos() - lookedNanos >= peers * LOOK_NANOS_PER_PEER;
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    changed = true;
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    changed = true;
+  }
+
+  @Override
+  public void handleRightsChanged() {
+    changed = true;
+  }
+
+  private void followElection(Now now) {
     if (topology.voters().version() != votersVersion) {
       // New voters must reach each other, although the nodes that knew them all may be gone soon.
       votersVersion = topology.voters().version();
@@ -148,6 +191,7 @@ public final class Lifecycle implements Protocol {
         awaitsElder |= !has && (stage == null ? !options.discovers() : own.isElder(node));
       }
     }
+    expectsData = !hasAll;
     boolean mayStartEmpty = !options.joinOnly() || own.unready() == null;
     if (!hasData && (hasSource || (hasAll && mayStartEmpty && own.hasSearched()))) {
       hasData = true;

@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 
 /** Takes a process through the steps of {@link Lifecycle}, as {@code Swarm.close} does. */
 public final class Shutdown {
-  private static final long TIMEOUT_NANOS = 25_000_000_000L;
+  private static final long TIMEOUT_NANOS = Lifecycle.DEFAULT_LEAVE_TIMEOUT.toNanos();
   private static final long LOOK_NANOS = 2_000_000;
 
   private final SimulatedProcess process;
