@@ -1,11 +1,11 @@
 package dev.starling.app.cli;
 
 import dev.starling.app.cli.options.DurationText;
-import java.time.Duration;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.TerminalWriter;
 import dev.starling.erldist.input.TypedValues;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -70,7 +70,10 @@ public final class Cli {
     commandLine.registerConverter(long.class, text -> whole(text, Long.MAX_VALUE));
     // The help shows a default duration as a user would write it.
     commandLine.setDefaultValueProvider(
-        option -> option.initialValue() instanceof Duration time && !time.isZero() ? DurationText.format(time) : null);
+        option ->
+            option.initialValue() instanceof Duration time && !time.isZero()
+                ? DurationText.format(time)
+                : null);
     // By default, picocli would change or misinterpret some values.
     commandLine.setExpandAtFiles(false);
     commandLine.setSplitQuotedStrings(true);

@@ -155,7 +155,7 @@ final class TopicChecker {
             CommsManager.NO_LIFETIME,
             () -> {},
             all -> messages.forEach(message -> done(message, all)),
- error -> {});
+            error -> {});
     process.core().topics().publish(now, batch);
   }
 

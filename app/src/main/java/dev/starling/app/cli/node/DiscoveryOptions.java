@@ -1,11 +1,11 @@
 package dev.starling.app.cli.node;
 
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.TopologyConfig;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.Secret;
 import dev.starling.app.cli.options.Word;
 import dev.starling.app.cli.options.WordList;
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.TopologyConfig;
 import dev.starling.erldist.input.Doubts;
 import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.Discovery;

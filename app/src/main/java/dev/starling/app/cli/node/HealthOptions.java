@@ -1,8 +1,8 @@
 package dev.starling.app.cli.node;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.EnumNames;
+import dev.starling.core.api.HealthConfig;
 import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
 import java.util.Objects;
@@ -53,7 +53,10 @@ final class HealthOptions {
 
   private record Timing(Duration pingInterval, Duration suspectAfter, Duration downAfter) {
     static final Timing DEFAULT =
-        new Timing(HealthConfig.DEFAULT.pingInterval(), HealthConfig.DEFAULT.suspectAfter(), HealthConfig.DEFAULT.downAfter());
+        new Timing(
+            HealthConfig.DEFAULT.pingInterval(),
+            HealthConfig.DEFAULT.suspectAfter(),
+            HealthConfig.DEFAULT.downAfter());
     static final Timing LAN =
         new Timing(Duration.ofMillis(200), Duration.ofMillis(800), Duration.ofMillis(1_600));
   }

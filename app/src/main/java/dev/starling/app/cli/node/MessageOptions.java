@@ -1,8 +1,8 @@
 package dev.starling.app.cli.node;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.SizeText;
+import dev.starling.core.api.CommsConfig;
 import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

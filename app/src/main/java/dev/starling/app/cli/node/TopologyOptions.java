@@ -1,12 +1,12 @@
 package dev.starling.app.cli.node;
 
-import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.EnumNames;
 import dev.starling.app.cli.options.Word;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.discovery.kubernetes.KubernetesLeases;
 import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.LeaseStore;

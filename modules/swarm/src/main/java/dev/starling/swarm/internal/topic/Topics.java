@@ -188,7 +188,14 @@ public final class Topics {
             .publish(
                 now,
                 new Publication(
-                    topic, values, priority, timeoutNanos, lifetimeNanos, this::left, this::done, this::failed));
+                    topic,
+                    values,
+                    priority,
+                    timeoutNanos,
+                    lifetimeNanos,
+                    this::left,
+                    this::done,
+                    this::failed));
       } else {
         left();
         loop.afterInput(() -> all.forEach(call -> refuse(topic, "publish", call.receipt())));
