@@ -29,6 +29,18 @@ final class MonitorEffects extends NodeEffects implements NodeMonitor.Effects {
   }
 
   @Override
+  public void unanswered(Now now, String node, boolean silent) {
+    core.comms().handleUnanswered(now, node, silent);
+    core.silentConnections().handleUnanswered(now, node);
+  }
+
+  @Override
+  public void answering(Now now, String node) {
+    core.comms().handleAnswering(now, node);
+    core.silentConnections().handleAnswering(node);
+  }
+
+  @Override
   public void disconnect(Now now, String node) {
     core.sessions().close(now, node);
   }

@@ -20,6 +20,7 @@ import dev.starling.core.message.ViewMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.session.SilentConnections;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.MemoryWarning;
 import dev.starling.core.overlay.StoreMemory;
@@ -79,6 +80,7 @@ public final class SwarmCore implements Timed {
   private final MemoryWarning memoryWarning = new MemoryWarning(problems);
   private final DiscoveryStatus discovery;
   private final Connector connector;
+  private final SilentConnections silentConnections;
   private final NodeMonitor monitor;
   private final Durability durability;
   private final TacticalOverlay overlay;
@@ -146,6 +148,7 @@ public final class SwarmCore implements Timed {
     this.discovery = new DiscoveryStatus(problems, events);
     this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
     this.connector = new Connector(self, random, new ConnectorEffects(transport, events, problems));
+    this.silentConnections = new SilentConnections(monitor.unansweredAfterNanos(), transport, problems);
     this.durability = new Durability(journal, this::image);
     this.majority =
         new WriteMajority(
@@ -267,6 +270,7 @@ public final class SwarmCore implements Timed {
         .add(sampler)
         .add(view, ViewMessage.class, view::handleMessage)
         .add(connector)
+.add(silentConnections)
         .add(locks, LockMessage.class, locks::handleMessage)
         .add(labels, LabelMessage.class, labels::handleMessage)
         .add(lifecycle)
@@ -340,6 +344,11 @@ public final class SwarmCore implements Timed {
   /** Returns the component that dials discovered nodes. */
   public Connector connector() {
     return connector;
+  }
+
+  /** Returns the component that dials again beside connections that do not answer. */
+  public SilentConnections silentConnections() {
+    return silentConnections;
   }
 
   /** Returns the component that knows which members are alive. */

@@ -36,6 +36,7 @@ final class CoreBench implements Transport, EventSink {
 
   record BeamPing(String to, long sequence) {}
 
+  final List<String> redials = new ArrayList<>();
   final List<String> dials = new ArrayList<>();
   final List<String> disconnects = new ArrayList<>();
   final List<Sent> sent = new ArrayList<>();
@@ -235,6 +236,11 @@ final class CoreBench implements Transport, EventSink {
   @Override
   public void dial(String node) {
     dials.add(node);
+  }
+
+  @Override
+  public void redial(String node, long quietNanos) {
+    redials.add(node);
   }
 
   @Override

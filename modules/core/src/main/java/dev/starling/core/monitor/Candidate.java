@@ -61,6 +61,15 @@ final class Candidate {
   /** When its last dial began; null if there was none. */
   @Nullable Long dialedNanos;
 
+  /** When it last answered a ping; null if it never has. */
+  @Nullable Long answeredNanos;
+
+  /** When a heartbeat last ended its pause; null if none has. */
+  @Nullable Long heardNanos;
+
+  /** Whether it is dialed without pause; see {@link Outages}. */
+  boolean sentinel;
+
   long connectedNanos;
   long nextDialNanos;
   @Nullable DialFailure lastFailure;
@@ -87,6 +96,11 @@ final class Candidate {
    */
   boolean isStranger() {
     return !urgent && !listed && !remembered;
+  }
+
+  /** Returns whether the last dial failed in a way that the end of an outage may cure. */
+  boolean isOutOfReach() {
+    return lastFailure == DialFailure.TIMEOUT || lastFailure == DialFailure.UNREACHABLE;
   }
 
   boolean isUntriedStranger() {

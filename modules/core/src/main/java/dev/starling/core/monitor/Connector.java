@@ -18,7 +18,8 @@ import java.util.random.RandomGenerator;
  * <p><b>Back-off.</b> After a lost connection the node is dialed again immediately. After a failure
  * the pause doubles up to a minute, with jitter. A steady connection resets the back-off: one on
  * which the node answered at least a second after it was established. So a peer that accepts and
- * closes connections is dialed no more often than one that refuses them.
+ * closes connections is dialed no more often than one that refuses them. A heartbeat ends the
+ * pause, and two nodes that are out of reach have none ({@link Outages}).
  *
  * <p><b>Bounds.</b> There are at most {@value #MAX_CANDIDATES} strangers, with a separate limit for
  * each strategy; {@value #MAX_CANDIDATES} requests; {@value #MAX_REMEMBERED} forgotten members; and
@@ -57,6 +58,9 @@ public final class Connector implements Timed {
    * s.
    */
   private static final Duration MENTION_HOLDS = Duration.ofMinutes(1);
+
+  /** A node that is heard, but cannot be connected, has its pause ended at most this often. */
+  static final long HEARD_INTERVAL_NANOS = 15_000_000_000L;
 
   private static final Duration FOREVER = Duration.ofDays(36_525);
 
@@ -146,6 +150,30 @@ public final class Connector implements Timed {
     candidate.sight(now.nanos(), holds);
   }
 
+  /** A packet of a node has arrived, so it runs and a path leads to it. That ends its pause. */
+  public void handleHeard(Now now, String node) {
+    Candidate candidate = candidates.get(node);
+    if (candidate == null
+        || candidate.lastFailure == null
+        || candidate.lastFailure == DialFailure.REJECTED
+        || candidate.unneeded
+        || (candidate.heardNanos != null
+            && now.nanos() - candidate.heardNanos < HEARD_INTERVAL_NANOS)) {
+      return;
+    }
+    candidate.heardNanos = now.nanos();
+    endPause(now, candidate);
+  }
+
+  private void endPause(Now now, Candidate candidate) {
+    if (candidate.isStranger()) {
+      candidate.nextDialNanos = now.nanos();
+      queue.update(candidate);
+    } else {
+      makeUrgent(now, candidate);
+    }
+  }
+
   /**
    * A member reported that it is connected to a node. The node is dialed for {@link
    * #MENTION_HOLDS}.
@@ -218,6 +246,7 @@ public final class Connector implements Timed {
   /** A connection was established, by either side. */
   public void handleConnected(Now now, String node) {
     Candidate candidate = candidates.getOrAdd(node);
+    Outages.lostWith(candidate, candidates.unconnected()).forEach(other -> endPause(now, other));
     queue.handleTried(now.nanos(), candidate);
     enter(candidate, Candidate.State.CONNECTED);
     queue.handleConnected(now.nanos(), candidate);
@@ -225,6 +254,7 @@ public final class Connector implements Timed {
     candidate.nextDialNanos = now.nanos();
     candidate.urgent = false;
     candidate.lastFailure = null;
+    candidate.sentinel = false;
     effects.noLongerFailing(node);
   }
 
@@ -241,10 +271,13 @@ public final class Connector implements Timed {
   /** A node answered a ping. */
   public void handleAnswered(Now now, String node) {
     Candidate candidate = candidates.get(node);
-    if (candidate != null
-        && candidate.state == Candidate.State.CONNECTED
-        && now.nanos() - candidate.connectedNanos >= STEADY_NANOS) {
+    if (candidate == null || candidate.state != Candidate.State.CONNECTED) {
+      return;
+    }
+    candidate.answeredNanos = now.nanos();
+    if (now.nanos() - candidate.connectedNanos >= STEADY_NANOS) {
       candidate.attempts = 0;
+      candidate.heardNanos = null;
       candidate.retriedAtOnce = false;
     }
   }
@@ -300,9 +333,14 @@ public final class Connector implements Timed {
         && (!isStranger || candidate.attempts >= LASTING_FAILURES)) {
       effects.failing(now, node, isStranger, detail);
     }
+    candidate.sentinel = Outages.isSentinel(candidate, candidates, selection.isAlone());
     pause(now, candidate);
     if (candidate.urgent) {
       makeUrgent(now, candidate);
+    } else if (candidate.sentinel) {
+      long dueNanos = selection.dialedNanos(now, node) + Outages.SENTINEL_INTERVAL_NANOS;
+      candidate.nextDialNanos = WatchSchedule.earlier(candidate.nextDialNanos, dueNanos);
+      queue.update(candidate);
     }
     candidates.dropIfUnwanted(now, candidate);
   }
@@ -341,6 +379,7 @@ public final class Connector implements Timed {
         enter(candidate, Candidate.State.IDLE);
       }
       candidate.sighted = false;
+      candidate.answeredNanos = null;
       candidate.listed = false;
       candidate.urgent = false;
       candidates.stopRemembering(candidate);

@@ -14,6 +14,12 @@ final class Deadlines {
   /** The silence after which other members are asked. */
   final long probeAfterNanos;
 
+  /**
+   * How long a connection may leave all pings unanswered before it is no path. The last ping that
+   * it answered is then {@code suspect-after} old.
+   */
+  final long unansweredAfterNanos;
+
   final long downAfterNanos;
   final long forgetAfterNanos;
 
@@ -21,6 +27,7 @@ final class Deadlines {
     this.intervalNanos = config.pingInterval().toNanos();
     this.suspectAfterNanos = config.suspectAfter().toNanos();
     this.probeAfterNanos = suspectAfterNanos - intervalNanos;
+    this.unansweredAfterNanos = Math.max(probeAfterNanos, suspectAfterNanos / 2);
     this.downAfterNanos = config.downAfter().toNanos();
     this.forgetAfterNanos = config.forgetAfter().toNanos();
   }
@@ -34,6 +41,12 @@ final class Deadlines {
     return member.status == NodeStatus.SUSPECT
         ? untilNext
         : Math.max(untilNext, probeAfterNanos - member.silentNanos(nowNanos));
+  }
+
+  /** Returns the time until the connection to a member counts as unanswered. */
+  long untilUnansweredNanos(MonitoredNode member, long nowNanos) {
+    Long sinceNanos = member.awaitedSinceNanos;
+    return sinceNanos == null ? Long.MAX_VALUE : sinceNanos + unansweredAfterNanos - nowNanos;
   }
 
   /**
@@ -51,6 +64,9 @@ final class Deadlines {
     long untilVerdict =
         (member.status == NodeStatus.HEALTHY ? suspectAfterNanos : downAfterNanos) - silentNanos;
     long wait = Math.min(untilVerdict, untilProbeNanos(member, nowNanos));
+    if (member.contact == MonitoredNode.Contact.ANSWERING) {
+      wait = Math.min(wait, untilUnansweredNanos(member, nowNanos));
+    }
     return Math.min(wait, member.connected ? untilPing : intervalNanos);
   }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The candidates that wait for a dial, and the limits on concurrent dials. Among those that are
  * due, urgent ones come first, then members, then members that were lost in a group, then
- * strangers, and the longest overdue of each first.
+ * members that have long been out of reach, then strangers, and the longest overdue of each first.
  */
 final class DialQueue {
   /** Dials into a partition hang until they time out, and all succeed when it heals. */
@@ -15,6 +15,12 @@ final class DialQueue {
 
   /** One connection to a lost group probably restores the paths to all of it within this time. */
   private static final long GROUP_PAUSE_NANOS = 2_000_000_000L;
+
+  /** Bounds what any number of dead members cost on a slow link. */
+  static final int MAX_ABSENT_DIALS = 2;
+
+  /** A member that is out of reach counts as absent after this many failures. */
+  private static final int FAILURES_OF_ABSENT = 3;
 
   /** Candidates of the same priority. */
   static final class Lane {
@@ -50,8 +56,9 @@ final class DialQueue {
   private final Lane urgent = new Lane(Connector.MAX_DIALS);
   private final Lane members = new Lane(Connector.MAX_DIALS);
   private final Lane lostGroups = new Lane(MAX_GROUP_DIALS);
+  private final Lane absent = new Lane(MAX_ABSENT_DIALS);
   private final Lane strangers = new Lane(Connector.MAX_STRANGER_DIALS);
-  private final Lane[] lanes = {urgent, members, lostGroups, strangers};
+  private final Lane[] lanes = {urgent, members, lostGroups, absent, strangers};
   private int dials;
   private int waiting;
   private long added;
@@ -74,7 +81,13 @@ final class DialQueue {
     if (candidate.isStranger()) {
       return strangers;
     }
-    return candidate.lostInGroup ? lostGroups : members;
+    if (candidate.sentinel) {
+      return members;
+    }
+    if (candidate.lostInGroup) {
+      return lostGroups;
+    }
+    return candidate.isOutOfReach() && candidate.attempts >= FAILURES_OF_ABSENT ? absent : members;
   }
 
   /** Counts the dial of a candidate that enters a state, or stops counting it. */

@@ -32,6 +32,11 @@ public final class DialSelection {
     return defersStrangers;
   }
 
+  /** Returns whether this node has no connection. */
+  boolean isAlone() {
+    return connected.isEmpty();
+  }
+
   /** A candidate is about to enter a state. */
   void entering(Candidate candidate, Candidate.State state) {
     if (candidate.isUntriedStranger() && state != Candidate.State.DIALING) {

@@ -36,8 +36,8 @@ public final class IndirectHealth {
   }
 
   /**
-   * A relay has a link to a node that this node is not connected to. Called every second while that
-   * is so.
+   * A relay has a link to a node to which this node has no working connection. Called every second
+   * while that is so.
    *
    * @param creation creation of the process that the relay has a link to
    * @param sinceNanos since when this has been reported without interruption
@@ -45,15 +45,22 @@ public final class IndirectHealth {
   public void handleRelayed(
       Now now, String node, long creation, long incarnation, String relay, long sinceNanos) {
     MonitoredNode member = members.get(node);
-    if ((member != null && member.connected)
-        || ended.contains(now, node, creation)
-        || !monitor.members().hasAnsweredRecently(now, relay)) {
+    if (ended.contains(now, node, creation) || !monitor.members().hasAnsweredRecently(now, relay)) {
       return;
     }
     // Usually a direct connection follows within a moment. Also, the failure of a pending dial may
     // refer to an earlier process.
     boolean steady = now.nanos() - sinceNanos >= deadlines.suspectAfterNanos;
-    if (member != null && member.creation != creation) {
+    if (member != null && member.connected) {
+      // If the node has died, the relay notices that a moment later than this node.
+      if (member.contact != MonitoredNode.Contact.ANSWERING
+          && member.creation == creation
+          && !member.isDown()
+          && (steady || member.via != null)) {
+        member.via = relay;
+        monitor.alive(now, member);
+      }
+    } else if (member != null && member.creation != creation) {
       if (!steady || incarnation <= member.highestIncarnation().orElse(Long.MIN_VALUE)) {
         return;
       }

@@ -84,7 +84,7 @@ public final class Membership implements MembershipView {
     return member == null ? -1 : member.medianNanos(most);
   }
 
-  /** Returns the share of lost pings to a node, 0 to 1. */
+  /** Returns the share of lost pings to a node, 0 to 1. An outage that is over counts as one. */
   public double loss(Now now, String node) {
     MonitoredNode member = members.get(node);
     return member == null ? 0 : member.loss(now.nanos());

@@ -18,6 +18,14 @@ final class MonitoredNode {
    */
   private static final long START_NANOS = 3_000_000_000L;
 
+  /** What arrives on the connection to a node. Only an answer makes that better again. */
+  enum Contact {
+    ANSWERING,
+    /** Pings get no answers, but other bytes arrive. */
+    UNANSWERED,
+    SILENT
+  }
+
   final String node;
   final long creation;
   final long joinedAtMillis;
@@ -55,8 +63,19 @@ final class MonitoredNode {
 
   private boolean proven;
 
+  /** When its last answer arrived; valid if {@link #proven}. */
+  private long answeredNanos;
+
   /** Whether another member asked for a probe because the node is silent. Reset when it answers. */
   boolean alerted;
+
+  Contact contact = Contact.ANSWERING;
+
+  /** When the first ping since its last answer was sent; null if there was none. */
+  @Nullable Long awaitedSinceNanos;
+
+  /** When the monitor last looked for traffic. */
+  long trafficCheckedNanos;
 
   /** When the last traffic arrived that the monitor has taken into account. */
   long trafficNanos;
@@ -92,6 +111,7 @@ final class MonitoredNode {
     this.lastSeenMillis = now.epochMillis();
     this.lastSignNanos = now.nanos();
     this.trafficNanos = now.nanos();
+    this.trafficCheckedNanos = now.nanos();
     this.nextPingNanos = now.nanos();
     this.nextProbeNanos = now.nanos();
   }
@@ -134,6 +154,8 @@ final class MonitoredNode {
 
   void disconnected() {
     connected = false;
+    contact = Contact.ANSWERING;
+    awaitedSinceNanos = null;
     pings.abandon();
     changed();
   }
@@ -150,21 +172,28 @@ final class MonitoredNode {
   void pinged(long sequence, long nowNanos) {
     extraPings = Math.max(0, extraPings - 1);
     pings.sent(sequence, nowNanos);
+    if (awaitedSinceNanos == null) {
+      awaitedSinceNanos = nowNanos;
+    }
     changed();
   }
 
   void answered(long sequence, long nowNanos) {
     long rtt = pings.answered(sequence, nowNanos);
+    awaitedSinceNanos = null;
     changed();
     if (rtt == PingLog.UNKNOWN) {
       return;
     }
+    // Answers that a stall has held back arrive much closer together than their pings were sent.
+    boolean inBurst = proven && nowNanos - answeredNanos < (nowNanos - rtt - provenNanos) / 4;
+    answeredNanos = nowNanos;
     if (!proven || nowNanos - rtt - provenNanos > 0) {
       provenNanos = nowNanos - rtt;
       proven = true;
     }
     if (isMeasured() || !isSlow(rtt) || nowNanos - joinedNanos >= START_NANOS) {
-      rtts.add(rtt);
+      rtts.add(rtt, inBurst);
     }
   }
 
@@ -188,7 +217,7 @@ final class MonitoredNode {
   }
 
   double loss(long nowNanos) {
-    return pings.loss(nowNanos);
+    return pings.lossOfLink(nowNanos);
   }
 
   boolean awaitsAnswer(long sinceNanos) {

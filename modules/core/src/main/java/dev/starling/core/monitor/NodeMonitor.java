@@ -5,6 +5,7 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.monitor.MonitoredNode.Contact;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Indirect probes</b> (SWIM, Das et al. 2002): starting one interval before a node becomes
  * suspect, the monitor asks two other members per interval to ping it. If one of them gets an
  * answer, the node is alive {@code via} that member.
+ *
+ * <p><b>A connection that does not answer</b> is reported whatever the status is, since helpers
+ * or traffic may keep the node healthy. Messages then take a relay, and the node is dialed again.
  *
  * <p><b>Many members.</b> Beyond {@link WatchRing#MESH} nodes, each node is watched by a few others
  * only ({@link WatchRing}), so the number of pings per node stays constant. Nodes that are not
@@ -58,6 +62,17 @@ public final class NodeMonitor implements Timed {
      * Long#MAX_VALUE} if that is not known.
      */
     long silentNanos(String node);
+
+    /**
+     * The pings on a connection have had no answer for too long. That lasts until {@link
+     * #answering}, or until the connection ends.
+     *
+     * @param silent whether nothing else arrives either; if that follows, this is called again
+     */
+    void unanswered(Now now, String node, boolean silent);
+
+    /** A connection that was {@link #unanswered} has brought an answer. */
+    void answering(Now now, String node);
 
     /** Closes the connection to a node. */
     void disconnect(Now now, String node);
@@ -97,6 +112,11 @@ public final class NodeMonitor implements Timed {
   /** Returns the current members, for reading. */
   public Membership members() {
     return membership;
+  }
+
+  /** Returns how long pings may go without an answer before {@link Effects#unanswered}. */
+  public long unansweredAfterNanos() {
+    return deadlines.unansweredAfterNanos;
   }
 
   /** Returns the part that judges members by the links of other nodes. */
@@ -234,6 +254,10 @@ public final class NodeMonitor implements Timed {
     member.via = null;
     alive(now, member);
     probes.handleAnswered(member);
+    if (member.contact != Contact.ANSWERING) {
+      member.contact = Contact.ANSWERING;
+      effects.answering(now, node);
+    }
   }
 
   /** A helper got an answer from a node that this node had asked it to ping. */
@@ -311,6 +335,9 @@ public final class NodeMonitor implements Timed {
       for (MonitoredNode member : members.sorted()) {
         member.silentSinceNanos += lateNanos;
         member.lastSignNanos += lateNanos;
+        if (member.awaitedSinceNanos != null) {
+          member.awaitedSinceNanos += lateNanos;
+        }
         schedule.touch(member);
       }
     }
@@ -337,7 +364,22 @@ public final class NodeMonitor implements Timed {
     if (silentNanos >= deadlines.suspectAfterNanos && member.status == NodeStatus.HEALTHY) {
       setStatus(now, member, NodeStatus.SUSPECT);
     }
+    checkContact(now, member);
     probes.askIfDue(now, member);
+  }
+
+  private void checkContact(Now now, MonitoredNode member) {
+    if (member.contact == Contact.SILENT
+        || deadlines.untilUnansweredNanos(member, now.nanos()) > 0) {
+      return;
+    }
+    boolean silent = effects.silentNanos(member.node) >= deadlines.unansweredAfterNanos;
+    Contact contact = silent ? Contact.SILENT : Contact.UNANSWERED;
+    if (contact != member.contact) {
+      member.contact = contact;
+      changed(member);
+      effects.unanswered(now, member.node, silent);
+    }
   }
 
   private void checkTraffic(Now now, MonitoredNode member) {
@@ -346,11 +388,15 @@ public final class NodeMonitor implements Timed {
     }
     long quietNanos = effects.silentNanos(member.node);
     long heardNanos = now.nanos() - quietNanos;
+    // The transport reads its clock later than the core, so the same bytes seem to arrive at
+    // slightly different times. They never seem to arrive after a check that has seen them.
+    boolean isNew = heardNanos - member.trafficCheckedNanos >= 0;
+    member.trafficCheckedNanos = now.nanos();
     if (quietNanos >= deadlines.downAfterNanos || heardNanos - member.trafficNanos <= 0) {
       return;
     }
     // A single tick every 15 s postpones down, but does not make the node healthy.
-    boolean goesOn = heardNanos - member.trafficNanos < deadlines.suspectAfterNanos;
+    boolean goesOn = isNew && heardNanos - member.trafficNanos < deadlines.suspectAfterNanos;
     member.trafficNanos = heardNanos;
     if (heardNanos - member.silentSinceNanos > 0) {
       member.silentSinceNanos = heardNanos;

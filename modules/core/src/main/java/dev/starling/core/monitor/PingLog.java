@@ -81,6 +81,28 @@ final class PingLog {
     return decided == 0 ? 0 : (double) lost / decided;
   }
 
+  /**
+   * Like {@link #loss}, for the quality of the link as it is now: an outage that has ended counts
+   * as one lost ping of {@value #KEPT}, however long it was.
+   */
+  double lossOfLink(long nowNanos) {
+    int outages = 0;
+    int lostInRow = 0;
+    int decided = 0;
+    for (int age = size; age > 0; age--) {
+      int i = Math.floorMod(next - age, KEPT);
+      if (results[i] == Result.ANSWERED) {
+        decided++;
+        outages += Math.min(lostInRow, 1);
+        lostInRow = 0;
+      } else if (results[i] == Result.LOST || nowNanos - sentNanos[i] >= LOST_AFTER_NANOS) {
+        decided++;
+        lostInRow++;
+      }
+    }
+    return decided == 0 ? 0 : (double) outages / KEPT + (double) lostInRow / decided;
+  }
+
   /** Returns whether a ping that was sent after {@code sinceNanos} is not answered yet. */
   boolean awaitsAnswer(long sinceNanos) {
     for (int i = 0; i < size; i++) {

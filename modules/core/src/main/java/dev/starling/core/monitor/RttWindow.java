@@ -18,7 +18,16 @@ final class RttWindow {
   private int next;
   private int size;
 
-  void add(long rttNanos) {
+  /** Bit n is set if the time that is n places before the last one is left out of the median. */
+  private long superseded;
+
+  /**
+   * Adds a time.
+   *
+   * @param supersedes whether the time before it tells of a stall that is over, and not of the link
+   */
+  void add(long rttNanos, boolean supersedes) {
+    superseded = (superseded | (supersedes ? 1 : 0)) << 1;
     if (next == ring.length) {
       ring = Arrays.copyOf(ring, Math.min(Math.max(2 * next, FIRST_SIZE), Rtt.KEPT));
     }
@@ -33,16 +42,15 @@ final class RttWindow {
 
   /** Returns the median of the last {@code most} round-trip times; -1 if there is none. */
   long medianNanos(int most) {
-    int count = Math.min(size, most);
-    if (count == 0) {
-      return -1;
+    long[] last = new long[Math.min(size, most)];
+    int count = 0;
+    for (int i = 0; i < size && count < last.length; i++) {
+      if ((superseded >>> i & 1) == 0) {
+        last[count++] = ring[(next - 1 - i + ring.length) % ring.length];
+      }
     }
-    long[] last = new long[count];
-    for (int i = 0; i < count; i++) {
-      last[i] = ring[(next - 1 - i + ring.length) % ring.length];
-    }
-    Arrays.sort(last);
-    return last[count / 2];
+    Arrays.sort(last, 0, count);
+    return count == 0 ? -1 : last[count / 2];
   }
 
   Rtt snapshot() {

@@ -11,6 +11,16 @@ public interface Transport {
    */
   void dial(String node);
 
+  /**
+   * Dials a node beside its connection, and replaces that connection if the new one works while the
+   * old one still does not. The result is exactly one call of {@code
+   * SilentConnections.handleRedialed}.
+   *
+   * @param quietNanos a connection that has received bytes within this time counts as working,
+   *     unless its own bytes are known not to arrive
+   */
+  void redial(String node, long quietNanos);
+
   /** Closes the connection to a node, if there is one, after what was written to it. */
   void disconnect(String node);
 

@@ -76,7 +76,7 @@ class ConnectorTest {
       bench.advance();
       double upperSeconds = 0.5;
       for (int attempt = 0; attempt < 12; attempt++) {
-        double pauseSeconds = secondsUntilNextDialAfterFailure(DialFailure.TIMEOUT);
+        double pauseSeconds = secondsUntilNextDialAfterFailure(DialFailure.REFUSED);
 
         assertTrue(
             pauseSeconds >= upperSeconds / 2 && pauseSeconds <= upperSeconds,
@@ -132,6 +132,7 @@ class ConnectorTest {
 
   @Test
   void aForgottenMemberThatNoStrategyReportsIsDialedEveryFewMinutes() {
+    bench.steadyMember("other");
     bench.steadyMember(B);
     bench.connector.handleDisconnected(bench.now(), B);
     bench.failFor(B, HOUR);

@@ -45,7 +45,11 @@ final class MonitorBench implements NodeMonitor.Effects {
   final List<Change> changes = new ArrayList<>();
   final List<SwarmEvent> events = new ArrayList<>();
   final List<String> disconnects = new ArrayList<>();
+  final List<String> contacts = new ArrayList<>();
   final List<String> forgotten = new ArrayList<>();
+
+  /** How much later than the core the transport reads its clock. */
+  long lagNanos;
 
   private final Map<String, Long> oneWayNanos = new HashMap<>();
   private final Map<String, Long> stopNanos = new HashMap<>();
@@ -209,7 +213,7 @@ final class MonitorBench implements NodeMonitor.Effects {
   @Override
   public long silentNanos(String node) {
     Long heard = heardNanos.get(node);
-    return heard == null ? Long.MAX_VALUE : elapsedNanos - heard;
+    return heard == null ? Long.MAX_VALUE : elapsedNanos - heard + lagNanos;
   }
 
   @Override
@@ -219,6 +223,16 @@ final class MonitorBench implements NodeMonitor.Effects {
     } else if (message instanceof SessionMessage.Probed answer) {
       probed.add(node + " gets a report about " + answer.target());
     }
+  }
+
+  @Override
+  public void unanswered(Now now, String node, boolean silent) {
+    contacts.add(silent ? "silent" : "unanswered");
+  }
+
+  @Override
+  public void answering(Now now, String node) {
+    contacts.add("answering");
   }
 
   @Override

@@ -80,7 +80,7 @@ class RttTest {
     RttWindow window = window(1, 2, 3);
     Rtt rtt = window.snapshot();
 
-    window.add(4);
+    window.add(4, false);
     rtt.historyNanos()[0] = 99;
 
     assertArrayEquals(new long[] {1, 2, 3}, rtt.historyNanos());
@@ -95,7 +95,7 @@ class RttTest {
 
   private static RttWindow window(long... values) {
     RttWindow window = new RttWindow();
-    LongStream.of(values).forEach(window::add);
+    LongStream.of(values).forEach(value -> window.add(value, false));
     return window;
   }
 

@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.PatientTimeout;
 import dev.starling.erldist.internal.SystemErrors;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,11 +19,16 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One call of {@code connect}, from the address lookup to the established connection. A dial may
  * take several attempts: if it yields to a dial of the peer and that one fails, it starts again.
+ *
+ * <p>A node that is out of reach is tried twice for half the time, first at its last address. The
+ * kernel doubles its pauses between the packets that open a socket, so a fresh socket notices
+ * sooner that the link is back.
  */
 final class Dial implements HandshakeHandler.Listener {
   private enum State {
@@ -39,6 +45,8 @@ final class Dial implements HandshakeHandler.Listener {
   private final PeerTable table;
   private final DistSettings settings;
   private final boolean isProbe;
+  private final BooleanSupplier isNeeded;
+  private final boolean wasOutOfReach;
   private final CompletableFuture<Connection> result = new CompletableFuture<>();
   private final Future<?> deadline;
 
@@ -69,8 +77,16 @@ final class Dial implements HandshakeHandler.Listener {
 
   /**
    * @param isProbe whether to end with {@link ConnectFailure#LISTENING} instead of the handshake
+   * @param isNeeded returns false once the connection that this dial is to replace works again
    */
-  Dial(String node, PeerTable table, DistSettings settings, boolean isProbe) {
+  Dial(
+      String node,
+      PeerTable table,
+      DistSettings settings,
+      boolean isProbe,
+      BooleanSupplier isNeeded) {
+    this.isNeeded = isNeeded;
+    this.wasOutOfReach = !isProbe && table.stalls().isOutOfReach(node);
     this.isProbe = isProbe;
     this.mayGuess = !isProbe;
     this.node = node;
@@ -112,8 +128,8 @@ final class Dial implements HandshakeHandler.Listener {
     }
     state = State.CONNECTING;
     int current = ++attempt;
-    InetSocketAddress guess = mayGuess ? settings.resolver().guess(node) : null;
-    guessed = guess != null;
+    InetSocketAddress guess = mayGuess ? guess() : null;
+    guessed = guess != null || (mayGuess && wasOutOfReach);
     (guess != null ? CompletableFuture.completedStage(guess) : resolve())
         .whenCompleteAsync(
             (address, problem) -> {
@@ -122,6 +138,11 @@ final class Dial implements HandshakeHandler.Listener {
               }
             },
             settings.eventLoop());
+  }
+
+  private @Nullable InetSocketAddress guess() {
+    NodeResolver resolver = settings.resolver();
+    return wasOutOfReach ? resolver.lastKnown(node) : resolver.guess(node);
   }
 
   /**
@@ -198,12 +219,15 @@ final class Dial implements HandshakeHandler.Listener {
 
   private void connect(InetSocketAddress address) {
     dialedAddress = address;
+    Bootstrap client = SocketTransport.client(settings.eventLoop());
+    if (table.stalls().mayBeNarrow(node)) {
+      SocketTransport.of(settings.eventLoop()).keepPacketsSmall(client);
+    }
+    long timeoutMillis = settings.connectTimeout().toMillis() / (wasOutOfReach ? 2 : 1);
     ChannelFuture connecting =
-        SocketTransport.client(settings.eventLoop())
+        client
             .disableResolver()
-            .option(
-                ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                (int) Math.max(1, settings.connectTimeout().toMillis()))
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.max(1, timeoutMillis))
             .handler(new ChannelInboundHandlerAdapter())
             .connect(address);
     Channel opened = connecting.channel();
@@ -232,6 +256,10 @@ final class Dial implements HandshakeHandler.Listener {
       end(ConnectFailure.LISTENING, "accepts connections");
       return;
     }
+    if (!isNeeded.getAsBoolean()) {
+      end(ConnectFailure.LOCAL, "its connection works again");
+      return;
+    }
     state = State.HANDSHAKE;
     Sockets.configure(opened, settings);
     Initiator started =
@@ -241,7 +269,7 @@ final class Dial implements HandshakeHandler.Listener {
             cookies.get(0),
             table.newChallenge(),
             message -> table.checkChallenge(opened, message),
-            () -> table.hasRoomFor(node));
+            () -> table.hasRoomFor(node) && isNeeded.getAsBoolean());
     initiator = started;
     TlsHandlers tls = table.tls();
     if (tls != null && !plain) {
@@ -276,6 +304,9 @@ final class Dial implements HandshakeHandler.Listener {
   public void failed(ChannelHandlerContext context, ConnectFailure failure, String message) {
     if (channel != context.channel()) {
       return;
+    }
+    if (failure == ConnectFailure.TIMEOUT || message.equals(TlsFailures.NO_ANSWER)) {
+      table.stalls().handleStalled(node);
     }
     if (failure == ConnectFailure.ALREADY_CONNECTED) {
       yieldToPeer();
@@ -313,7 +344,7 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   private void end(ConnectFailure failure, String message, List<String> nodesThere) {
-    if (guessed) {
+    if (guessed && failure != ConnectFailure.LOCAL) {
       mayGuess = false;
       state = State.GAVE_WAY;
       abandonChannel();
@@ -321,6 +352,7 @@ final class Dial implements HandshakeHandler.Listener {
       return;
     }
     table.dialEnded(this);
+    table.stalls().handleDialFailed(node, failure);
     fail(failure, message, nodesThere);
   }
 

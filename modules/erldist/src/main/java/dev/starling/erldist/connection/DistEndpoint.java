@@ -11,6 +11,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -106,6 +107,19 @@ public final class DistEndpoint implements AutoCloseable {
    */
   public CompletionStage<Connection> connect(String node) {
     return onLoop(() -> table.connect(node));
+  }
+
+  /**
+   * Dials {@code node} beside its connection if that has stalled, and replaces it once the new one
+   * works. The old one stays if it recovers before the peer is asked to give it up.
+   *
+   * @param quiet a connection has stalled if it has received nothing for so long. On Linux, it also
+   *     has if its own packets are lost again and again, and has not while a backlog is delivered
+   * @return the new connection; completes exceptionally with a {@link ConnectException}, whose
+   *     failure is {@link ConnectFailure#LOCAL} if there is no stalled connection
+   */
+  public CompletionStage<Connection> reconnect(String node, Duration quiet) {
+    return onLoop(() -> table.reconnect(node, quiet));
   }
 
   /**

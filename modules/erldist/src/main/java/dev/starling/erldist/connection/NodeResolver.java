@@ -21,6 +21,15 @@ public interface NodeResolver {
     return null;
   }
 
+  /**
+   * Returns the address that the last lookup of a node has found, or null. It is tried first after
+   * the node has stopped answering, which saves a lookup when the link returns. Called on the event
+   * loop.
+   */
+  default @Nullable InetSocketAddress lastKnown(String node) {
+    return null;
+  }
+
   /** A connection to a node was established, by either side. Called on the event loop. */
   default void handleConnected(String node) {}
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * progress; otherwise each side might close the connection that the other one keeps. But a
  * handshake proves nothing until it is complete, and anyone can start one under any name. A dial
  * therefore waits for at most one second and then continues in parallel.
+ *
+ * <p>A dial can also run beside a connection that has stalled. The same rules then decide between
+ * two dials, and the old connection ends when the new one is established.
  */
 final class PeerTable implements TcpConnection.Table {
   private enum LogKind {
@@ -59,6 +63,8 @@ final class PeerTable implements TcpConnection.Table {
 
   /** Oldest first. */
   private final Set<InboundHandshake> incoming = new LinkedHashSet<>();
+
+  private final Stalls stalls = new Stalls();
 
   private @Nullable InetSocketAddress listenAddress;
   private boolean closed;
@@ -110,7 +116,26 @@ final class PeerTable implements TcpConnection.Table {
     if (inProgress != null) {
       return inProgress.result();
     }
-    Dial dial = new Dial(node, this, settings, false);
+    return start(new Dial(node, this, settings, false, () -> true));
+  }
+
+  CompletionStage<Connection> reconnect(String node, Duration quiet) {
+    Dial inProgress = dials.get(node);
+    if (inProgress != null) {
+      return inProgress.result();
+    }
+    TcpConnection old = connections.get(node);
+    if (old == null || !old.isStalled(quiet)) {
+      return CompletableFuture.failedStage(
+          new ConnectException(node, ConnectFailure.LOCAL, "has no stalled connection"));
+    }
+    stalls.handleStalled(node);
+    BooleanSupplier isNeeded = () -> connections.get(node) != old || old.isStalled(quiet);
+    return start(new Dial(node, this, settings, false, isNeeded));
+  }
+
+  private CompletionStage<Connection> start(Dial dial) {
+    String node = dial.node();
     if (closed) {
       dial.fail(ConnectFailure.LOCAL, "this node is closed");
     } else if (!NodeName.isValid(node)) {
@@ -131,7 +156,7 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   CompletionStage<Connection> probe(String node) {
-    Dial probe = new Dial(node, this, settings, true);
+    Dial probe = new Dial(node, this, settings, true, () -> true);
     probe.attempt();
     return probe.result();
   }
@@ -192,12 +217,16 @@ final class PeerTable implements TcpConnection.Table {
     if (node.equals(self)) {
       throw new HandshakeException(ConnectFailure.NOT_ALLOWED, "that is our own name");
     }
-    if (connections.containsKey(node)) {
-      return HandshakeStatus.ALIVE;
-    }
     if (!hasRoomFor(node)) {
       throw new HandshakeException(ConnectFailure.NOT_ALLOWED, NO_ROOM);
     }
+    HandshakeStatus status = answerBesideOwnDial(node, self);
+    return status != HandshakeStatus.NOK && connections.containsKey(node)
+        ? HandshakeStatus.ALIVE
+        : status;
+  }
+
+  private HandshakeStatus answerBesideOwnDial(String node, String self) {
     Dial dial = dials.get(node);
     if (dial == null) {
       return HandshakeStatus.OK;
@@ -279,6 +308,7 @@ final class PeerTable implements TcpConnection.Table {
       return;
     }
     settings.resolver().handleConnected(peer.node());
+    stalls.handleConnected(peer.node());
     boolean visible = (peer.flags() & settings.self().flags() & DistFlags.PUBLISHED) != 0;
     PeerInfo info =
         new PeerInfo(
@@ -302,6 +332,10 @@ final class PeerTable implements TcpConnection.Table {
       dial.succeed(connection);
     }
     context.pipeline().replace(context.handler(), null, connection);
+  }
+
+  Stalls stalls() {
+    return stalls;
   }
 
   void dialEnded(Dial dial) {

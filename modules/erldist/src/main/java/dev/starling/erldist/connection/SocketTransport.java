@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
@@ -17,12 +18,15 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** The socket implementation of Netty to use. An event loop supports only one of them. */
 public enum SocketTransport {
@@ -42,6 +46,16 @@ public enum SocketTransport {
     void limitUnsent(Channel channel, long bytes) {
       // The send buffer also holds bytes that are sent but not acknowledged, so its size stays
       // fixed.
+    }
+
+    @Override
+    void keepPacketsSmall(Bootstrap client) {
+      // The JDK has no such option.
+    }
+
+    @Override
+    Delivery delivery(Channel channel, long withinNanos) {
+      return Delivery.UNKNOWN;
     }
   },
 
@@ -65,7 +79,45 @@ public enum SocketTransport {
     void limitUnsent(Channel channel, long bytes) {
       channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, bytes);
     }
+
+    @Override
+    void keepPacketsSmall(Bootstrap client) {
+      client.option(TCP_MAXSEG, SMALL_SEGMENT_BYTES);
+    }
+
+    @Override
+    Delivery delivery(Channel channel, long withinNanos) {
+      EpollTcpInfo info;
+      try {
+        info = ((EpollSocketChannel) channel).tcpInfo();
+      } catch (ChannelException closed) {
+        return Delivery.STUCK;
+      }
+      if (info.retransmits() >= TIMEOUTS_OF_STUCK) {
+        return Delivery.STUCK;
+      }
+      boolean isAcknowledged = TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv()) < withinNanos;
+      return info.unacked() > 1 && isAcknowledged ? Delivery.DRAINING : Delivery.UNKNOWN;
+    }
   };
+
+  /** What the kernel knows about the bytes that a socket has sent. */
+  enum Delivery {
+    /** Several packets are under way, and the other host keeps acknowledging them. */
+    DRAINING,
+    /** The oldest packet was sent several times without an acknowledgement. */
+    STUCK,
+    UNKNOWN
+  }
+
+  private static final int TIMEOUTS_OF_STUCK = 2;
+
+  /** The level and the number of the option are the same on all processors that run Linux. */
+  private static final ChannelOption<Integer> TCP_MAXSEG =
+      new IntegerUnixChannelOption("dev.starling.TCP_MAXSEG", 6, 2);
+
+  /** With the headers of IPv6 and TCP, this makes the 1,280 bytes that IPv6 guarantees. */
+  private static final int SMALL_SEGMENT_BYTES = 1_220;
 
   private static final int UNLIMITED_EVENTS = 0;
   private static final int ACCEPTS_PER_TURN = 128;
@@ -151,6 +203,11 @@ public enum SocketTransport {
 
   /** Keeps the kernel's send queue short, because no message can overtake the bytes in it. */
   abstract void keepKernelQueueShort(Channel channel);
+
+  /** Announces a small segment size, which holds for both directions of a connection. */
+  abstract void keepPacketsSmall(Bootstrap client);
+
+  abstract Delivery delivery(Channel channel, long withinNanos);
 
   /** Applies the limit that {@link UnsentLimit} computed. */
   abstract void limitUnsent(Channel channel, long bytes);

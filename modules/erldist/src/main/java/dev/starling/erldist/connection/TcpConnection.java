@@ -15,6 +15,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** An established connection over one socket. It is the last handler of the socket's pipeline. */
@@ -151,6 +152,18 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   @Override
   public long silentNanos() {
     return System.nanoTime() - lastReceivedNanos;
+  }
+
+  /**
+   * Returns whether a new connection would do better than this one. Silence alone does not show
+   * that, because a peer that only answers is silent while a slow link carries our own backlog.
+   */
+  boolean isStalled(Duration quiet) {
+    return switch (SocketTransport.of(settings.eventLoop()).delivery(channel, quiet.toNanos())) {
+      case STUCK -> true;
+      case DRAINING -> false;
+      case UNKNOWN -> silentNanos() >= quiet.toNanos();
+    };
   }
 
   @Override

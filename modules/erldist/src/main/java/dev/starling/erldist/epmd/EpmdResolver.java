@@ -111,6 +111,11 @@ final class EpmdResolver implements NodeResolver {
   }
 
   @Override
+  public @Nullable InetSocketAddress lastKnown(String node) {
+    return lastKnown.get(node);
+  }
+
+  @Override
   public void handleConnected(String node) {
     connected.add(node);
   }

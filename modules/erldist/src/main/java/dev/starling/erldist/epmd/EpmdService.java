@@ -117,6 +117,12 @@ public final class EpmdService implements NodeResolver {
     return resolver.guess(node);
   }
 
+  /** Must be called on the event loop, too. */
+  @Override
+  public @Nullable InetSocketAddress lastKnown(String node) {
+    return resolver.lastKnown(node);
+  }
+
   @Override
   public void handleConnected(String node) {
     resolver.handleConnected(node);

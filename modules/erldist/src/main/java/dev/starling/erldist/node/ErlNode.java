@@ -175,6 +175,17 @@ public final class ErlNode implements AutoCloseable {
   }
 
   /**
+   * Replaces the connection to a node if it has stalled and a new one works. Links and monitors end
+   * with the old one, as after any lost connection.
+   *
+   * @see dev.starling.erldist.connection.DistEndpoint#reconnect
+   */
+  public CompletionStage<PeerInfo> reconnect(String node, Duration quiet) {
+    return OffloadedFuture.of(
+        transport.reconnect(node, quiet).thenApply(Connection::peer), callbackExecutor);
+  }
+
+  /**
    * Finds out whether a node accepts connections, without making one. Always completes
    * exceptionally with a {@link ConnectException}: with the failure {@code LISTENING} if the node
    * does, otherwise like {@link #connect}.

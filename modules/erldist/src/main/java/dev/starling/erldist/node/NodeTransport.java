@@ -11,6 +11,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -131,6 +132,10 @@ final class NodeTransport {
 
   CompletionStage<Connection> connect(String node) {
     return dial(node, DistEndpoint::connect);
+  }
+
+  CompletionStage<Connection> reconnect(String node, Duration quiet) {
+    return dial(node, (listening, name) -> listening.reconnect(name, quiet));
   }
 
   CompletionStage<Connection> probe(String node) {

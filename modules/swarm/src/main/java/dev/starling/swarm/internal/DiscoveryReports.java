@@ -56,7 +56,12 @@ final class DiscoveryReports implements DiscoveryRunner.Reports {
     String name = strategy.name();
     int maxCandidates = strategy.maxCandidates();
     loop.input(
-        (core, now) -> core.connector().handleDiscovered(now, name, maxCandidates, found, holds));
+        (core, now) -> {
+          core.connector().handleDiscovered(now, name, maxCandidates, found, holds);
+          if (sourceAddress != null) {
+            core.connector().handleHeard(now, found);
+          }
+        });
   }
 
   @Override

@@ -301,6 +301,11 @@ final class NodeParts {
     }
 
     @Override
+    public void redialed(String to) {
+      loop.input((core, now) -> core.silentConnections().handleRedialed(now, to));
+    }
+
+    @Override
     public void beamAnswered(String from, long sequence) {
       loop.input((core, now) -> core.sessions().handleBeamAnswer(now, from, sequence));
     }

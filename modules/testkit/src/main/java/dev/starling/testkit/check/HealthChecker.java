@@ -230,6 +230,7 @@ public final class HealthChecker implements Observer {
           input.isAnswerOf(node)
               || input.isReportAbout(node)
               || hasTraffic
+              || (hasRelay(node) && isReportPossible(node))
               || (self.core().view().isActive() && isReportPossible(node)),
           "%s on %s",
           change,
@@ -240,6 +241,11 @@ public final class HealthChecker implements Observer {
   /** Returns whether the node is known only through a relay. */
   private boolean isRelayed(String node) {
     return world.health(self.node(), node).filter(HealthChecker::isRelayed).isPresent();
+  }
+
+  /** Returns whether another node vouches for a node, which may also be connected. */
+  private boolean hasRelay(String node) {
+    return world.health(self.node(), node).filter(health -> health.via() != null).isPresent();
   }
 
   private static boolean isRelayed(NodeHealth health) {
@@ -264,10 +270,8 @@ public final class HealthChecker implements Observer {
       return;
     }
     peer.inspected = health;
-    // The node may have been connected since the last report.
     if (before != null
         && health.via() != null
-        && (isRelayed(before) || isRelayed(health))
         && before.lastSeenMillis() != health.lastSeenMillis()) {
       check(
           !awake || isReportPossible(peer.node),

@@ -57,8 +57,10 @@ final class Heartbeats {
     if (listener != null) {
       listener.input(
           CoreInput.of(CoreInput.Kind.SIGHTED, node),
-          (core, now) ->
-              core.connector().handleDiscovered(now, "gossip", 256, node, SIGHTING_HOLDS));
+          (core, now) -> {
+            core.connector().handleDiscovered(now, "gossip", 256, node, SIGHTING_HOLDS);
+            core.connector().handleHeard(now, node);
+          });
     }
   }
 }

@@ -153,13 +153,64 @@ final class Network {
       world.eventQueue().after(0, () -> reportAlreadyConnected(dialer, target));
       return;
     }
-    if (dialer.dials.containsKey(target)) {
+    dialTo(dialer, target).reportsFailure = true;
+  }
+
+  /** Dials beside a connection if that has stalled. */
+  void redial(SimulatedProcess dialer, String target, long quietNanos) {
+    VirtualConnection old = dialer.connections.get(target);
+    if (old == null || !isStalled(old, dialer, quietNanos)) {
+      reportRedialed(dialer, target);
       return;
     }
-    VirtualDial dial = new VirtualDial(dialer, target, world.nowNanos());
-    dialer.dials.put(target, dial);
-    world.eventQueue().after(DIAL_TIMEOUT_NANOS, () -> settle(dial, DialFailure.TIMEOUT));
+    dialer.outOfReach.add(target);
+    VirtualDial dial = dialTo(dialer, target);
+    dial.isRedial = true;
+    dial.isNeeded = () -> !old.isOpenAt(dialer) || isStalled(old, dialer, quietNanos);
+  }
+
+  private boolean isStalled(VirtualConnection connection, SimulatedProcess end, long quietNanos) {
+    return connection.from(end).isStuck()
+        || world.nowNanos() - connection.to(end).lastReceivedNanos >= quietNanos;
+  }
+
+  private void reportRedialed(SimulatedProcess dialer, String target) {
+    world
+        .eventQueue()
+        .after(
+            0,
+            () ->
+                dialer.input(
+                    CoreInput.dialFailed(target, DialFailure.SUPERSEDED),
+                    (core, now) -> core.silentConnections().handleRedialed(now, target)));
+  }
+
+  /** Returns the dial in progress, which is started if there is none. */
+  private VirtualDial dialTo(SimulatedProcess dialer, String target) {
+    VirtualDial dial = dialer.dials.get(target);
+    if (dial == null) {
+      dial = new VirtualDial(dialer, target, world.nowNanos());
+      dialer.dials.put(target, dial);
+      start(dial);
+    }
+    return dial;
+  }
+
+  private void start(VirtualDial dial) {
+    SimulatedProcess dialer = dial.dialer;
     Wire out = wire(dialer.host, dial.targetHost);
+    // With packets, the socket and the handshake each have their timeout.
+    long timeoutNanos = DIAL_TIMEOUT_NANOS * (out.isShaped() ? 2 : 1);
+    world.eventQueue().after(timeoutNanos, () -> settle(dial, DialFailure.TIMEOUT));
+    world
+        .eventQueue()
+        .after(
+            DIAL_TIMEOUT_NANOS / (dial.wasOutOfReach ? 2 : 1),
+            () -> {
+              if (!dial.answered) {
+                settle(dial, DialFailure.TIMEOUT);
+              }
+            });
     if (out.rejects()) {
       world.eventQueue().after(RESET_SPREAD_NANOS, () -> settle(dial, DialFailure.REFUSED));
       return;
@@ -171,7 +222,7 @@ final class Network {
           .after(random.nextLong(200_000_000), () -> settle(dial, DialFailure.UNREACHABLE));
       return;
     }
-    out.dial(() -> dialArrived(dial));
+    out.dial(dial, () -> dialArrived(dial));
   }
 
   private void dialArrived(VirtualDial dial) {
@@ -201,22 +252,26 @@ final class Network {
       return;
     }
     Wire back = wire(acceptor.host, dialer.host);
+    if (!dial.isNeeded.getAsBoolean()) {
+      back.send(() -> settle(dial, DialFailure.SUPERSEDED));
+      return;
+    }
     VirtualDial own = acceptor.dials.get(dialer.node);
     // Applies even if the other node has accepted our dial: an earlier process of it may have done
     // so, whose answer is late.
     if (own != null) {
-      if (dialer.node.compareTo(acceptor.node) < 0) {
+      if (own.answered && dialer.node.compareTo(acceptor.node) < 0) {
         back.send(() -> settle(dial, DialFailure.SUPERSEDED));
         return;
       }
-      acceptor.dials.remove(dialer.node);
-      own.settled = true;
-      acceptor.core.handle(
-          acceptor.now(),
-          (core, now) ->
-              core.sessions()
-                  .handleDialFailed(
-                      now, dialer.node, DialFailure.SUPERSEDED, "the other node's dial continues"));
+      settleQuietly(own);
+      if (own.reportsFailure) {
+        String detail = "the other node's dial continues";
+        acceptor.core.handle(
+            acceptor.now(),
+            (core, now) ->
+                core.sessions().handleDialFailed(now, dialer.node, DialFailure.SUPERSEDED, detail));
+      }
     }
     VirtualConnection connection =
         new VirtualConnection(
@@ -244,10 +299,14 @@ final class Network {
         });
   }
 
-  private static void settleQuietly(VirtualDial dial) {
+  private void settleQuietly(VirtualDial dial) {
     if (!dial.settled) {
       dial.settled = true;
       dial.dialer.dials.remove(dial.target);
+      dial.lanes.forEach(Wire.Lane::abort);
+      if (dial.isRedial) {
+        reportRedialed(dial.dialer, dial.target);
+      }
     }
   }
 
@@ -259,6 +318,7 @@ final class Network {
       sendClose(end, old);
       end.core.handle(end.now(), (core, now) -> core.sessions().handleDisconnected(now, other));
     }
+    end.outOfReach.remove(other);
     connection.setOpenAt(end, true);
     end.connections.put(other, connection);
     connection.to(end).lastReceivedNanos = world.nowNanos();
@@ -274,8 +334,16 @@ final class Network {
     dial.dialer.input(
         CoreInput.dialFailed(dial.target, failure),
         (core, now) -> {
-          if (!dial.settled) {
-            settleQuietly(dial);
+          if (dial.settled) {
+            return;
+          }
+          settleQuietly(dial);
+          if (failure == DialFailure.TIMEOUT) {
+            dial.dialer.outOfReach.add(dial.target);
+          } else if (failure.confirmsDeath()) {
+            dial.dialer.outOfReach.remove(dial.target);
+          }
+          if (dial.reportsFailure) {
             core.sessions().handleDialFailed(now, dial.target, failure, failure.name());
           }
         });

@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -44,6 +45,10 @@ public final class SimulatedProcess implements Transport {
   final SwarmCore core;
   final Map<String, VirtualConnection> connections = new LinkedHashMap<>();
   final Map<String, VirtualDial> dials = new LinkedHashMap<>();
+
+  /** The nodes whose connection has stalled, or whose last dial has timed out. */
+  final Set<String> outOfReach = new HashSet<>();
+
 
   /** Incoming connection attempts that this process has not accepted yet. */
   final Queue<VirtualDial> pendingDials = new ArrayDeque<>();
@@ -472,6 +477,11 @@ public final class SimulatedProcess implements Transport {
   @Override
   public void dial(String target) {
     world.network().dial(this, target);
+  }
+
+  @Override
+  public void redial(String target, long quietNanos) {
+    world.network().redial(this, target, quietNanos);
   }
 
   @Override

@@ -107,6 +107,11 @@ final class TcpStream {
     return Math.max(0, writtenBytes - sentBytes - UNSENT_BYTES);
   }
 
+  /** Returns whether the oldest segment was repeated twice without an acknowledgement. */
+  boolean isStuck() {
+    return timeouts >= 2;
+  }
+
   /** Drops what the kernel has not accepted. The rest is still sent, but not for ever. */
   void close() {
     closed = true;

@@ -1,5 +1,7 @@
 package dev.starling.testkit.world;
 
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** An attempt of one process to connect to a node. */
@@ -8,6 +10,24 @@ final class VirtualDial {
   final String target;
   final String targetHost;
   final long startedNanos;
+
+  /** Whether the target has stopped answering, so that its last address is tried at once. */
+  final boolean wasOutOfReach;
+
+  /** Whether the connector waits for the result. */
+  boolean reportsFailure;
+
+  /** Whether it was asked to replace a stalled connection. */
+  boolean isRedial;
+
+  /** Returns false once the connection that it is to replace works again. */
+  BooleanSupplier isNeeded = () -> true;
+
+  /** Whether its first packet was answered; always true on a wire without packets. */
+  boolean answered;
+
+  /** The streams of its first steps. */
+  List<Wire.Lane> lanes = List.of();
 
   /** Whether the dialer knows the result. */
   boolean settled;
@@ -20,5 +40,11 @@ final class VirtualDial {
     this.target = target;
     this.targetHost = dialer.world().resolve(dialer.host, target);
     this.startedNanos = startedNanos;
+    this.wasOutOfReach = dialer.outOfReach.contains(target);
+  }
+
+  /** Returns the round trips before the last one: for the port mapper, for TCP, and for names. */
+  int firstRoundTrips() {
+    return wasOutOfReach ? 2 : 4;
   }
 }

@@ -20,9 +20,6 @@ final class Wire {
   /** The length, control message and addressee that the distribution puts before a message. */
   private static final int FRAME_HEADER_BYTES = 55;
 
-  /** Before the last round trip of a dial: two for the port mapper, one for TCP, one for names. */
-  private static final int DIAL_ROUND_TRIPS = 4;
-
   private final EventQueue eventQueue;
   private final Supplier<Wire> back;
   private final Turns receiver;
@@ -117,16 +114,26 @@ final class Wire {
     }
   }
 
-  /** Carries the first steps of a dial. A shaped wire spends their round trips and bytes. */
-  void dial(Runnable arrival) {
+  /**
+   * Carries the first steps of a dial. A shaped wire spends their round trips and bytes, and stops
+   * when the dial is settled.
+   */
+  void dial(VirtualDial dial, Runnable arrival) {
     if (isShaped()) {
       Lane out = new Lane();
       Lane in = back().newLane();
       out.pairWith(in);
-      exchange(out, in, 2 * DIAL_ROUND_TRIPS, arrival);
+      dial.lanes = List.of(out, in);
+      Runnable answered =
+          () -> {
+            dial.answered = true;
+            exchange(out, in, 2 * (dial.firstRoundTrips() - 1), arrival);
+          };
+      exchange(out, in, 1, answered);
       out.close();
       in.close();
     } else {
+      dial.answered = true;
       send(arrival);
     }
   }
@@ -194,6 +201,11 @@ final class Wire {
       } else {
         travel(arrival, bytes);
       }
+    }
+
+    /** Returns whether the sender's kernel would know that its packets do not arrive. */
+    boolean isStuck() {
+      return (cut && !held.isEmpty()) || (stream != null && stream.isStuck());
     }
 
     /** Lets the packets of each lane acknowledge those of the other. */

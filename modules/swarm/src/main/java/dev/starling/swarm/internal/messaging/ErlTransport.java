@@ -48,6 +48,9 @@ public final class ErlTransport implements Transport {
      */
     void dialFailed(String node, DialFailure failure, String detail, List<String> nodesThere);
 
+    /** A call of {@link #redial} has ended. */
+    void redialed(String node);
+
     void beamAnswered(String node, long sequence);
   }
 
@@ -65,6 +68,12 @@ public final class ErlTransport implements Transport {
     } else {
       node.connect(to).whenComplete((connected, error) -> dialled(to, error));
     }
+  }
+
+  @Override
+  public void redial(String to, long quietNanos) {
+    node.reconnect(to, Duration.ofNanos(quietNanos))
+        .whenComplete((connected, error) -> outcomes.redialed(to));
   }
 
   private void dialled(String to, @Nullable Throwable error) {

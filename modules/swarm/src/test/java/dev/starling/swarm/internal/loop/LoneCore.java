@@ -54,6 +54,9 @@ public final class LoneCore {
     public void dial(String node) {}
 
     @Override
+    public void redial(String node, long quietNanos) {}
+
+    @Override
     public void disconnect(String node) {}
 
     @Override

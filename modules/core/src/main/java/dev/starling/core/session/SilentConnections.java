@@ -1,0 +1,110 @@
+package dev.starling.core.session;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.port.Transport;
+import dev.starling.core.problem.Problems;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Dials again beside each connection that does not answer, until it answers or ends. TCP doubles
+ * its pause after each loss, so it resumes long after an outage has ended, and never after a change
+ * of address. The transport replaces a connection only by one that works.
+ *
+ * <p>At most {@value #MAX_DIALS} of these dials run at once, and the nodes take turns.
+ */
+public final class SilentConnections implements Protocol {
+  static final int MAX_DIALS = 8;
+
+  /** Limits the rate of dials that fail at once. */
+  static final long PAUSE_NANOS = 500_000_000L;
+
+  private static final Problems.Cause STALLS = new Problems.Cause(Problem.Kind.PEER, "stalls");
+  private static final int STALLS_OF_A_PROBLEM = 3;
+  private static final String STALLS_TEXT =
+      "new connections fall silent within seconds; unless the link keeps failing, the path drops"
+          + " large packets: lower the MTU of the network interface on both hosts, to 1280 or less,"
+          + " or set net.ipv4.tcp_mtu_probing=1";
+
+  private final Transport transport;
+  private final Problems problems;
+  private final long quietNanos;
+
+  /** When each connection was established, unless it has been unanswered since. */
+  private final Map<String, Long> connectedNanos = new HashMap<>();
+
+  private final Set<String> unanswered = new HashSet<>();
+  private final Set<String> dialing = new HashSet<>();
+
+  /** When the nodes that are unanswered and not being dialed are due, in the order of turns. */
+  private final Map<String, Long> dueNanos = new LinkedHashMap<>();
+
+  /**
+   * Creates an instance without connections.
+   *
+   * @param quietNanos how long the monitor waits until it reports a connection as unanswered
+   */
+  public SilentConnections(long quietNanos, Transport transport, Problems problems) {
+    this.transport = transport;
+    this.problems = problems;
+    this.quietNanos = quietNanos;
+  }
+
+  @Override
+  public void handleConnected(Now now, ConnectedPeer peer) {
+    connectedNanos.put(peer.node(), now.nanos());
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    connectedNanos.remove(node);
+    handleAnswering(node);
+  }
+
+  /** The pings on the connection to a node get no answers. */
+  public void handleUnanswered(Now now, String node) {
+    if (unanswered.add(node) && !dialing.contains(node)) {
+      dueNanos.put(node, now.nanos());
+    }
+    Long sinceNanos = connectedNanos.remove(node);
+    if (sinceNanos != null && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
+      problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
+    }
+  }
+
+  /** A node answers on its connection again. */
+  public void handleAnswering(String node) {
+    unanswered.remove(node);
+    dueNanos.remove(node);
+  }
+
+  /** A call of {@link Transport#redial} has ended, with a new connection or without. */
+  public void handleRedialed(Now now, String node) {
+    if (dialing.remove(node) && unanswered.contains(node)) {
+      dueNanos.put(node, now.nanos() + PAUSE_NANOS);
+    }
+  }
+
+  @Override
+  public void advance(Now now) {
+    while (untilNextNanos(now) <= 0) {
+      String node = dueNanos.keySet().iterator().next();
+      dueNanos.remove(node);
+      dialing.add(node);
+      transport.redial(node, quietNanos);
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return dueNanos.isEmpty() || dialing.size() >= MAX_DIALS
+        ? Long.MAX_VALUE
+        : dueNanos.values().iterator().next() - now.nanos();
+  }
+}
