@@ -48,6 +48,12 @@ public final class Membership implements MembershipView {
             || member.isProven(now.nanos(), deadlines.suspectAfterNanos));
   }
 
+  /** Returns whether the pings on the connection to a member have had no answer for too long. */
+  public boolean isUnanswered(String node) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.contact != MonitoredNode.Contact.ANSWERING;
+  }
+
   /** Returns whether a member answers direct pings, and is not about to become suspect. */
   public boolean answersPings(Now now, String node) {
     MonitoredNode member = members.get(node);

@@ -267,14 +267,11 @@ public final class CommsChecker implements Observer {
     if (gauge == null || health == null || (gauge.grade < 0 && !first)) {
       return;
     }
-    long[] rtts = health.rtt().historyNanos();
-    if (rtts.length == 0) {
+    if (health.rtt().isEmpty() || isUnanswered(node)) {
       return;
     }
-    long[] last = Arrays.copyOfRange(rtts, Math.max(0, rtts.length - SAMPLED), rtts.length);
-    Arrays.sort(last);
-    double millis =
-        self.core().links().unloadedNanos(self.now(), node, last[last.length / 2]) / 1e6;
+    long medianNanos = self.core().monitor().members().medianNanos(node, SAMPLED);
+    double millis = self.core().links().unloadedNanos(self.now(), node, medianNanos) / 1e6;
     int grade = 0;
     while (grade < BOUNDS_MS.length && millis >= BOUNDS_MS[grade]) {
       grade++;
@@ -290,6 +287,10 @@ public final class CommsChecker implements Observer {
       gauge.grade = Math.max(grade, gauge.last);
     }
     gauge.last = grade;
+  }
+
+  private boolean isUnanswered(String node) {
+    return self.core().monitor().members().isUnanswered(node);
   }
 
   private void checkPriority(String to, Priority priority) {
@@ -335,9 +336,14 @@ public final class CommsChecker implements Observer {
       Gauge gauge = gauges.get(link.node());
       boolean connected = self.connectedTo().contains(link.node());
 
-      if (connected && gauge != null && gauge.grade >= 0) {
+      if (link.via() != null) {
+        boolean isGreeted = connected && gauge != null && gauge.saidHello;
+        check(!isGreeted || isUnanswered(link.node()), "%s avoids a working connection", link);
+        check(link.quality() == LinkQuality.DISCONNECTED, "%s is relayed", link);
+      } else if (connected && gauge != null && gauge.grade >= 0) {
         check(
-            grade(link.quality()) == gauge.grade,
+            grade(link.quality()) == gauge.grade
+                || (link.quality() == LinkQuality.DISCONNECTED && isUnanswered(link.node())),
             "%s; its round trips require grade %s",
             link,
             gauge.grade);
