@@ -20,7 +20,6 @@ import dev.starling.core.message.ViewMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
-import dev.starling.core.session.SilentConnections;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.MemoryWarning;
 import dev.starling.core.overlay.StoreMemory;
@@ -39,6 +38,7 @@ import dev.starling.core.session.OwnIncarnation;
 import dev.starling.core.session.ProtocolList;
 import dev.starling.core.session.SessionManager;
 import dev.starling.core.session.Sessions;
+import dev.starling.core.session.SilentConnections;
 import dev.starling.core.session.SwarmName;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.TopologyManager;
@@ -148,7 +148,8 @@ public final class SwarmCore implements Timed {
     this.discovery = new DiscoveryStatus(problems, events);
     this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
     this.connector = new Connector(self, random, new ConnectorEffects(transport, events, problems));
-    this.silentConnections = new SilentConnections(monitor.unansweredAfterNanos(), transport, problems);
+    this.silentConnections =
+        new SilentConnections(monitor.unansweredAfterNanos(), transport, problems);
     this.durability = new Durability(journal, this::image);
     this.majority =
         new WriteMajority(
@@ -270,7 +271,7 @@ public final class SwarmCore implements Timed {
         .add(sampler)
         .add(view, ViewMessage.class, view::handleMessage)
         .add(connector)
-.add(silentConnections)
+        .add(silentConnections)
         .add(locks, LockMessage.class, locks::handleMessage)
         .add(labels, LabelMessage.class, labels::handleMessage)
         .add(lifecycle)

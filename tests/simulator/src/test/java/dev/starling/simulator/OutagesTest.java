@@ -110,7 +110,6 @@ class OutagesTest {
   }
 
   private static void assertAtMost(double limit, double actual, long seed) {
-    System.out.println("FIG " + actual + " of " + limit + " " + new Throwable().getStackTrace()[1].getMethodName());
     assertTrue(actual <= limit, "seed " + seed + ": " + actual + " is above " + limit);
   }
 
@@ -270,6 +269,7 @@ class OutagesTest {
     start(1);
     VirtualLink radio = shape(swarm.link(TRUCK), 10, 200);
     dead.forEach(this::isolate);
+    dead.forEach(swarm::kill);
     swarm.advance(MINUTE.multipliedBy(3));
     isolate(BASE);
     swarm.advance(MINUTE.multipliedBy(2));

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The candidates that wait for a dial, and the limits on concurrent dials. Among those that are
- * due, urgent ones come first, then members, then members that were lost in a group, then
- * members that have long been out of reach, then strangers, and the longest overdue of each first.
+ * due, urgent ones come first, then members, then members that were lost in a group, then members
+ * that have long been out of reach, then strangers, and the longest overdue of each first.
  */
 final class DialQueue {
   /** Dials into a partition hang until they time out, and all succeed when it heals. */

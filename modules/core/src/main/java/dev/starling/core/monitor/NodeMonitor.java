@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * suspect, the monitor asks two other members per interval to ping it. If one of them gets an
  * answer, the node is alive {@code via} that member.
  *
- * <p><b>A connection that does not answer</b> is reported whatever the status is, since helpers
- * or traffic may keep the node healthy. Messages then take a relay, and the node is dialed again.
+ * <p><b>A connection that does not answer</b> is reported whatever the status is, since helpers or
+ * traffic may keep the node healthy. Messages then take a relay, and the node is dialed again.
  *
  * <p><b>Many members.</b> Beyond {@link WatchRing#MESH} nodes, each node is watched by a few others
  * only ({@link WatchRing}), so the number of pings per node stays constant. Nodes that are not

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Explains why a TLS handshake failed, and on which side. */
 final class TlsFailures {
-  static final String NO_ANSWER = "the peer does not answer the TLS handshake; does it use TLS?" + " If so, the path may drop large packets: lower the MTU";
+  static final String NO_ANSWER =
+      "the peer does not answer the TLS handshake; does it use TLS?"
+          + " If so, the path may drop large packets: lower the MTU";
 
   private static final String ALERT = "Received fatal alert: ";
 

@@ -12,10 +12,10 @@ import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -48,7 +48,6 @@ public final class SimulatedProcess implements Transport {
 
   /** The nodes whose connection has stalled, or whose last dial has timed out. */
   final Set<String> outOfReach = new HashSet<>();
-
 
   /** Incoming connection attempts that this process has not accepted yet. */
   final Queue<VirtualDial> pendingDials = new ArrayDeque<>();
