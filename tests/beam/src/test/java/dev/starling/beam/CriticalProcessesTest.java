@@ -28,14 +28,14 @@ class CriticalProcessesTest {
   void cutLinkLosesAndDuplicatesNoMessage() throws Exception {
     try (LinkedPair pair = new LinkedPair(OverlayProcess.Times.SHORT, BUFFER_BYTES)) {
       pair.a.act("stream " + LinkedPair.B + " 0 " + COUNT);
-      awaitArrivals(pair.b(), COUNT / 10);
+      awaitArrivals(pair, COUNT / 10);
       pair.link.cut();
       long cutNanos = System.nanoTime();
       int before = pair.b().arrivals().size();
       assertTrue(before < COUNT, "the link was cut after all messages had arrived");
       LockSupport.parkNanos(CUT.toNanos());
       pair.link.heal();
-      awaitArrivals(pair.b(), COUNT);
+      awaitArrivals(pair, COUNT);
       long tookMillis = (System.nanoTime() - cutNanos) / 1_000_000;
       assertAllDelivered(pair);
       assertConsecutive(0, pair.b().arrivals());
@@ -55,13 +55,13 @@ class CriticalProcessesTest {
   void restartedReceiverGetsPossibleDuplicatesMarked() throws Exception {
     try (LinkedPair pair = new LinkedPair(OverlayProcess.Times.SHORT, BUFFER_BYTES)) {
       pair.a.act("stream " + LinkedPair.B + " 0 " + COUNT);
-      awaitArrivals(pair.b(), COUNT / 10);
+      awaitArrivals(pair, COUNT / 10);
       pair.killB();
       List<Arrival> first = pair.b().arrivals();
       pair.startB();
-      awaitArrivals(pair.b(), 1);
+      awaitArrivals(pair, 1);
       int known = (int) pair.b().arrivals().get(0).number();
-      awaitArrivals(pair.b(), COUNT - known);
+      awaitArrivals(pair, COUNT - known);
       assertAllDelivered(pair);
       List<Arrival> second = pair.b().arrivals();
 
@@ -87,12 +87,13 @@ class CriticalProcessesTest {
     }
   }
 
-  private static void awaitArrivals(OverlayProcess node, int count) {
+  private static void awaitArrivals(LinkedPair pair, int count) {
+    OverlayProcess node = pair.b();
     try {
       Await.until(count + " messages arrived", BOUND, () -> node.arrivals().size() >= count);
     } catch (AssertionError e) {
       throw new AssertionError(
-          node.arrivals().size() + " messages arrived; output:\n" + node.output(), e);
+          "%d messages arrived; sender: %s, %s; output:\n%s".formatted(node.arrivals().size(), pair.a.ask("streamed"), pair.a.ask("link " + LinkedPair.B), node.output()), e);
     }
   }
 
