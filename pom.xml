@@ -70,7 +70,7 @@
     <!-- True to run the long form: more inputs, seeds and time, and the tests with the tag "long". -->
     <starling.long>false</starling.long>
     <!-- JUnit tags of the tests that are left out. -->
-    <test.without>long</test.without>
+    <test.without>long,upgrade</test.without>
     <!-- Options of the JVMs that run tests. Most end before the second compiler and a parallel collector pay off. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jvm>
     <!-- "concurrent" runs several test classes at once, for modules whose tests share neither ports nor loggers. -->
@@ -448,9 +448,21 @@
         </property>
       </activation>
       <properties>
-        <test.without/>
+        <test.without>upgrade</test.without>
         <!-- Long tests of one JVM are faster with the second compiler. -->
         <test.jvm>-XX:+UseSerialGC</test.jvm>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tests with the tag "upgrade" need the jar of a release: see scripts/released.sh. -->
+      <id>upgrade-tests</id>
+      <activation>
+        <property>
+          <name>starling.previous</name>
+        </property>
+      </activation>
+      <properties>
+        <test.without/>
       </properties>
     </profile>
     <profile>

@@ -23,8 +23,8 @@ jobs:
     steps:
       - name: Install what a bare Debian lacks
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git iproute2 procps
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}

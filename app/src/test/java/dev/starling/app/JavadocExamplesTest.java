@@ -15,10 +15,12 @@ import java.util.stream.Stream;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the examples in the Javadoc of all modules that users see. */
+@Tag("slow")
 class JavadocExamplesTest {
   private static final List<String> MODULES =
       List.of("core", "journal", "swarm", "discovery", "testkit");

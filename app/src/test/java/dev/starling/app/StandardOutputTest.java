@@ -12,9 +12,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs commands with piped output as separate processes. */
+@Tag("slow")
 class StandardOutputTest {
   @Test
   void streamingCommandsEndAtTheFirstWriteAfterTheirReader() throws Exception {

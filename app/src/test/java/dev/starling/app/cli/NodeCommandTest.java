@@ -23,11 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Starts and stops nodes as separate processes. */
+@Tag("slow")
 class NodeCommandTest {
   private static final Map<String, String> COOKIE = Map.of("STARLING_COOKIE", "node-command-test");
 

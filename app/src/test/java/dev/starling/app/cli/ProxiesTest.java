@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** A real node behind real nginx and HAProxy, and in front of a real Prometheus. */
+@Tag("slow")
 class ProxiesTest {
   private static final String TOKEN = "t0ken";
   private static final byte[] NO_BODY = {};
@@ -303,6 +304,7 @@ class ProxiesTest {
   }
 
   @Test
+  @Tag("upgrade")
   @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
   void commandsAndNodesOfTheFirstReleaseWorkWithThoseOfThisOne() throws Exception {
     int port = HttpProgram.freePort();

@@ -34,11 +34,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Each kind of file means the same in each form that editors and shells save. */
+@Tag("slow")
 class SavedFilesTest {
   @TempDir private Path folder;
 

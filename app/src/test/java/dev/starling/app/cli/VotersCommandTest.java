@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * What an operator sees and does when voters are lost. The voters that get killed are processes.
  */
+@Tag("slow")
 class VotersCommandTest {
   private static final String COOKIE = "voters";
 

@@ -9,9 +9,11 @@ import dev.starling.testkit.support.TestKey;
 import java.nio.file.Path;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class CertificateErrorsTest {
   @TempDir private Path directory;
 

@@ -6,10 +6,12 @@ import dev.starling.discovery.tailscale.FakeTailscaled;
 import dev.starling.discovery.tailscale.StatusJson;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Responses and failures of Tailscale must not affect existing connections. */
+@Tag("slow")
 class TailscaleConnectionsTest {
   private static final String UNTAGGED = "\"Online\": true";
   private static final String TAGS = ", \"Tags\": [\"tag:starling\"]";

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * runs every combination of additions and removals in every possible order of changes and
  * deliveries, so each pair of changes is concurrent in some orders and causally ordered in others.
  */
+@Tag("slow")
 class EveryOrderTest {
   private static final int REPLICAS = 3;
   private static final String KEY = "x";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the application of {@code docs/guides/spring-boot.md} in two processes. */
+@Tag("slow")
 class SpringBootPageTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "guides", "spring-boot.md");
 

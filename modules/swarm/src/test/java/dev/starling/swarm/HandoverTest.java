@@ -37,10 +37,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Readiness and leaving on real nodes. The simulator tests the protocol behind them. */
+@Tag("slow")
 class HandoverTest {
   private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -15,9 +15,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A full mesh of nodes in one JVM that know each other's names and connect at the same time. */
+@Tag("slow")
 class ManyNodesTest {
   private static final int NODES = 20;
   private static final long BOUND_SECONDS = 120;

@@ -93,7 +93,13 @@ class CriticalProcessesTest {
       Await.until(count + " messages arrived", BOUND, () -> node.arrivals().size() >= count);
     } catch (AssertionError e) {
       throw new AssertionError(
-          "%d messages arrived; sender: %s, %s; output:\n%s".formatted(node.arrivals().size(), pair.a.ask("streamed"), pair.a.ask("link " + LinkedPair.B), node.output()), e);
+          "%d messages arrived; sender: %s, %s; output:\n%s"
+              .formatted(
+                  node.arrivals().size(),
+                  pair.a.ask("streamed"),
+                  pair.a.ask("link " + LinkedPair.B),
+                  node.output()),
+          e);
     }
   }
 

@@ -52,8 +52,25 @@ class DeploymentTest {
 
   @ParameterizedTest
   @MethodSource("upgrades")
+  @Tag("upgrade")
   @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
-  void oneLeaderThroughUpgrade(String options) throws Exception {
+  void oneLeaderThroughUpgradeFromTheFirstRelease(String options) throws Exception {
+    upgrade(options);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--steps=rolling_restart,freeze --disks=true --leader=first",
+        "--steps=surge,freeze --disks=false --leader=last"
+      })
+  @Tag("upgrade")
+  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
+  void oneLeaderThroughUpgradeFromTheLastRelease(String options) throws Exception {
+    upgrade(options);
+  }
+
+  private static void upgrade(String options) throws Exception {
     String from = "--from=" + System.getProperty("starling.previous");
     Lan.runScenario(
         Orchestrator.class,

@@ -13,12 +13,14 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Under all faults, messages arrive at most once, in order and as far as the link quality allows.
  * Critical messages always arrive.
  */
+@Tag("slow")
 class CommsFaultsTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
   private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 1_500 : 12);

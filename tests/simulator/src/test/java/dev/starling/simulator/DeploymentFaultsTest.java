@@ -6,9 +6,11 @@ import dev.starling.testkit.scenario.DeploymentScenario;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Through all deployments and faults there is at most one commander, and the swarm finds one. */
+@Tag("slow")
 class DeploymentFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 20);

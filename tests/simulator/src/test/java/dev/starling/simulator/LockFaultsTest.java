@@ -6,9 +6,11 @@ import dev.starling.testkit.scenario.LockScenario;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Through all deployments and faults a lock has at most one holder, and finds the next one. */
+@Tag("slow")
 class LockFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 20);

@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Nodes count, leave, crash, forget each other in partitions, and restore each other's backups at
  * random. After each step, each counter on each node is the sum of the additions in its vector.
  */
+@Tag("slow")
 class PackedSharesTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 2);

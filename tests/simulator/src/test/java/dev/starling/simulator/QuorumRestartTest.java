@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests voters that restart without their votes while the commander that they elected is cut off.
  */
+@Tag("slow")
 class QuorumRestartTest {
   private static final int SEEDS = Boolean.getBoolean("starling.long") ? 50 : 12;
   private static final List<String> VOTERS = List.of("a", "b", "c");

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.testkit.scenario.RandomFaults;
 import dev.starling.testkit.world.World;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Under all faults, the health monitor of each node follows the rules. Afterwards all nodes see
  * each other.
  */
+@Tag("slow")
 class RandomFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 30);

@@ -15,9 +15,11 @@ import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests named maps, sets and counters, and entries that expire, under random faults. */
+@Tag("slow")
 class SharedFaultsTest {
   private static final long DAY_MILLIS = 86_400_000;
   private static final int SEEDS =

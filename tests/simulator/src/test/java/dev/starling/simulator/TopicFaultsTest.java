@@ -20,12 +20,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Nodes subscribe, unsubscribe and publish during random faults, in a full mesh or with two
  * neighbors. See {@link TopicChecker}.
  */
+@Tag("slow")
 class TopicFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 4);

@@ -5,12 +5,14 @@ import dev.starling.testkit.world.ElectionBug;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Under all faults, every node follows the rules of elections. Afterwards all nodes agree on one
  * commander.
  */
+@Tag("slow")
 class TopologyFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 15);

@@ -11,9 +11,11 @@ import dev.starling.core.overlay.WriteCallback;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.SimulatedProcess;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two processes under one name. */
+@Tag("slow")
 class TwinsTest {
   private static final int SEEDS = Boolean.getBoolean("starling.long") ? 300 : 2;
 

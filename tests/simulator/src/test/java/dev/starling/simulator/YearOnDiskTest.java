@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests nodes with data directories over weeks and months. No acknowledged write may be lost, no
  * matter how nodes are stopped, what their clocks show, and how long they are off.
  */
+@Tag("slow")
 class YearOnDiskTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
   private static final int DAYS = Integer.getInteger("starling.days", LONG ? 90 : 25);

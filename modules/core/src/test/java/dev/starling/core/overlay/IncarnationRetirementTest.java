@@ -16,8 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class IncarnationRetirementTest {
   private static final Duration SOON = Duration.ofSeconds(3);
   private static final Duration RETENTION = Duration.ofSeconds(60);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * restart, write and remove entries. After its return all members have the same state: its unseen
  * writes are there, and entries that were removed after all had seen them do not come back.
  */
+@Tag("slow")
 class LongAbsenceTest {
   private static final Duration SOON = Duration.ofSeconds(5);
   private static final Duration RETENTION = Duration.ofSeconds(60);

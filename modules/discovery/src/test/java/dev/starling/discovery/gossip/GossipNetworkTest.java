@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Gossip on network interfaces that are added and removed, in separate network namespaces. */
+@Tag("slow")
 class GossipNetworkTest {
   private static final List<String> SCENARIOS =
       List.of(

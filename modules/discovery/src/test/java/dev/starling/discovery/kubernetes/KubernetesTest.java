@@ -25,10 +25,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests to the Kubernetes API, and the node names found in its responses. */
+@Tag("slow")
 class KubernetesTest {
   private static final String SELF = "app@10.1.0.1";
 

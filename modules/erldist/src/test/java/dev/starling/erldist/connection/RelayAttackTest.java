@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An attacker without the cookie wants to connect to a node, and passes its challenge to another
  * node that dials the attacker. The answer of that node is then passed back.
  */
+@Tag("slow")
 class RelayAttackTest {
   private static final String ATTACKER = "mallory@127.0.0.1";
 

@@ -37,10 +37,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections over TLS between two endpoints. */
+@Tag("slow")
 class TlsConnectionTest {
   private static final String A = "a@127.0.0.1";
   private static final String B = "b@127.0.0.1";

@@ -23,11 +23,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JournalRecordsTest {
   /** One record could not hold this vector, and every checkpoint would fail. */
   @Test
+  @Tag("slow")
   void splitsAHugeVersionVector() {
     String name = "n".repeat(240);
     Map<Replica, Long> counters = new HashMap<>();

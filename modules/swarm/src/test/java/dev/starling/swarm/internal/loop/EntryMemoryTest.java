@@ -23,9 +23,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the estimated size of entries with the heap that they occupy. */
+@Tag("slow")
 class EntryMemoryTest {
   /** More than a node remembers in order to repeat its writes. */
   private static final int ENTRIES = 12_000;

@@ -1,0 +1,38 @@
+name: long tests
+
+on:
+  schedule:
+    - cron: "17 2 * * 6"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lint, modules, simulator, beam, processes, networks, deployments, upgrades, browser, model, benchmarks, packages, fuzz, spring, otp27]
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - name: Install what a bare Debian lacks
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git iproute2 procps
+      - uses: actions/checkout@v7
+        with:
+          # The tests of upgrades build the releases from the history.
+          fetch-depth: 0
+      - name: Let git read the clone, which belongs to another user than the container has
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - run: ./test --long ${{ matrix.part }}
+        env:
+          LANG: C.UTF-8

@@ -1,0 +1,100 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # ./test has the variables.
+# Sourced by ./test: the parts of ./test --long. Together they run each test of the short form, too.
+
+part_lint() {
+  need_linters
+  mvn -B -q -Plint spotless:check test-compile && lint/run --built tests "${lint[@]+"${lint[@]}"}" || status=1
+}
+
+part_modules() { run_tests -pl '!lint,!tests/simulator,!tests/beam,!tests/deployment' -Dspotless.check.skip=true; }
+
+part_simulator() { run_module tests/simulator; }
+
+# run_processes CLASSES OPTION...: runs classes of tests/beam.
+run_processes() { [ "$beam" = false ] || run_only tests/beam "$@"; }
+
+part_beam() { run_processes 'dev/starling/beam/*BeamTest'; }
+
+part_networks() { run_processes 'dev/starling/beam/*NetworkTest,KubernetesApiTest'; }
+
+part_processes() { run_processes 'dev/starling/beam/*Test,!*BeamTest,!*NetworkTest,!KubernetesApiTest'; }
+
+part_deployments() { [ "$beam" = false ] || run_module tests/deployment; }
+
+part_upgrades() {
+  local first last
+  if ! first=$(scripts/released.sh first) || ! last=$(scripts/released.sh last); then
+    missing "upgrades from earlier releases, because scripts/released.sh could not build them; see above"
+  elif [ "$beam" = true ]; then
+    run_only tests/deployment 'RollingUpgradeTest,DeploymentTest#*UpgradeFromTheLastRelease' "-Dstarling.previous=$last"
+    run_only tests/deployment 'RollingUpgradeTest,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*' \
+      "-Dstarling.previous=$first"
+  fi
+}
+
+part_browser() { if need_browser; then run_module tests/browser "${browser[@]}"; fi; }
+
+part_model() {
+  docs/protocols/model/check.sh --long
+  model_ended $?
+}
+
+part_benchmarks() {
+  run_only benchmarks/runner,benchmarks/workload 'dev/starling/benchmarks/**/*Test' -Pbenchmarks
+  if [ "$beam" = true ]; then
+    ./benchmarks/run --quick || status=1
+  else
+    skipped+=("the benchmarks, because Erlang creates their samples")
+  fi
+}
+
+part_packages() {
+  if on_debian && [ "$(id -u)" -eq 0 ]; then
+    scripts/check-package.sh || status=1
+  else
+    missing "the packages, because only root can install them, and only on Debian"
+  fi
+}
+
+part_fuzz() { scripts/fuzz.sh --seconds 20 || status=1; }
+
+part_spring() {
+  scripts/spring-example.sh --boot-3 || status=1
+  if unshare -n true 2>/dev/null; then
+    scripts/deployments.sh --spring --seed=4 --lease-ms=3000 \
+      --steps=surge,crash,rolling_restart,partition,blue_green,replace_unreachable || status=1
+  else
+    missing "the deployment of the Spring example, because only root can create network namespaces"
+  fi
+}
+
+# The short form is enough to compare the releases of OTP.
+part_otp27() {
+  local commands options=(-Dsurefire.timeout=2700 -Dbeam.skip=false -Dstarling.otp=27)
+  if commands=$(scripts/beam-suite.sh --suite trixie); then
+    mkdir -p tests/beam/target
+    echo "on OTP 27 of Debian 13:" | tee -a tests/beam/target/results.txt
+    PATH=$commands:$PATH run_module tests/beam
+  else
+    missing "BEAM tests on OTP 27, because scripts/beam-suite.sh could not install it; see above"
+  fi
+}
+
+# run_parts NAMES: a failed part does not stop the others.
+run_parts() {
+  local part start failed_before skipped_before verdict verdicts=() any_status
+  need_programs
+  any_status=$status
+  for part in $1; do
+    say "part $part"
+    start=$SECONDS failed_before=$failed skipped_before=${#skipped[@]} status=0 verdict=passed
+    "part_$part"
+    [ ${#skipped[@]} -eq "$skipped_before" ] || verdict="passed, except what was skipped,"
+    [ "$status" -eq 0 ] && [ "$failed" -eq "$failed_before" ] || verdict=FAILED
+    verdicts+=("part $part: $verdict after $((SECONDS - start)) s")
+    any_status=$((any_status | status))
+  done
+  status=$any_status
+  printf '%s\n' "${verdicts[@]}"
+}
