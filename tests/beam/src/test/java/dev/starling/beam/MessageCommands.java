@@ -33,7 +33,12 @@ final class MessageCommands {
   private static final int FLOOD_OUTSTANDING = 2;
 
   private static final int FLOOD_OUTSTANDING_BYTES = 64 * 1024;
-  private static final long PAUSE_NANOS = 1_000_000;
+
+  /** Unacknowledged messages of a stream: more than may be in flight, fewer than a queue holds. */
+  private static final int STREAM_WINDOW = 4_000;
+
+  /** Lets a stream last long enough for a test to interrupt it. */
+  private static final long STREAM_PACE_NANOS = 200_000;
 
   /** Enough time for bulk messages to fill the link again. */
   private static final long BETWEEN_ROUND_TRIPS_NANOS = 30_000_000;
@@ -44,7 +49,6 @@ final class MessageCommands {
   private final Queue<String> received = new ConcurrentLinkedQueue<>();
   private final AtomicInteger delivered = new AtomicInteger();
   private final AtomicInteger lost = new AtomicInteger();
-  private final AtomicInteger refused = new AtomicInteger();
   private volatile boolean flooding;
   private final AtomicInteger flooded = new AtomicInteger();
   private final AtomicInteger floodDropped = new AtomicInteger();
@@ -73,7 +77,7 @@ final class MessageCommands {
       case "fill-queue" -> fillQueue(words[2], Integer.parseInt(words[3]));
       case "received" -> String.join(",", received);
       case "stream" -> stream(words[2], Long.parseLong(words[3]), Long.parseLong(words[4]));
-      case "streamed" -> "delivered=" + delivered + " lost=" + lost + " refused=" + refused.get();
+      case "streamed" -> "delivered=" + delivered + " lost=" + lost;
       case "round-trips" -> roundTrips(words[2], Integer.parseInt(words[3]));
       case "flood" -> flood(words[2], Integer.parseInt(words[3]));
       case "flooded" -> flooded + " " + floodDropped;
@@ -121,35 +125,31 @@ final class MessageCommands {
   }
 
   /**
-   * Sends consecutive numbers as critical messages. If the queue is full, sends the number again
-   * later.
+   * Sends consecutive numbers as critical messages. It does not wait for the outcome of each, which
+   * on a busy machine would limit it to a few hundred a second.
    */
   private String stream(String to, long from, long count) {
+    Semaphore room = new Semaphore(STREAM_WINDOW);
     daemon(
         () -> {
-          for (long number = from; number < from + count; number++) {
-            while (!sent(to, number)) {
-              refused.incrementAndGet();
-              LockSupport.parkNanos(PAUSE_NANOS);
-            }
+          long startNanos = System.nanoTime();
+          for (long i = 0; i < count; i++) {
+            LockSupport.parkNanos(startNanos + i * STREAM_PACE_NANOS - System.nanoTime());
+            room.acquireUninterruptibly();
+            var unused =
+                swarm
+                    .comms()
+                    .send(to, Value.of(from + i), Priority.CRITICAL)
+                    .completion()
+                    .whenComplete(
+                        (outcome, error) -> {
+                          (SendOutcome.DELIVERED.equals(outcome) ? delivered : lost)
+                              .incrementAndGet();
+                          room.release();
+                        });
           }
         });
     return "null";
-  }
-
-  private boolean sent(String to, long number) {
-    Dispatch dispatch = swarm.comms().send(to, Value.of(number), Priority.CRITICAL);
-    SendOutcome first = dispatch.outcome().toCompletableFuture().join();
-    if (SendOutcome.rejected(SendOutcome.Reason.QUEUE_FULL).equals(first)) {
-      return false;
-    }
-    var unused =
-        dispatch
-            .completion()
-            .whenComplete(
-                (outcome, error) ->
-                    (SendOutcome.DELIVERED.equals(outcome) ? delivered : lost).incrementAndGet());
-    return true;
   }
 
   /**

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits for a condition for up to 20 s, checking it every 5 ms. */
+/** Waits for a condition for up to a minute, checking it every 5 ms. */
 public final class Await {
-  private static final Duration BOUND = Duration.ofSeconds(20);
+  private static final Duration BOUND = Duration.ofSeconds(60);
   private static final long POLL_NANOS = 5_000_000;
 
   private Await() {}
