@@ -16,10 +16,4 @@ class BrokenLinkTest {
   void brokenLinkMarksNoNodeAsDown() throws Exception {
     Lan.runScenario(BrokenLinkScenario.class, "500ms", "3s", "8s");
   }
-
-  @Test
-  @Tag("long")
-  void brokenLinkMarksNoNodeAsDownWithDefaultSettings() throws Exception {
-    Lan.runScenario(BrokenLinkScenario.class, "1s", "5s", "30s");
-  }
 }

@@ -8,7 +8,6 @@ import dev.starling.beam.OverlayProcess.Arrival;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,7 +50,6 @@ class CriticalProcessesTest {
   }
 
   @Test
-  @Tag("long")
   void restartedReceiverGetsPossibleDuplicatesMarked() throws Exception {
     try (LinkedPair pair = new LinkedPair(OverlayProcess.Times.SHORT, BUFFER_BYTES)) {
       pair.a.act("stream " + LinkedPair.B + " 0 " + COUNT);

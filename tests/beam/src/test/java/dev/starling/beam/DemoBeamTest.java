@@ -57,6 +57,7 @@ class DemoBeamTest {
   }
 
   @Test
+  @Tag("long")
   void processesEndWhenTheDemoIsKilled() throws Exception {
     Process demo = start("--for", "60s");
     List<ProcessHandle> children;

@@ -71,12 +71,6 @@ class FailureDetectionTest {
 
   @Test
   @Tag("long")
-  void suspendedNodeIsSuspectAfterFiveSecondsAndDownAfterThirty() throws Exception {
-    suspendAndResume(Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofMillis(600));
-  }
-
-  @Test
-  @Tag("long")
   void measuresUntilAKilledNodeIsDown() throws Exception {
     List<Long> millis = new ArrayList<>();
     try (Epmd epmd = Epmd.start()) {

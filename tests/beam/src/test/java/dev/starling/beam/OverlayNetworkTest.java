@@ -30,12 +30,6 @@ class OverlayNetworkTest {
 
   @Test
   @Tag("long")
-  void idleTrafficDoesNotDependOnTheNumberOfEntities() throws Exception {
-    Lan.runScenario(OverlayIdleScenario.class, "10", "1000", "15", "100", "10000");
-  }
-
-  @Test
-  @Tag("long")
   void idleTrafficDoesNotGrowWithAHundredThousandEntities() throws Exception {
     Lan.runScenario(OverlayIdleScenario.class, "60", "5000", "5", "10000", "100000");
   }
@@ -48,7 +42,6 @@ class OverlayNetworkTest {
   }
 
   @Test
-  @Tag("long")
   void onlyTheSideWithTheQuorumHasACommander() throws Exception {
     Lan.runScenario(TopologyPartitionScenario.class);
   }

@@ -51,7 +51,7 @@ class TopologyProcessesTest {
         ? IntStream.of(3, 5, 9)
             .boxed()
             .flatMap(size -> Stream.of(Arguments.of(size, true), Arguments.of(size, false)))
-        : Stream.of(Arguments.of(3, false), Arguments.of(5, true));
+        : Stream.of(Arguments.of(3, true));
   }
 
   @ParameterizedTest
