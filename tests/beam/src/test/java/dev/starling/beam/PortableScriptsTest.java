@@ -36,6 +36,7 @@ class PortableScriptsTest {
           "docs/protocols/model/check.sh",
           "lint/run",
           "scripts/class-archive.sh",
+          "scripts/long-tests.sh",
           "scripts/toolchain.sh");
   private static final String TOOLS =
       "awk cat date dirname find grep id mkdir mv readlink rm sed sleep sort touch";
@@ -168,6 +169,26 @@ class PortableScriptsTest {
     assertTrue(output.contains("[INFO] Building Starling app"), output);
     assertTrue(output.contains("skipped: the model of the election"), output);
     assertTrue(output.endsWith("1 passed, 0 failed\n"), output);
+  }
+
+  @Test
+  void aPartOfTheLongFormFailsWithItsProgramAndTheOthersStillRun() throws IOException {
+    program(clone.resolve("scripts/fuzz.sh"), "exit 1");
+
+    String output = run("'a clone/test' --long fuzz simulator; echo exit $?");
+
+    assertTrue(output.contains("part fuzz: FAILED"), output);
+    assertTrue(output.contains("part simulator: passed after"), output);
+    assertTrue(output.endsWith("1 passed, 0 failed\nexit 1\n"), output);
+  }
+
+  @Test
+  void anUnknownModuleOrPartIsRefusedBeforeAnyBuild() {
+    for (String arguments : List.of("cor", "--quick cor", "--long simulator cor")) {
+      String output = run("'a clone/test' " + arguments + "; echo exit $?");
+      assertTrue(output.contains("'cor'") && output.endsWith("exit 2\n"), output);
+    }
+    assertFalse(Files.exists(folder.resolve("log")));
   }
 
   @Test
