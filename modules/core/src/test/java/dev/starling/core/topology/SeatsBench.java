@@ -194,7 +194,11 @@ public final class SeatsBench {
 
   /** Returns the set in the last vote that this node has given to its disk. */
   public VoterSet written() {
-    return Objects.requireNonNull(node.beingKept.get(node.beingKept.size() - 1).voters());
+    return Objects.requireNonNull(lastVote().voters());
+  }
+
+  Vote lastVote() {
+    return node.beingKept.get(node.beingKept.size() - 1);
   }
 
   /** Returns whether this node commands at this instant. */

@@ -105,7 +105,7 @@ class VoteRulesTest {
     assertEquals("LEASE_RUNNING", bench.ask("b", TERM + 1, SET));
 
     bench.advance(MOMENT);
-    assertEquals("b", bench.node.beingKept.get(bench.node.beingKept.size() - 1).node());
+    assertEquals("b", bench.lastVote().node());
   }
 
   @Test
