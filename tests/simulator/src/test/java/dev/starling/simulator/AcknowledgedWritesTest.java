@@ -70,6 +70,21 @@ class AcknowledgedWritesTest {
   }
 
   @Test
+  void aSingleVoterIsItsOwnMajority() {
+    DataWorld voting = new DataWorld(1, OverlayConfig.DEFAULT, Quorum.majorityOf(3), false);
+    voting.join("a", "b", "c");
+    voting.world.advance(Duration.ofSeconds(15));
+    voting.input("a", (core, now) -> core.topology().voterAdmin(now).resize(now, 1, why -> {}));
+    voting.world.advance(Duration.ofSeconds(1));
+
+    for (String node : List.of("a", "b", "c")) {
+      DataWorld.Outcome outcome = voting.put(node, node, Ack.MAJORITY, TIMEOUT);
+      voting.await("an outcome", outcome::isDone);
+      assertTrue(outcome.acknowledged, node);
+    }
+  }
+
+  @Test
   void aNodeThatStartsAloneNeedsItsQuorum() {
     DataWorld voting = new DataWorld(1, OverlayConfig.DEFAULT, Quorum.majorityOf(3), false);
     voting.join("a");

@@ -1,5 +1,6 @@
 package dev.starling.core.lifecycle;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Right;
@@ -192,7 +193,10 @@ public final class Lifecycle implements Protocol {
       }
     }
     expectsData = !hasAll;
-    boolean mayStartEmpty = !options.joinOnly() || own.unready() == null;
+    // The commander counts no vote before its node has the data, so meeting it must be enough.
+    Commander commander = topology.commander();
+    boolean metSwarm = commander != null && own.stageOf(commander.node()) != null;
+    boolean mayStartEmpty = !options.joinOnly() || metSwarm || own.unready() == null;
     if (!hasData && (hasSource || (hasAll && mayStartEmpty && own.hasSearched()))) {
       hasData = true;
       own.enter(now, Stage.SERVING);

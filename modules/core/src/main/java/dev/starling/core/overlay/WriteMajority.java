@@ -85,8 +85,7 @@ public final class WriteMajority implements Protocol {
     if (voters.isEmpty()) {
       return 1 + count(listed, has) >= Math.max(quorum.size(), (others + 1) / 2 + 1);
     }
-    int copies = count(voters, node -> node.equals(self) || has.test(node));
-    return 2 * copies > voters.size() && (copies > 1 || quorum.size() == 1);
+    return 2 * count(voters, node -> node.equals(self) || has.test(node)) > voters.size();
   }
 
   private static int count(Collection<String> nodes, Predicate<String> condition) {

@@ -134,7 +134,8 @@ public final class Mandate {
   public void outbid(long term) {
     Token known = electorate.highest();
     if (known == null || known.term() < term) {
-      electorate.observe(new Token(term, electorate.joinOrder.birth(), electorate.self));
+      // The lowest token of that term, so that the commander who wrote the table is not outbid.
+      electorate.observe(new Token(term, 1, electorate.self));
       decide.run();
     }
   }

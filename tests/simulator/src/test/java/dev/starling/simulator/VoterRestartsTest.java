@@ -1,0 +1,53 @@
+package dev.starling.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Quorum;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Voters that stop and return with their data directories. */
+class VoterRestartsTest {
+  private static final List<Quorum> QUORUMS = List.of(Quorum.majorityOf(3), Quorum.ofSize(2));
+
+  @Test
+  void theRestartOfAFollowerThatHasStoredLocksCostsNoTerm() {
+    for (Quorum quorum : List.of(Quorum.majorityOf(3), Quorum.ofSize(2), Quorum.ONE)) {
+      Service service = new Service(3, quorum, true).start("a", "b", "c");
+      service.on("a", (core, now) -> core.locks().shards(now).join(now, "g", 1, owned -> {}));
+      long terms = service.checker.terms();
+
+      service.stop("c");
+      service.start("c").world.kill("b");
+      service.start("b");
+
+      assertEquals(terms, service.checker.terms(), quorum::toString);
+      assertEquals("a", service.commander());
+    }
+  }
+
+  @Test
+  void nodesThatMayOnlyJoinAreReadyAfterARestartOfAll() {
+    for (Quorum quorum : QUORUMS) {
+      for (int gapMillis : List.of(0, 2_000, 10_000)) {
+        Service service = new Service(gapMillis, quorum, true).start("a", "b", "c");
+        List.of("a", "b", "c").forEach(service.world::kill);
+        service.world.setJoinOnly(true);
+        List<String> hosts = List.of("new", "c", "b", "a");
+        service.world.add("new");
+        for (String host : hosts) {
+          service.world.start(host);
+          service.world.advance(Duration.ofMillis(gapMillis));
+        }
+
+        assertNotEquals("nobody", service.await(20).commander());
+        for (String host : hosts) {
+          assertTrue(service.isReady(host), host + ", " + quorum + ", " + gapMillis + " ms");
+        }
+      }
+    }
+  }
+}
