@@ -66,7 +66,9 @@ class VirtualLinkTest {
     swarm.start("a", "b");
     swarm.advance(Duration.ofSeconds(10));
 
-    swarm.node("a").comms().send("b", Value.of("x".repeat(200_000)), Priority.CRITICAL);
+    byte[] noise = new byte[200_000];
+    new Random(1).nextBytes(noise);
+    swarm.node("a").comms().send("b", Value.from(noise), Priority.CRITICAL);
     swarm.advance(Duration.ofSeconds(45));
 
     assertEquals(NodeStatus.HEALTHY, swarm.node("b").monitor().health("a").orElseThrow().status());
