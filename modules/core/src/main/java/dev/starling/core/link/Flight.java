@@ -36,7 +36,7 @@ final class Flight {
     if (marks.size() == MAX_MARKS) {
       marks.remove();
     }
-    last = new Mark(last.number() + 1, Math.max(bytes, last.bytes()), criticalBytes, nowNanos);
+    last = new Mark(last.number() + 1, bytes, criticalBytes, nowNanos);
     marks.add(last);
     return last.number();
   }

@@ -9,30 +9,15 @@ import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.LinkWriter.Format;
 import dev.starling.core.port.Now;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Queue;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The sending side of one connection. */
+/** The sending side of one connection: measures its path, and decides when its lanes may write. */
 final class Link {
   /** No message takes more at once, however fast the link is. */
   static final int MAX_PIECE_BYTES = 16_384;
-
-  /** What a message has beside its content. */
-  private static final int ENVELOPE_BYTES = 256;
-
-  /** So much of a control message is written at once, even if the window is full. */
-  static final int CONTROL_BYTES = 2_048;
-
-  /** If more messages wait in a lane, they go to the connection, which has a limit in bytes. */
-  static final int MAX_QUEUED = 4_096;
 
   /** Marks of nodes without bundles are pings, with higher numbers than those of the monitor. */
   static final long FIRST_PING = 1L << 52;
@@ -65,13 +50,10 @@ final class Link {
 
   boolean isOverloadReported;
 
-  private final LinkPeer peer;
   private final LinkWriter writer;
   private final Shared shared;
   private final Flight flight;
-  private final Turns turns = new Turns();
-  private final Map<Lane, Queue<Message>> queued = new EnumMap<>(Lane.class);
-  private final Set<Lane> unfinished = EnumSet.noneOf(Lane.class);
+  private final Lanes lanes;
   private final List<Message> riders = new ArrayList<>(0);
 
   private long criticalBytes;
@@ -87,6 +69,7 @@ final class Link {
   private boolean draining;
   private long resumeNanos;
   private boolean leaving;
+  private boolean confirms;
 
   /** What the links of a node have in common. */
   interface Shared {
@@ -103,7 +86,7 @@ final class Link {
   Link(Now now, LinkPeer peer, LinkWriter writer, Shared shared) {
     this.node = peer.node();
     this.format = peer.format();
-    this.peer = peer;
+    this.lanes = new Lanes(peer, writer, shared::source);
     this.writer = writer;
     this.shared = shared;
     this.flight = new Flight(format == Format.BUNDLES ? 0 : FIRST_PING, now.nanos());
@@ -112,27 +95,12 @@ final class Link {
 
   /** Writes a message now if it may, and otherwise before anything that its lane pulls. */
   void send(Message message) {
-    Lane lane = message.lane();
-    boolean isNext = !unfinished.contains(lane) && isEmpty(queued.get(lane));
-    if (isNext && (lane.isControl() || (turns.isEmpty() && hasRoom()))) {
-      write(lane, message);
-    } else {
-      Queue<Message> queue = queued.computeIfAbsent(lane, none -> new ArrayDeque<>());
-      queue.add(message);
-      turns.add(lane);
-      if (queue.size() > MAX_QUEUED) {
-        drain(lane);
-      }
-    }
-  }
-
-  private static boolean isEmpty(@Nullable Queue<Message> queue) {
-    return queue == null || queue.isEmpty();
+    lanes.add(message, pieceBytes(), hasRoom());
   }
 
   void sendLater(Message message) {
     riders.add(message);
-    if (riders.size() > MAX_QUEUED) {
+    if (riders.size() > Lanes.MAX_QUEUED) {
       sendRiders();
     }
   }
@@ -143,9 +111,9 @@ final class Link {
   }
 
   void wake(Lane lane, boolean bulk) {
-    turns.add(lane);
+    lanes.turns.add(lane);
     if (lane == Lane.STATE) {
-      turns.setBulk(bulk);
+      lanes.turns.setBulk(bulk);
     }
   }
 
@@ -158,10 +126,10 @@ final class Link {
     try {
       for (Lane lane = next(); lane != null; lane = next()) {
         long before = writer.writtenBytes();
-        if (takeTurn(now, lane)) {
+        if (lanes.takeTurn(now, lane, pieceBytes())) {
           long bytes = writer.writtenBytes() - before;
           criticalBytes += lane == Lane.CRITICAL ? bytes : 0;
-          turns.wrote(lane, bytes);
+          lanes.turns.wrote(lane, bytes);
           markIfDue(now);
         }
       }
@@ -172,14 +140,14 @@ final class Link {
 
   /** One piece of critical messages is always allowed, so that a single one waits for nothing. */
   private @Nullable Lane next() {
-    if (turns.isEmpty()) {
+    if (lanes.turns.isEmpty()) {
       return null;
     }
-    if (turns.contains(Lane.CRITICAL)
+    if (lanes.turns.contains(Lane.CRITICAL)
         && criticalBytes - flight.confirmed().criticalBytes() < window.pieceBytes()) {
       return Lane.CRITICAL;
     }
-    return hasRoom() ? turns.next() : null;
+    return hasRoom() ? lanes.turns.next() : null;
   }
 
   private boolean hasRoom() {
@@ -187,66 +155,34 @@ final class Link {
     return leaving ? room + LAST_BYTES > 0 : room > 0 && !paused;
   }
 
-  /** Writes one message or piece. Returns false if the lane has none. */
-  private boolean takeTurn(Now now, Lane lane) {
-    Queue<Message> queue = queued.get(lane);
-    if (unfinished.contains(lane)) {
-      if (writer.resume(lane, pieceBytes())) {
-        unfinished.remove(lane);
-      }
-    } else if (queue != null && !queue.isEmpty()) {
-      write(lane, queue.remove());
-    } else {
-      // Before the call, in which the source may wake the lane again.
-      turns.remove(lane);
-      Source source = shared.source(lane);
-      Message message = source == null ? null : source.poll(now, node, lane, pieceBytes());
-      if (message == null) {
-        return false;
-      }
-      turns.add(lane);
-      write(lane, message);
-    }
-    return true;
-  }
-
   private int pieceBytes() {
     return Math.min(window.pieceBytes(), MAX_PIECE_BYTES);
-  }
-
-  private void write(Lane lane, Message message) {
-    Message readable = peer.readable(message);
-    // A source fills a piece with its content, and the rest of its message should go along.
-    int maxBytes = Math.max(pieceBytes() + ENVELOPE_BYTES, lane.isControl() ? CONTROL_BYTES : 0);
-    if (readable != null && !writer.write(readable, maxBytes)) {
-      unfinished.add(lane);
-      turns.add(lane);
-    }
-  }
-
-  /** Writes all that was sent in a lane, whatever the window says. Its source is not asked. */
-  private void drain(Lane lane) {
-    Queue<Message> queue = queued.get(lane);
-    while (unfinished.contains(lane) || !isEmpty(queue)) {
-      if (unfinished.contains(lane)) {
-        writer.resume(lane, Integer.MAX_VALUE);
-        unfinished.remove(lane);
-      } else if (queue != null) {
-        write(lane, queue.remove());
-      }
-    }
   }
 
   /** Writes all that was sent, because the connection is about to end. */
   void drain() {
     sendRiders();
     for (Lane lane : Lane.values()) {
-      drain(lane);
+      lanes.drain(lane);
     }
   }
 
   void handleLeave() {
     leaving = true;
+    writer.holdLargeMessages(false);
+  }
+
+  /** The peer is known to answer marks, so that anything may wait for them. */
+  void handleConfirms(Now now) {
+    if (!confirms && !leaving) {
+      confirms = true;
+      writer.holdLargeMessages(true);
+      mark(now); // Measures the path while it is still empty.
+    }
+  }
+
+  void handleForeign() {
+    lanes.addForeign();
   }
 
   /** Ends an input that has touched this link. */
@@ -256,11 +192,11 @@ final class Link {
     if (wrote) {
       sendRiders();
     }
-    boolean full = !turns.isEmpty();
+    boolean full = !lanes.turns.isEmpty();
     usage.setFull(now.nanos(), full);
     boolean isOld = now.nanos() - flight.last().sentNanos() >= MARK_AGAIN_NANOS;
     boolean tellsLoad = format == Format.BUNDLES && shared.tides().isLoadedItself(now);
-    if ((full && !paused && flight.oldest() == null) || (wrote && isOld && (full || tellsLoad))) {
+    if (isOld && (full || (wrote && tellsLoad))) {
       mark(now);
     } else {
       markIfDue(now);
@@ -269,7 +205,7 @@ final class Link {
   }
 
   private void markIfDue(Now now) {
-    long bytes = orderedBytes() - flight.last().bytes();
+    long bytes = writer.writtenBytes() - flight.last().bytes();
     if (bytes >= window.pieceBytes() * 2 / 3) {
       mark(now);
       pause(now, window.gapNanos(bytes));
@@ -317,13 +253,8 @@ final class Link {
     return !paused;
   }
 
-  /** Returns the bytes that arrive before a mark that is written now. */
-  private long orderedBytes() {
-    return writer.writtenBytes() - writer.overtakableBytes();
-  }
-
-  void mark(Now now) {
-    long number = flight.add(orderedBytes(), criticalBytes, now.nanos());
+  private void mark(Now now) {
+    long number = flight.add(writer.writtenBytes(), criticalBytes, now.nanos());
     switch (format) {
       case BEAM -> shared.pingBeam(node, number);
       case TERMS -> send(new SessionMessage.Ping(number));
@@ -395,11 +326,11 @@ final class Link {
   }
 
   boolean isWriting(Lane lane) {
-    return unfinished.contains(lane) || writer.holds(lane);
+    return lanes.holds(lane);
   }
 
   boolean isIdle() {
-    return turns.isEmpty() && writer.overtakableBytes() == 0;
+    return lanes.turns.isEmpty();
   }
 
   LinkTraffic traffic(Now now) {

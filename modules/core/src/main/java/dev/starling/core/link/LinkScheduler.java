@@ -64,11 +64,10 @@ public final class LinkScheduler implements Protocol, Links {
       return;
     }
     remove(peer.node());
-    boolean bundles = peer.format() == Format.BUNDLES;
     Link link = new Link(now, peer, transport.writer(peer.node(), peer.format()), shared);
     links.put(peer.node(), link);
-    if (bundles) {
-      link.mark(now); // Measures the path while it is still empty.
+    if (link.format != Format.BEAM) {
+      link.handleConfirms(now);
     }
   }
 
@@ -192,11 +191,21 @@ public final class LinkScheduler implements Protocol, Links {
   /** A node has answered a ping. Returns whether that ping was a mark, and not the monitor's. */
   public boolean handleAnswer(Now now, String from, long sequence) {
     boolean isMark = sequence > Link.FIRST_PING;
-    Link link = isMark ? touch(from) : null;
-    if (link != null) {
+    Link link = isMark ? touch(from) : links.get(from);
+    if (link != null && isMark) {
       link.handleReceipt(now, sequence, 0);
+    } else if (link != null && sequence > 0) {
+      link.handleConfirms(now);
     }
     return isMark;
+  }
+
+  /** A large Erlang message that the core has not sent waits for the link to a node. */
+  public void handleForeign(String node) {
+    Link link = touch(node);
+    if (link != null) {
+      link.handleForeign();
+    }
   }
 
   /**

@@ -21,7 +21,7 @@ public interface LinkWriter {
   /**
    * Writes a message, or begins to. Its lane must have no unfinished message.
    *
-   * @param maxBytes ignored by a writer that cannot divide messages
+   * @param maxBytes a writer may exceed it with a message that it cannot divide
    * @return false if a part is left for {@link #resume}
    */
   boolean write(Message message, int maxBytes);
@@ -31,18 +31,19 @@ public interface LinkWriter {
     return true;
   }
 
-  /** Returns how many bytes were written so far, as they appear in the connection. */
-  long writtenBytes();
+  /**
+   * Sets whether the connection leaves it to this writer when large Erlang messages are sent. That
+   * includes <i>foreign</i> ones, such as calls and their results, which the core does not send.
+   */
+  default void holdLargeMessages(boolean hold) {}
 
-  /** Returns how many of the written bytes belong to large messages that a ping would overtake. */
-  default long overtakableBytes() {
-    return 0;
-  }
-
-  /** Returns whether such a message belongs to that lane. */
-  default boolean holds(Lane lane) {
+  /** Writes the next piece of a foreign message. Returns false if none waits. */
+  default boolean writeForeign(int maxBytes) {
     return false;
   }
+
+  /** Returns how many bytes were written so far, as they appear in the connection. */
+  long writtenBytes();
 
   /** Sets whether bytes on this link cost more than the processor time to save them. */
   default void setSlow(boolean slow) {}

@@ -8,7 +8,9 @@ final class FragmentedMessage implements OutboundMessage {
   private final ByteBuf control;
   private final ByteBuf payload;
   private final Runnable onDequeued;
-  private boolean started;
+
+  /** The first fragment announces their number, so all have one size. 0 before it. */
+  private int size;
 
   /**
    * @param sequence identifies the message among those in progress on its connection; not 0
@@ -28,15 +30,16 @@ final class FragmentedMessage implements OutboundMessage {
 
   /** The first fragment contains the whole control message, as the protocol requires. */
   @Override
-  public boolean writeTo(ByteBuf out) {
-    int share = Math.min(DistHeader.FRAGMENT_BYTES, payload.readableBytes());
-    int left = 1 + (payload.readableBytes() - 1) / DistHeader.FRAGMENT_BYTES;
+  public boolean writeTo(ByteBuf out, int fragmentBytes) {
+    boolean started = size > 0;
+    size = started ? size : fragmentBytes;
+    int share = Math.min(size, payload.readableBytes());
+    int left = 1 + (payload.readableBytes() - 1) / size;
     int start = out.writerIndex();
     out.writeInt(0);
     if (started) {
       DistHeader.writeNext(out, sequence, left);
     } else {
-      started = true;
       DistHeader.writeFirst(out, sequence, left);
       out.writeBytes(control);
     }

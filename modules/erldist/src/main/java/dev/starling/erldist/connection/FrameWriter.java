@@ -176,6 +176,11 @@ final class FrameWriter {
     return result;
   }
 
+  /** Number of all bytes that were written. */
+  long streamBytes() {
+    return handedOverBytes + (batch == null ? 0 : batch.readableBytes());
+  }
+
   /** Number of unsent bytes, in the current batch and in the channel. */
   long pendingBytes() {
     return (batch == null ? 0 : batch.readableBytes()) + waitingInChannel();

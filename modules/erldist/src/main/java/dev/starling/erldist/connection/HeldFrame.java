@@ -22,7 +22,7 @@ final class HeldFrame implements OutboundMessage {
   }
 
   @Override
-  public boolean writeTo(ByteBuf out) {
+  public boolean writeTo(ByteBuf out, int fragmentBytes) {
     if (--lanesAhead == 0) {
       out.writeBytes(frame);
     }

@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.codec.TermEncoder;
+import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
@@ -10,8 +11,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +52,8 @@ final class OutboundQueue {
   private final Map<Pid, Lane> lanes = new HashMap<>();
   private final Queue<Lane> turns = new ArrayDeque<>();
 
+  private Predicate<Pid> held = sender -> false;
+  private Consumer<Pid> waiting = sender -> {};
   private long lastSequence;
   private long heldBytes;
   private boolean fragmentUnderWay;
@@ -102,8 +108,30 @@ final class OutboundQueue {
     TermEncoder.encode(control, encoded);
     writer.checkedLength((long) encoded.readableBytes() + payload.length());
     hold(lane(sender), new FragmentedMessage(++lastSequence, encoded, payload.bytes(), onDequeued));
+    if (held.test(sender)) {
+      waiting.accept(sender);
+    }
     writeNext();
     writer.flushLater();
+  }
+
+  /** See {@link PacedConnection#hold}. */
+  void hold(Predicate<Pid> senders, Consumer<Pid> onWaiting) {
+    held = senders;
+    waiting = onWaiting;
+    lanes.keySet().stream().filter(senders).forEach(onWaiting);
+    writeNext();
+    writer.flushLater();
+  }
+
+  /** See {@link PacedConnection#release}. */
+  boolean release(Predicate<Pid> senders, int fragmentBytes) {
+    ByteBuf out = take(senders, Math.min(fragmentBytes, DistHeader.FRAGMENT_BYTES));
+    if (out != null) {
+      var unused = writer.writeAfterBatch(out);
+      writer.flushLater();
+    }
+    return out != null;
   }
 
   private void sendBesideLanes(TupleTerm control, @Nullable Term payload) {
@@ -141,18 +169,33 @@ final class OutboundQueue {
 
   /** Writes about one fragment from the next lane, unless a fragment is still being written. */
   private void writeNext() {
-    if (fragmentUnderWay || released) {
-      return;
+    ByteBuf out = fragmentUnderWay ? null : take(held.negate(), DistHeader.FRAGMENT_BYTES);
+    if (out != null) {
+      fragmentUnderWay = true;
+      writer
+          .writeAfterBatch(out)
+          .addListener((ChannelFuture written) -> fragmentWritten(written.isSuccess()));
     }
-    Lane lane = turns.poll();
-    if (lane == null) {
-      return;
+  }
+
+  /** Removes about one fragment from the next lane of these senders; null if they have none. */
+  private @Nullable ByteBuf take(Predicate<Pid> senders, int fragmentBytes) {
+    Lane lane = null;
+    for (Iterator<Lane> each = turns.iterator(); lane == null && each.hasNext(); ) {
+      Lane next = each.next();
+      if (senders.test(next.sender)) {
+        each.remove();
+        lane = next;
+      }
     }
-    ByteBuf out = channel.alloc().ioBuffer(DistHeader.FRAGMENT_BYTES + ROOM_BESIDE_FRAGMENT);
-    while (!lane.messages.isEmpty() && out.readableBytes() < DistHeader.FRAGMENT_BYTES) {
+    if (lane == null || released) {
+      return null;
+    }
+    ByteBuf out = channel.alloc().ioBuffer(fragmentBytes + ROOM_BESIDE_FRAGMENT);
+    while (!lane.messages.isEmpty() && out.readableBytes() < fragmentBytes) {
       OutboundMessage message = lane.messages.element();
       long before = message.waitingBytes();
-      if (message.writeTo(out)) {
+      if (message.writeTo(out, fragmentBytes)) {
         lane.messages.remove();
       }
       heldBytes -= before - message.waitingBytes();
@@ -162,10 +205,7 @@ final class OutboundQueue {
     } else {
       turns.add(lane);
     }
-    fragmentUnderWay = true;
-    writer
-        .writeAfterBatch(out)
-        .addListener((ChannelFuture written) -> fragmentWritten(written.isSuccess()));
+    return out;
   }
 
   private void fragmentWritten(boolean success) {

@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.LogLimiter;
+import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.internal.SystemErrors;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
@@ -16,10 +17,13 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An established connection over one socket. It is the last handler of the socket's pipeline. */
-final class TcpConnection extends ChannelInboundHandlerAdapter implements Connection {
+final class TcpConnection extends ChannelInboundHandlerAdapter
+    implements Connection, PacedConnection {
   private enum LogKind {
     BROKEN_FRAME,
     LOST_MESSAGE,
@@ -179,6 +183,23 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   @Override
   public boolean hasLargeMessageOf(Pid sender) {
     return !ended && outbound.hasLargeMessageOf(sender);
+  }
+
+  @Override
+  public long streamBytes() {
+    return outbound.writer().streamBytes();
+  }
+
+  @Override
+  public void hold(Predicate<Pid> senders, Consumer<Pid> waiting) {
+    if (!ended) {
+      outbound.hold(senders, waiting);
+    }
+  }
+
+  @Override
+  public boolean release(Predicate<Pid> senders, int fragmentBytes) {
+    return outbound.release(senders, fragmentBytes);
   }
 
   @Override

@@ -41,7 +41,7 @@ record NodeCounters(
     counters.put("operations_unknown", stats.unknownOperations());
     counters.put("operations_malformed", stats.malformedOperations());
     counters.put("messages_too_large", plain.tooLargeMessages());
-    counters.put("messages_lost", stats.lostMessages());
+    counters.put("messages_lost", stats.lostMessages() + server.lostMessages());
     counters.put("messages_undeliverable", stats.undeliverableMessages());
     counters.put("refused_at_limit", stats.refusedAtLimit());
     counters.put(

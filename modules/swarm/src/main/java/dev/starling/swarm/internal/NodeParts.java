@@ -309,5 +309,10 @@ final class NodeParts {
     public void beamAnswered(String from, long sequence) {
       loop.input((core, now) -> core.sessions().handleBeamAnswer(now, from, sequence));
     }
+
+    @Override
+    public void foreignWaits(String to) {
+      loop.input((core, now) -> core.links().handleForeign(to));
+    }
   }
 }

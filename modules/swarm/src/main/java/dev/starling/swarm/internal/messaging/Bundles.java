@@ -4,9 +4,12 @@ import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.LinkWriter;
 import dev.starling.erldist.bytes.MemoryBudget;
+import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermEncoder;
+import dev.starling.erldist.codec.TermLimits;
 import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.internal.wire.BundleReader;
@@ -28,6 +31,9 @@ public final class Bundles {
 
   /** A larger buffer for encoding is not kept beyond its turn. */
   private static final int KEPT_BYTES = 64 << 10;
+
+  /** The memory that an element of a decoded term is assumed to take. */
+  private static final int ELEMENT_BYTES = 32;
 
   private final ErlNode node;
   private final MessageEncoder encoder = new MessageEncoder();
@@ -60,15 +66,22 @@ public final class Bundles {
   }
 
   /** From now on, the current connection to a node carries bundles in both directions. */
-  LinkWriter begin(String peer) {
+  LinkWriter begin(String peer, TermWriter.Senders senders) {
     end(peer);
     Connection connection = node.connection(peer);
-    Stream stream = new Stream(peer, connection != null && connection.peer().encrypted());
+    Stream stream = new Stream(peer, senders, connection != null && connection.peer().encrypted());
     stream.ended = connection == null;
     if (!stream.ended) {
       streams.put(peer, stream);
     }
     return stream;
+  }
+
+  /** Returns a decoder that needs no more memory for a message than one for fragments. */
+  TermDecoder newDecoder() {
+    TermLimits most = TermLimits.DEFAULT;
+    int elements = (int) Math.min(most.maxElements(), unfinished.maxBytes() / ELEMENT_BYTES);
+    return new TermDecoder(new TermLimits(most.maxDepth(), elements, 0));
   }
 
   /** Returns null if the connection to that node carries no bundles. */
@@ -129,10 +142,15 @@ public final class Bundles {
     boolean isOpen;
     boolean ended;
 
-    Stream(String peer, boolean encrypted) {
+    /** Writes the foreign messages. */
+    private final TermWriter terms;
+
+    Stream(String peer, TermWriter.Senders senders, boolean encrypted) {
+      this.terms = new TermWriter(senders, peer, false);
+      LocalProcess sender = senders.of(Lane.SIGNAL); // It has sent the hello.
       this.writer =
           new BundleWriter(
-              bundle -> node.send(MessageCodec.NAME, peer, BinaryTerm.wrap(bundle)), encrypted);
+              bundle -> sender.send(MessageCodec.NAME, peer, BinaryTerm.wrap(bundle)), encrypted);
     }
 
     @Override
@@ -160,11 +178,22 @@ public final class Bundles {
 
     @Override
     public long writtenBytes() {
-      return writer.writtenBytes();
+      return writer.writtenBytes() + terms.writtenBytes();
+    }
+
+    @Override
+    public void holdLargeMessages(boolean hold) {
+      terms.holdLargeMessages(hold);
+    }
+
+    @Override
+    public boolean writeForeign(int maxBytes) {
+      return terms.writeForeign(maxBytes);
     }
 
     @Override
     public void setSlow(boolean slow) {
+      terms.setSlow(slow);
       if (!ended && slow != writer.isCompressing() && (!slow || compressing < MAX_COMPRESSING)) {
         compressing += slow ? 1 : -1;
         writer.setCompressing(slow);

@@ -52,13 +52,16 @@ public final class ErlTransport implements Transport {
     void redialed(String node);
 
     void beamAnswered(String node, long sequence);
+
+    /** See {@link LinkWriter#writeForeign}. */
+    void foreignWaits(String node);
   }
 
   public ErlTransport(ErlNode node, Bundles bundles, Outcomes outcomes) {
     this.node = node;
     this.outcomes = outcomes;
     this.bundles = bundles;
-    this.senders = new TermWriter.Senders(node);
+    this.senders = new TermWriter.Senders(node, outcomes::foreignWaits);
   }
 
   @Override
@@ -134,7 +137,7 @@ public final class ErlTransport implements Transport {
   @Override
   public LinkWriter writer(String to, LinkWriter.Format format) {
     return format == LinkWriter.Format.BUNDLES
-        ? bundles.begin(to)
+        ? bundles.begin(to, senders)
         : new TermWriter(senders, to, format == LinkWriter.Format.BEAM);
   }
 

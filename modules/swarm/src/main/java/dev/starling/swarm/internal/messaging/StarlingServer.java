@@ -6,7 +6,6 @@ import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermFormatException;
-import dev.starling.erldist.codec.TermLimits;
 import dev.starling.erldist.internal.Throttle;
 import dev.starling.erldist.node.From;
 import dev.starling.erldist.node.GenServer;
@@ -41,13 +40,14 @@ public final class StarlingServer implements GenServer {
           + " memory of this node; send smaller ones, or raise -Xmx or --buffer-memory here";
 
   private final Bundles bundles;
-  private final TermDecoder decoder = new TermDecoder(TermLimits.DEFAULT);
+  private final TermDecoder decoder;
   private final BiConsumer<String, Message> receiver;
   private final Refused refusals;
   private final Requests requests;
   private final LongSupplier nanoClock;
   private final LongAdder unknown = new LongAdder();
   private final LongAdder malformed = new LongAdder();
+  private final LongAdder lost = new LongAdder();
   private final LongAdder refusedWrites = new LongAdder();
 
   private final Map<String, Throttle> throttles = new BoundedMap<>(MAX_LOGGED_PEERS, false);
@@ -75,6 +75,7 @@ public final class StarlingServer implements GenServer {
       Requests requests,
       LongSupplier nanoClock) {
     this.bundles = bundles;
+    this.decoder = bundles.newDecoder();
     this.receiver = receiver;
     this.refusals = refusals;
     this.requests = requests;
@@ -87,6 +88,11 @@ public final class StarlingServer implements GenServer {
 
   public long malformedMessages() {
     return malformed.sum();
+  }
+
+  /** Returns the number of messages in bundles that were damaged or too large. */
+  public long lostMessages() {
+    return lost.sum();
   }
 
   /** Returns the number of invalid overlay writes in otherwise valid messages. */
@@ -140,6 +146,7 @@ public final class StarlingServer implements GenServer {
 
             @Override
             public void lost(Lane lane) {
+              lost.increment();
               logRarely("{1}: {0}", LOST, node);
               refusals.refused(node, lane == Lane.STATE, LOST);
             }

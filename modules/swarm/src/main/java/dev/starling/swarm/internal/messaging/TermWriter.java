@@ -5,65 +5,68 @@ import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.LinkWriter;
 import dev.starling.erldist.connection.Connection;
+import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import dev.starling.swarm.internal.wire.MessageEncoder;
 import dev.starling.swarm.internal.wire.ValueCodec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Writes each message as an Erlang message of its own, for a node that reads no bundles. */
+/**
+ * Writes each message as an Erlang message of its own, for a node that reads no bundles. The pieces
+ * of a large one are Erlang's fragments.
+ */
 final class TermWriter implements LinkWriter {
   private final Senders senders;
   private final String to;
   private final boolean plain;
   private final @Nullable Connection connection;
   private long writtenBytes;
+  private boolean holding;
+  private boolean slow;
 
   /**
    * Erlang keeps the order of each sending process, and lets others overtake its large messages. So
-   * the lanes use different processes.
+   * each lane has a process.
    */
   static final class Senders {
     private final ErlNode node;
     private final MessageEncoder encoder = new MessageEncoder();
-    private final LocalProcess control;
-    private final LocalProcess critical;
-    private final LocalProcess state;
-    private final LocalProcess ordinary;
+    private final List<LocalProcess> byLane = new ArrayList<>();
+    private final Set<Pid> pids = new HashSet<>();
+    private final Consumer<String> foreignWaits;
 
-    Senders(ErlNode node) {
+    /**
+     * Starts the processes.
+     *
+     * @param foreignWaits told of a node for which a large message of any other process waits
+     */
+    Senders(ErlNode node, Consumer<String> foreignWaits) {
       this.node = node;
-      this.control = spawn();
-      this.critical = spawn();
-      this.state = spawn();
-      this.ordinary = spawn();
-    }
-
-    private LocalProcess spawn() {
-      return node.spawn((self, message) -> {}).permanent();
-    }
-
-    /** Returns null for the node itself, which also sends the bundles that follow a hello. */
-    private @Nullable LocalProcess of(Lane lane) {
-      return switch (lane) {
-        case SIGNAL -> null;
-        case VOTES, MEMBERS -> control;
-        case CRITICAL -> critical;
-        case STATE -> state;
-        case HIGH, NORMAL, LOW -> ordinary;
-      };
-    }
-
-    private void send(Lane lane, String name, String to, Term term) {
-      LocalProcess sender = of(lane);
-      if (sender == null) {
-        node.send(name, to, term);
-      } else {
-        sender.send(name, to, term);
+      this.foreignWaits = foreignWaits;
+      while (byLane.size() < Lane.values().length) {
+        LocalProcess process = node.spawn((self, message) -> {}).permanent();
+        byLane.add(process);
+        pids.add(process.pid());
       }
+    }
+
+    LocalProcess of(Lane lane) {
+      return byLane.get(lane.ordinal());
+    }
+
+    private boolean isForeign(Pid sender) {
+      return !pids.contains(sender);
     }
   }
 
@@ -73,29 +76,73 @@ final class TermWriter implements LinkWriter {
    * @param plain whether the node gets the messages of users without Starling's envelope
    */
   TermWriter(Senders senders, String to, boolean plain) {
-    this.plain = plain;
     this.senders = senders;
     this.to = to;
+    this.plain = plain;
     this.connection = senders.node.connection(to);
   }
 
   @Override
   public boolean write(Message message, int maxBytes) {
+    Lane lane = message.lane();
     if (plain && message instanceof CommsMessage.Ordinary ofUser) {
       Term term = TupleTerm.of(ErlTransport.SWARM_MSG, ValueCodec.toTerm(ofUser.body()));
-      send(message.lane(), ErlTransport.COMMS, term);
+      send(lane, ErlTransport.COMMS, term);
     } else {
-      send(message.lane(), MessageCodec.NAME, senders.encoder.encode(message));
+      send(lane, MessageCodec.NAME, senders.encoder.encode(message));
     }
-    return true;
+    return !isHeld(lane);
   }
 
-  /** Misses a message that fills the connection's batch, which happens only on fast links. */
   private void send(Lane lane, String name, Term term) {
-    if (connection != null) {
-      long before = connection.pendingBytes();
-      senders.send(lane, name, to, term);
-      writtenBytes += Math.max(0, connection.pendingBytes() - before);
+    if (connection instanceof PacedConnection paced) {
+      long before = paced.streamBytes();
+      senders.of(lane).send(name, to, term);
+      writtenBytes += paced.streamBytes() - before;
+    }
+  }
+
+  private boolean isHeld(Lane lane) {
+    return holding
+        && lane != Lane.SIGNAL
+        && connection != null
+        && connection.hasLargeMessageOf(senders.of(lane).pid());
+  }
+
+  @Override
+  public boolean resume(Lane lane, int maxBytes) {
+    return !release(senders.of(lane).pid()::equals, maxBytes) || !isHeld(lane);
+  }
+
+  @Override
+  public boolean writeForeign(int maxBytes) {
+    return release(senders::isForeign, maxBytes);
+  }
+
+  private boolean release(Predicate<Pid> of, int maxBytes) {
+    if (!holding || !(connection instanceof PacedConnection paced)) {
+      return false;
+    }
+    long before = paced.streamBytes();
+    // The size cannot change within a message, and the window of a fast link grows at once.
+    boolean released = paced.release(of, slow ? maxBytes : Integer.MAX_VALUE);
+    writtenBytes += paced.streamBytes() - before;
+    return released;
+  }
+
+  @Override
+  public void holdLargeMessages(boolean hold) {
+    holding = hold;
+    if (connection instanceof PacedConnection paced) {
+      // Marks must not wait for the room that their receipts would make.
+      Pid signals = senders.of(Lane.SIGNAL).pid();
+      paced.hold(sender -> hold && !sender.equals(signals), this::handleWaiting);
+    }
+  }
+
+  private void handleWaiting(Pid sender) {
+    if (senders.isForeign(sender)) {
+      senders.node.eventLoop().execute(() -> senders.foreignWaits.accept(to));
     }
   }
 
@@ -105,13 +152,7 @@ final class TermWriter implements LinkWriter {
   }
 
   @Override
-  public long overtakableBytes() {
-    return connection == null ? 0 : connection.pendingBytes() - connection.committedBytes();
-  }
-
-  @Override
-  public boolean holds(Lane lane) {
-    LocalProcess sender = senders.of(lane);
-    return connection != null && sender != null && connection.hasLargeMessageOf(sender.pid());
+  public void setSlow(boolean next) {
+    slow = next;
   }
 }

@@ -1,0 +1,133 @@
+package dev.starling.core.link;
+
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.Message;
+import dev.starling.core.port.LinkWriter;
+import dev.starling.core.port.Now;
+import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What waits for one link. A lane first finishes the message that it has begun, then writes those
+ * that were handed to it, and then asks its source.
+ */
+final class Lanes {
+  /** So much of a control message is written at once, even if the window is full. */
+  static final int CONTROL_BYTES = 2_048;
+
+  /** If more messages wait in a lane, they go to the connection, which has a limit in bytes. */
+  static final int MAX_QUEUED = 4_096;
+
+  /** A source fills a piece with its content, and the rest of its message should go along. */
+  private static final int ENVELOPE_BYTES = 256;
+
+  final Turns turns = new Turns();
+
+  private final LinkPeer peer;
+  private final LinkWriter writer;
+  private final Function<Lane, @Nullable Source> sources;
+  private final Map<Lane, Queue<Message>> queued = new EnumMap<>(Lane.class);
+  private final Set<Lane> unfinished = EnumSet.noneOf(Lane.class);
+
+  /** Whether a foreign message may wait. It takes turns with the lane {@link Lane#HIGH}. */
+  private boolean foreign;
+
+  private boolean foreignFirst;
+
+  Lanes(LinkPeer peer, LinkWriter writer, Function<Lane, @Nullable Source> sources) {
+    this.peer = peer;
+    this.writer = writer;
+    this.sources = sources;
+  }
+
+  /** Writes a message now if it may, and otherwise queues it. */
+  void add(Message message, int pieceBytes, boolean hasRoom) {
+    Lane lane = message.lane();
+    if (!holds(lane) && (lane.isControl() || (hasRoom && turns.isEmpty()))) {
+      write(lane, message, pieceBytes);
+    } else {
+      Queue<Message> queue = queued.computeIfAbsent(lane, none -> new ArrayDeque<>());
+      queue.add(message);
+      turns.add(lane);
+      if (queue.size() > MAX_QUEUED) {
+        drain(lane);
+      }
+    }
+  }
+
+  void addForeign() {
+    foreign = true;
+    turns.add(Lane.HIGH);
+  }
+
+  /** Returns whether a lane has anything without asking its source. */
+  boolean holds(Lane lane) {
+    Queue<Message> queue = queued.get(lane);
+    return unfinished.contains(lane) || (queue != null && !queue.isEmpty());
+  }
+
+  /** Writes one message or piece. Returns false if the lane has none. */
+  boolean takeTurn(Now now, Lane lane, int pieceBytes) {
+    if (lane == Lane.HIGH && foreign) {
+      foreignFirst = !foreignFirst;
+      if (!foreignFirst && writeOwn(now, lane, pieceBytes)) {
+        return true;
+      }
+      turns.add(lane);
+      foreign = writer.writeForeign(pieceBytes);
+      return foreign;
+    }
+    return writeOwn(now, lane, pieceBytes);
+  }
+
+  private boolean writeOwn(Now now, Lane lane, int pieceBytes) {
+    if (writeHeld(lane, pieceBytes)) {
+      return true;
+    }
+    turns.remove(lane); // Before the call, in which the source may wake the lane again.
+    Source source = sources.apply(lane);
+    Message message = source == null ? null : source.poll(now, peer.node(), lane, pieceBytes);
+    if (message != null) {
+      turns.add(lane);
+      write(lane, message, pieceBytes);
+    }
+    return message != null;
+  }
+
+  private boolean writeHeld(Lane lane, int pieceBytes) {
+    if (unfinished.contains(lane)) {
+      if (writer.resume(lane, pieceBytes)) {
+        unfinished.remove(lane);
+      }
+      return true;
+    }
+    Queue<Message> queue = queued.get(lane);
+    Message message = queue == null ? null : queue.poll();
+    if (message != null) {
+      write(lane, message, pieceBytes);
+    }
+    return message != null;
+  }
+
+  private void write(Lane lane, Message message, int pieceBytes) {
+    Message readable = peer.readable(message);
+    int maxBytes = Math.max(pieceBytes + ENVELOPE_BYTES, lane.isControl() ? CONTROL_BYTES : 0);
+    if (readable != null && !writer.write(readable, maxBytes)) {
+      unfinished.add(lane);
+      turns.add(lane);
+    }
+  }
+
+  /** Writes all that a lane holds, whatever the window says. */
+  void drain(Lane lane) {
+    while (holds(lane)) {
+      writeHeld(lane, Link.MAX_PIECE_BYTES);
+    }
+  }
+}

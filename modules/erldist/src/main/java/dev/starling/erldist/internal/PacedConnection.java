@@ -1,0 +1,30 @@
+package dev.starling.erldist.internal;
+
+import dev.starling.erldist.term.Pid;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * A connection whose owner decides when the fragments of large messages leave. Otherwise they leave
+ * as fast as the kernel takes them, and fill every buffer on the path. Used on the event loop.
+ */
+public interface PacedConnection {
+  /** Returns the number of bytes that are sent, or that nothing can overtake any more. */
+  long streamBytes();
+
+  /**
+   * From now on, the large messages of some processes and all that these send after them wait for
+   * {@link #release}. Those of the others leave by themselves.
+   *
+   * @param waiting told of a process whose messages begin to wait; must not call the connection
+   */
+  void hold(Predicate<Pid> senders, Consumer<Pid> waiting);
+
+  /**
+   * Writes about one fragment of one of these processes, which take turns.
+   *
+   * @param fragmentBytes the size of all fragments of a message that begins now
+   * @return false if none of them has anything waiting
+   */
+  boolean release(Predicate<Pid> senders, int fragmentBytes);
+}
