@@ -4,6 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
 
 /**
  * Removes pings from the stream of the node that opened the connection, to simulate loss on TCP.
@@ -15,6 +17,15 @@ final class LostPings {
   /** The last message of the handshake on this side. */
   private static final int CHALLENGE_REPLY = 'r';
 
+  private static final int TLS_HANDSHAKE = 22;
+
+  /** The end of a control message for the process starling, and the tag of a binary. */
+  private static final byte[] BUNDLE = "w\bstarlingm".getBytes(StandardCharsets.US_ASCII);
+
+  private static final int DEFLATED = 0x10;
+
+  private final Inflater inflater = new Inflater(true);
+  private boolean encrypted;
   private byte[] rest = {};
   private boolean handshakeDone;
   private int pings;
@@ -25,6 +36,10 @@ final class LostPings {
    * @param each one ping of this many is removed; 0 for none
    */
   byte[] filter(byte[] bytes, int each) {
+    encrypted |= !handshakeDone && rest.length == 0 && bytes[0] == TLS_HANDSHAKE;
+    if (encrypted) {
+      return bytes;
+    }
     byte[] all = Arrays.copyOf(rest, rest.length + bytes.length);
     System.arraycopy(bytes, 0, all, rest.length, bytes.length);
     ByteBuffer in = ByteBuffer.wrap(all);
@@ -44,8 +59,8 @@ final class LostPings {
       in.get(frame);
       if (!handshakeDone) {
         handshakeDone = frame[prefixBytes] == CHALLENGE_REPLY;
-      } else if (isPing(frame) && each > 0 && ++pings % each == 0) {
-        continue;
+      } else {
+        frame = withoutPings(frame, each);
       }
       out.writeBytes(frame);
     }
@@ -53,12 +68,50 @@ final class LostPings {
     return out.toByteArray();
   }
 
-  private static boolean isPing(byte[] frame) {
-    for (int i = 0; i + PING.length <= frame.length; i++) {
-      if (Arrays.equals(frame, i, i + PING.length, PING, 0, PING.length)) {
-        return true;
+  /** Inflates the pieces of a bundle, because later ones would refer to those that are removed. */
+  private byte[] withoutPings(byte[] frame, int each) {
+    int found = indexOf(BUNDLE, frame);
+    if (found < 0) {
+      return frame;
+    }
+    int start = found + BUNDLE.length + Integer.BYTES;
+    ByteBuffer in = ByteBuffer.wrap(frame).position(start);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    out.write(frame, 0, start);
+    while (in.hasRemaining()) {
+      int flags = in.get();
+      byte[] piece = new byte[in.getShort() & 0xffff];
+      in.get(piece);
+      piece = (flags & DEFLATED) == 0 ? piece : inflate(piece);
+      if (each == 0 || indexOf(PING, piece) < 0 || ++pings % each != 0) {
+        out.write(flags & ~DEFLATED);
+        out.write(piece.length >> 8);
+        out.write(piece.length);
+        out.writeBytes(piece);
       }
     }
-    return false;
+    return ByteBuffer.wrap(out.toByteArray())
+        .putInt(0, out.size() - Integer.BYTES)
+        .putInt(start - Integer.BYTES, out.size() - start)
+        .array();
+  }
+
+  private byte[] inflate(byte[] piece) {
+    inflater.setInput(ByteBuffer.allocate(piece.length + 4).put(piece).putInt(0xffff).array());
+    byte[] whole = new byte[1 << 14];
+    try {
+      return Arrays.copyOf(whole, inflater.inflate(whole));
+    } catch (DataFormatException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static int indexOf(byte[] part, byte[] bytes) {
+    for (int i = 0; i + part.length <= bytes.length; i++) {
+      if (Arrays.equals(bytes, i, i + part.length, part, 0, part.length)) {
+        return i;
+      }
+    }
+    return -1;
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import jdk.net.ExtendedSocketOptions;
 
@@ -36,6 +37,7 @@ final class ShapedLink implements AutoCloseable {
   /** Of the pings of the node that opened the connection, one of this many is lost; 0 for none. */
   private volatile int lostPingOf;
 
+  private final AtomicInteger mostQueuedBytes = new AtomicInteger();
   private boolean down;
 
   /**
@@ -63,6 +65,11 @@ final class ShapedLink implements AutoCloseable {
 
   void bytesASecond(long bytes) {
     rate = bytes;
+  }
+
+  /** Returns the most that the link itself has held in one direction. */
+  int mostQueuedBytes() {
+    return mostQueuedBytes.get();
   }
 
   void loseEachPing(int number) {
@@ -175,6 +182,7 @@ final class ShapedLink implements AutoCloseable {
           // Otherwise the kernel delays the acknowledgement by up to 40 ms.
           from.setOption(ExtendedSocketOptions.TCP_QUICKACK, true);
           room.release(PACKET_BYTES - count);
+          mostQueuedBytes.accumulateAndGet(bufferBytes / 4 - room.availablePermits(), Math::max);
           byte[] bytes = Arrays.copyOf(buffer, count);
           queue.add(new Packet(bytes, System.nanoTime() + delayNanos));
         }

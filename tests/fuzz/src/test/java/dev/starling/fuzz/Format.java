@@ -11,6 +11,7 @@ import dev.starling.erldist.connection.HandshakeTarget;
 import dev.starling.journal.JournalFilesTarget;
 import dev.starling.server.backup.BackupTarget;
 import dev.starling.swarm.internal.disk.JournalRecordsTarget;
+import dev.starling.swarm.internal.wire.BundleTarget;
 import dev.starling.swarm.internal.wire.MessageTarget;
 import dev.starling.swarm.internal.wire.PackedDeltaTarget;
 import java.lang.management.ManagementFactory;
@@ -31,7 +32,9 @@ enum Format {
   List<Target> targets() {
     return switch (this) {
       case TERMS -> List.of(new TermTarget(), new CompressedTermTarget());
-      case FRAMES -> List.of(new FrameTarget(), new HandshakeTarget(), new MessageTarget());
+      case FRAMES ->
+          List.of(
+              new FrameTarget(), new HandshakeTarget(), new MessageTarget(), new BundleTarget());
       case DELTAS -> List.of(new PackedDeltaTarget());
       case JOURNAL -> List.of(new JournalFilesTarget(), new JournalRecordsTarget());
       case BACKUP -> List.of(new BackupTarget());

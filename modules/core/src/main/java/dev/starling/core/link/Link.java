@@ -226,15 +226,26 @@ final class Link {
     resumeNanos = now.nanos() + nanos;
   }
 
+  /** Returns how long the queue of the path needs to drain; 0 if there is none. */
+  long drainNanos(Now now) {
+    long nanos = Math.min(delay.recentQueueNanos() * 5 / 4, 4 * window.targetNanos());
+    return now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS && nanos >= MIN_PAUSE_NANOS
+        ? nanos
+        : 0;
+  }
+
   /**
    * Measures the path once its queue is empty. A full link sends nothing that can wait until then.
+   *
+   * @param ofFullLinksNanos the longest pause of the full links, whose queue this one may share
    */
-  void letPathDrain(Now now) {
-    long nanos = Math.min(delay.recentQueueNanos() * 5 / 4, 4 * window.targetNanos());
-    if (now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS && nanos >= MIN_PAUSE_NANOS) {
-      wakeIn(now, nanos);
+  void letPathDrain(Now now, long ofFullLinksNanos) {
+    long nanos = drainNanos(now);
+    if (nanos > 0) {
+      boolean full = usage.isMostlyFull();
+      wakeIn(now, full || ofFullLinksNanos == 0 ? nanos : ofFullLinksNanos);
       draining = true;
-      paused = usage.isMostlyFull();
+      paused = full;
     }
   }
 
@@ -248,7 +259,8 @@ final class Link {
     if (draining) {
       draining = false;
       mark(now);
-      resumeNanos = now.nanos() + MIN_PAUSE_NANOS; // The mark travels alone.
+      // The mark travels alone, and so do those of links whose pause ends a little later.
+      resumeNanos = now.nanos() + Math.max(MIN_PAUSE_NANOS, drainNanos(now) / 4);
     }
     return !paused;
   }

@@ -283,7 +283,13 @@ public final class LinkScheduler implements Protocol, Links {
   public void advance(Now now) {
     if (tides.isLoaded(now) && tides.period(now) != pausedPeriod) {
       pausedPeriod = tides.period(now);
-      inOrder().forEach(link -> link.letPathDrain(now));
+      long longestNanos =
+          links.values().stream()
+              .filter(link -> link.usage.isMostlyFull())
+              .mapToLong(link -> link.drainNanos(now))
+              .max()
+              .orElse(0);
+      inOrder().forEach(link -> link.letPathDrain(now, longestNanos));
     }
     for (int i = paused.size() - 1; i >= 0; i--) {
       Link link = paused.get(i);
