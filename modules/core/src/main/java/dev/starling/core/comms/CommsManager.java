@@ -502,6 +502,7 @@ public final class CommsManager implements Protocol {
     if (relays.advance(now)) {
       handleRoutesChanged(now);
     }
+    outbound.endGathering();
     for (CommsPeer peer : outbound.busy()) {
       int queued = peer.queued;
       if (peer.untilDialEndsNanos(now.nanos()) <= 0) {

@@ -180,6 +180,10 @@ final class CommsPeer {
     stale.forEach(message -> drop(message, Reason.EXPIRED));
   }
 
+  int criticalInFlight() {
+    return critical.inFlight() + topical.inFlight();
+  }
+
   boolean hasCritical() {
     return !critical.isEmpty() || !topical.isEmpty() || !plain.isEmpty();
   }

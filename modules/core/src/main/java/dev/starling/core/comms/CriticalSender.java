@@ -81,6 +81,10 @@ final class CriticalSender {
     return inFlight.isEmpty() && waiting.isEmpty();
   }
 
+  int inFlight() {
+    return inFlight.size();
+  }
+
   void add(QueuedMessage message) {
     waiting.add(message);
   }

@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class Outbound implements Source {
   private static final Priority[] PRIORITIES = Priority.values();
 
+  /**
+   * With so many critical messages under way, more will follow at once. They wait for the timers at
+   * the end of the event loop's turn, and leave in batches.
+   */
+  private static final int STREAM_MESSAGES = 32;
+
   private final CommsPeers peers;
   private final Links links;
   private final Relays relays;
@@ -36,6 +42,7 @@ final class Outbound implements Source {
 
   private final Map<String, Hop> hops = new HashMap<>();
   private long incarnation;
+  private boolean gathering;
 
   /** Those who wait for the link to one node. */
   private static final class Hop {
@@ -72,6 +79,10 @@ final class Outbound implements Source {
   void handleQueued(Now now, CommsPeer peer, Priority priority) {
     busy.add(peer);
     peers.changed();
+    if (priority == Priority.CRITICAL && peer.criticalInFlight() >= STREAM_MESSAGES) {
+      gathering = true;
+      return;
+    }
     String hop = takeTurn(peer);
     if (hop != null) {
       links.wake(hop, Lane.of(priority));
@@ -81,6 +92,11 @@ final class Outbound implements Source {
 
   void handleDisconnected(String node) {
     hops.remove(node);
+  }
+
+  /** All busy peers are about to be {@linkplain #pump pumped}. */
+  void endGathering() {
+    gathering = false;
   }
 
   /** Returns a copy of the set of peers that may have queued messages. */
@@ -140,7 +156,7 @@ final class Outbound implements Source {
 
   /** Returns the nanoseconds until something is due for any peer. */
   long untilNextNanos(Now now) {
-    long until = Long.MAX_VALUE;
+    long until = gathering ? 0 : Long.MAX_VALUE;
     for (CommsPeer peer : busy) {
       until = Math.min(until, peer.untilNextNanos(now.nanos()));
     }
