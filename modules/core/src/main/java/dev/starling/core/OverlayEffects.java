@@ -4,6 +4,8 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.Message;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
 import dev.starling.core.session.Session;
@@ -79,6 +81,36 @@ final class OverlayEffects extends NodeEffects implements TacticalOverlay.Effect
   @Override
   public boolean readsSummaries(String node) {
     return core.peers.supports(node, Feature.SUMMARIES);
+  }
+
+  @Override
+  public boolean supports(String node, Feature feature) {
+    return core.peers.supports(node, feature);
+  }
+
+  @Override
+  public boolean isReachable(String node) {
+    return core.monitor().members().isReachable(node);
+  }
+
+  @Override
+  public long silentNanos(String node) {
+    return core.transport.silentNanos(node);
+  }
+
+  @Override
+  public boolean wake(String node, boolean bulk) {
+    if (bulk) {
+      core.links.wakeBulk(node);
+    } else {
+      core.links.wake(node, Lane.STATE);
+    }
+    return true;
+  }
+
+  @Override
+  public void sendLater(String node, Message message) {
+    core.links.sendLater(node, message);
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelMessage;
+import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.OverlayMessage;
@@ -162,6 +163,7 @@ public final class SwarmCore implements Timed {
             durability,
             random,
             new OverlayEffects(this));
+    links.pullFrom(Lane.STATE, (now, node, lane, maxBytes) -> overlay.poll(now, node, maxBytes));
     this.comms = new CommsManager(self, incarnation, config.comms(), links, new CommsEffects(this));
     this.topology =
         new TopologyManager(

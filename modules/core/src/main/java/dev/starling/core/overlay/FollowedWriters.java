@@ -22,6 +22,14 @@ final class FollowedWriters {
   /** Changes that should come from elsewhere are requested anyway after none came for this time. */
   static final long PATIENCE_NANOS = 10_000_000_000L;
 
+  /**
+   * A connection may be cut long before its member is suspect. Changes are no longer expected over
+   * it when they have been missing for the first time, and no byte has arrived for the second.
+   */
+  private static final long MISSING_NANOS = 1_000_000_000;
+
+  private static final long SILENT_NANOS = 1_500_000_000;
+
   /** This node has lacked the change after {@code counter} since that time. */
   private record Lack(long counter, long sinceNanos) {}
 
@@ -40,9 +48,13 @@ final class FollowedWriters {
    * from anywhere.
    *
    * @param patient whether all changes may be on their way, in a tree or in a large transfer
+   * @param busy whether a large transfer runs, which can keep a forwarder from delivering
    */
-  List<Replica> overdue(Now now, SyncPeer peer, boolean patient) {
+  List<Replica> overdue(Now now, SyncPeer peer, boolean patient, boolean busy) {
     List<Replica> overdue = new ArrayList<>();
+    if (!peer.follows || !effects.isReachable(peer.node)) {
+      return overdue;
+    }
     peer.theirVector.forEachNewerThan(
         replica.vector(),
         (writer, known, upTo) -> {
@@ -51,18 +63,26 @@ final class FollowedWriters {
             lack = new Lack(known, now.nanos());
             lacks.put(writer, lack);
           }
-          boolean stalled = now.nanos() - lack.sinceNanos() >= PATIENCE_NANOS;
+          long missingNanos = now.nanos() - lack.sinceNanos();
           SyncPeer forwarder = forwarders.get(writer);
+          String sender = forwarder == null ? writer.node() : forwarder.node;
+          boolean sends = forwarder == null ? deliversItself(writer) : effects.isReachable(sender);
           boolean expected =
-              forwarder == null
-                  ? patient || deliversItself(writer)
-                  : effects.isReachable(forwarder.node);
-          boolean retries = stalled && !(patient && forwarder != null);
+              (patient && forwarder == null)
+                  || (sends
+                      && (missingNanos < MISSING_NANOS
+                          || !isSilent(sender)
+                          || isSilent(peer.node)));
+          boolean retries = missingNanos >= PATIENCE_NANOS && !(busy && forwarder != null);
           if ((retries || !expected) && overdue.size() < OverlayMessage.Follow.MAX_REPLICAS) {
             overdue.add(writer);
           }
         });
     return overdue;
+  }
+
+  private boolean isSilent(String node) {
+    return effects.silentNanos(node) >= SILENT_NANOS;
   }
 
   private boolean deliversItself(Replica writer) {

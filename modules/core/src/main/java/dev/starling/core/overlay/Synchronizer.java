@@ -726,10 +726,7 @@ final class Synchronizer {
 
   private void askForChanges(Now now, SyncPeer peer) {
     boolean patient = fanout.hasTree() || (transfer.isBusy() && !transfer.isSource(peer.node));
-    List<Replica> overdue =
-        peer.follows && effects.isReachable(peer.node)
-            ? followed.overdue(now, peer, patient)
-            : List.of();
+    List<Replica> overdue = followed.overdue(now, peer, patient, transfer.isBusy());
     if (!overdue.isEmpty()) {
       vectors.send(now, peer.node, false);
       followed.follow(now, peer, overdue);

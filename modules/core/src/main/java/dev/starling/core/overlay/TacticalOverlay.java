@@ -134,6 +134,11 @@ public final class TacticalOverlay implements Protocol {
       return true;
     }
 
+    /** Returns the time since a byte has last arrived from a connected member. */
+    default long silentNanos(String node) {
+      return 0;
+    }
+
     /**
      * There are messages for a member. From now on, the implementation calls {@link #poll} whenever
      * the link has room, until that returns null.
