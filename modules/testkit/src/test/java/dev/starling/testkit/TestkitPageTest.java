@@ -23,7 +23,12 @@ class TestkitPageTest {
       "$0 public static final java.util.List<Object> OUT = new java.util.ArrayList<>();";
 
   @ParameterizedTest
-  @CsvSource({"testkit.md, PartitionExample", "testkit.md, RadioExample", "locks.md, LockExample"})
+  @CsvSource({
+    "testkit.md, PartitionExample",
+    "testkit.md, RadioExample",
+    "locks.md, LockExample",
+    "slow-links.md, FullRadio"
+  })
   void printsTheDocumentedOutput(String guide, String name, @TempDir Path folder) throws Exception {
     String page = Files.readString(Path.of("..", "..", "docs", "guides", guide));
     int start = page.lastIndexOf("```java\n", page.indexOf("public class " + name));
