@@ -4,11 +4,17 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.Feature;
+import dev.starling.core.overlay.Copies;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What locks and shards need from the rest of the node. */
 final class LockEffects extends NodeEffects implements LockManager.Effects {
+  private static final Problems.Cause DATA =
+      new Problems.Cause(Problem.Kind.STATE, "grant-waits-for-data");
+
   LockEffects(SwarmCore core) {
     super(core);
   }
@@ -25,6 +31,35 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
     } else {
       core.problems().report(now.epochMillis(), Problem.Kind.SHARDS, group, problem);
     }
+  }
+
+  @Override
+  public void reportData(Now now, @Nullable String problem) {
+    if (problem == null) {
+      core.problems().solved(DATA, "grants");
+    } else {
+      core.problems().report(now.epochMillis(), DATA, "grants", problem);
+    }
+  }
+
+  @Override
+  public Copies copies() {
+    return core.overlay().copies();
+  }
+
+  @Override
+  public List<String> voters() {
+    return core.topology().voterNames();
+  }
+
+  @Override
+  public void connectToVoters(Now now) {
+    voters().forEach(voter -> core.view().connect(now, voter));
+  }
+
+  @Override
+  public boolean numbersSurveys(String node) {
+    return core.peers.supports(node, Feature.SURVEYS);
   }
 
   @Override

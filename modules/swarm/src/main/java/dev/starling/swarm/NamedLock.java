@@ -19,6 +19,11 @@ import java.util.concurrent.CompletableFuture;
  * <p>The lock is exclusive across partitions if the swarm has {@linkplain SwarmBuilder#quorum
  * voters} or {@linkplain SwarmBuilder#leases a lease store}. Otherwise each side grants it.
  *
+ * <p>A holder begins only when its node has all shared data that earlier holders wrote before they
+ * released, and all that a majority had acknowledged before they failed. If the data cannot be had
+ * in time, the lock is given back, and the request fails with {@link
+ * LockException.Reason#UNAVAILABLE}. A holder that was suspended can still write after its lease.
+ *
  * <p>This object is an immutable description of a request, and holds nothing itself. Durations are
  * rounded up to milliseconds, and may not exceed 366 days.
  */
@@ -55,6 +60,15 @@ public interface NamedLock {
    * @throws IllegalArgumentException if it is not usable
    */
   NamedLock ownedBy(String owner);
+
+  /**
+   * Returns this lock for a holder that guards something other than shared data, such as a
+   * database. It does not wait for the writes of earlier holders, and its release does not wait for
+   * its own.
+   */
+  default NamedLock withoutSharedData() {
+    return this;
+  }
 
   /**
    * Takes the lock if it is free. Waits only for the answer of the commander, and during an

@@ -84,6 +84,7 @@ public final class SwarmBuilder {
   private Map<String, String> tags = Map.of();
   private Duration leaveTimeout = Lifecycle.DEFAULT_LEAVE_TIMEOUT;
   private boolean handOverOnShutdown = true;
+  private boolean grantsCarryData = true;
   private Role role = TopologyConfig.DEFAULT.role();
   private Duration discoveryGrace = TopologyConfig.DEFAULT.discoveryGrace();
   private Duration replicaRetention = OverlayConfig.DEFAULT.replicaRetention();
@@ -447,6 +448,16 @@ public final class SwarmBuilder {
     return this;
   }
 
+  /**
+   * Whether the holder of a lock, the task of a shard and the commander's task begin only when this
+   * node has the shared data that earlier ones have written. Turn it off if they guard nothing but
+   * an outside resource, such as a database. Default: true.
+   */
+  public SwarmBuilder grantsCarryData(boolean carry) {
+    this.grantsCarryData = carry;
+    return this;
+  }
+
   /** The initial role: {@code AUTO}, {@code OBSERVER} or {@code RELAY}. Default: {@code AUTO}. */
   public SwarmBuilder role(Role role) {
     this.role = TopologyConfig.DEFAULT.withRole(role).role();
@@ -578,7 +589,13 @@ public final class SwarmBuilder {
             bufferMemory,
             tags,
             new SwarmSettings.Deployment(
-                swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown)));
+                swarmName,
+                lease,
+                leases,
+                joinOnly,
+                leaveTimeout,
+                handOverOnShutdown,
+                grantsCarryData)));
   }
 
   private static Duration positive(String option, Duration value) {

@@ -254,9 +254,11 @@ public final class Lifecycle implements Protocol {
     return leaving != null && !leaving.preparesSuccessor() && locks.isIdle();
   }
 
-  /** The tasks of the commander have ended, so another node may command. */
+  /**
+   * The tasks of the commander have ended, so another node may command once their writes are safe.
+   */
   public void handleTasksEnded(Now now) {
-    topology.participation(now).resign(now);
+    locks.secureCommand(now, then -> topology.participation(then).resign(then));
   }
 
   /** The program has written for the last time. */

@@ -5,6 +5,7 @@ import dev.starling.core.api.Token;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.port.Now;
+import dev.starling.crdt.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,18 @@ public final class Claim {
   /** The maximum holding time; null if there is none. */
   @Nullable Deadline limit;
 
+  /** The term of the commander that has the last request. */
+  long term;
+
+  /** What this process had written when the holder began; null until then. */
+  @Nullable VersionVector began;
+
+  /** Whether the release waits until the holder's writes are safe. */
+  boolean securing;
+
+  /** The writes that the release names; null if they are not known to be safe. */
+  @Nullable VersionVector wrote;
+
   Claim(Now now, long id, Action action, LockTerms terms, @Nullable Holder holder) {
     this.id = id;
     this.action = action;
@@ -101,10 +114,15 @@ public final class Claim {
     return action == Action.RENEW || action == Action.EXTEND;
   }
 
+  /** Returns whether the lock is granted, and the holder waits for the data of earlier ones. */
+  boolean isInheriting() {
+    return isHeld() && began == null;
+  }
+
   void hold(Token granted, Deadline until) {
     token = granted;
     end = until;
-    if (holder != null) {
+    if (holder != null && began != null) {
       holder.held(granted, until);
     }
   }

@@ -13,6 +13,7 @@ import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,13 +34,15 @@ public final class LockClient {
 
   private final CommanderLink link;
   private final Mandate mandate;
+  private final GrantData data;
   private final LongSupplier ids;
   private final Map<Long, Claim> claims = new LinkedHashMap<>();
   private final Alarm alarm = new Alarm();
 
   private boolean leaving;
 
-  LockClient(CommanderLink link, LongSupplier ids) {
+  LockClient(CommanderLink link, GrantData data, LongSupplier ids) {
+    this.data = data;
     this.link = link;
     this.mandate = link.mandate;
     this.ids = ids;
@@ -104,7 +107,7 @@ public final class LockClient {
     // The new maximum may be shorter, and may take effect without an answer.
     Deadline shortest = Deadline.after(now, LockTable.withoutMargin(maxMillis));
     claim.hold(token(claim), end(claim).orEarlier(now, shortest));
-    claim.terms = new LockTerms(claim.terms.name(), claim.terms.owner(), minMillis, maxMillis);
+    claim.terms = claim.terms.with(claim.terms.owner(), minMillis, maxMillis);
     claim.longestMillis = Math.max(claim.longestMillis, maxMillis);
     claim.action = Action.EXTEND;
     addCaller(now, claim, caller);
@@ -129,13 +132,33 @@ public final class LockClient {
     if (claim.isHeld() || claim.isAcquiring()) {
       claim.answerCallers(null);
       giveUp(now, claim, used ? Action.RELEASE : Action.WITHDRAW);
+      secure(now, claim);
     }
     ask(now, claim, caller);
+  }
+
+  /** Delays a release until what this node has written since the grant is safe. */
+  private void secure(Now now, Claim claim) {
+    VersionVector own = data.ownChanges();
+    boolean wrote = claim.terms.carriesData() && claim.began != null && !own.equals(claim.began);
+    claim.wrote = wrote ? own : VersionVector.EMPTY;
+    claim.securing =
+        wrote
+            && data.secure(
+                now,
+                () -> claims.containsKey(claim.id),
+                (then, writes) -> {
+                  claim.securing = false;
+                  claim.wrote = writes;
+                  send(then, claim);
+                  advance(then, claim);
+                });
   }
 
   /** From now on the claim only frees what the table may have, for as long as that could last. */
   private void giveUp(Now now, Claim claim, Action how) {
     claim.action = how;
+    claim.wrote = claim.began == null ? VersionVector.EMPTY : null;
     claim.end = Deadline.after(now, claim.longestMillis + leaseMillis());
     claim.sendNanos = now.nanos();
   }
@@ -162,6 +185,8 @@ public final class LockClient {
       claim.sendNanos = claim.action == Action.WAIT ? now.nanos() : claim.sendNanos;
     } else if (answer.number() != claim.number) {
       return;
+    } else if (claim.securing && answer.result() == Result.DONE) {
+      claim.end = end(claim).orLater(now, Deadline.after(claim.sent, answer.validMillis()));
     } else if (!claim.isHeld() && !claim.isAcquiring()) {
       claims.remove(claim.id);
       claim.answerCallers(answer);
@@ -182,12 +207,37 @@ public final class LockClient {
     } else if (claim.terms.maxMillis() > 0) {
       claim.limit = Deadline.after(claim.sent, claim.terms.maxMillis());
     }
+    boolean granted = claim.isAcquiring();
     Deadline limit = claim.limit;
     claim.action = Action.RENEW;
     claim.sendNanos = claim.sent.nanos() + mandate.leaseNanos() / 2;
     claim.hold(
         answer.locks().entries().get(0).token(), limit == null ? end : end.orEarlier(now, limit));
-    claim.answerCallers(answer);
+    if (claim.began != null) {
+      claim.answerCallers(answer);
+    } else if (granted && !awaitsData(now, claim, answer)) {
+      begin(claim, answer);
+    }
+  }
+
+  private boolean awaitsData(Now now, Claim claim, Answer grant) {
+    return claim.terms.carriesData()
+        && data.inherit(
+            now,
+            claim.term,
+            grant.legacy(),
+            () -> claim.isInheriting() && claims.containsKey(claim.id),
+            then -> {
+              if (!expire(then, claim)) {
+                begin(claim, grant);
+              }
+            });
+  }
+
+  private void begin(Claim claim, Answer grant) {
+    claim.began = data.ownChanges();
+    claim.hold(token(claim), end(claim));
+    claim.answerCallers(grant);
   }
 
   private void handleRefused(Now now, Claim claim, Answer answer) {
@@ -254,13 +304,18 @@ public final class LockClient {
       claims.remove(claim.id);
       return false;
     }
-    if (claim.isAcquiring()) {
+    if (claim.isAcquiring() || claim.isInheriting()) {
       giveUp(now, claim, Action.WITHDRAW);
     }
     return true;
   }
 
   private void send(Now now, Claim claim) {
+    long renewalNanos = claim.sent.nanos() + mandate.leaseNanos() / 2;
+    if (claim.securing && now.nanos() - renewalNanos < 0) {
+      claim.sendNanos = renewalNanos;
+      return;
+    }
     claim.sendNanos = now.nanos() + mandate.leaseNanos();
     Commander commander = mandate.commander();
     if (commander == null) {
@@ -269,20 +324,23 @@ public final class LockClient {
       return;
     }
     claim.sent = now;
+    claim.term = commander.token().term();
     LockTerms terms = claim.terms;
     link.send(
         now,
         commander,
         new Request(
-            commander.token().term(),
+            claim.term,
             claim.id,
             ++claim.number,
-            claim.action,
+            claim.securing ? Action.RENEW : claim.action,
             terms.name(),
             terms.owner(),
             leaseMillis(),
             terms.minMillis(),
-            terms.maxMillis()));
+            terms.maxMillis(),
+            null,
+            claim.securing ? null : claim.wrote));
   }
 
   /** Returns why the callers cannot wait any longer; null if they can. */
@@ -294,9 +352,19 @@ public final class LockClient {
     if (now.nanos() - claim.patienceNanos < 0 && !mandate.isHopeless()) {
       return null;
     }
+    if (claim.isInheriting() && !mandate.isHopeless()) {
+      return withoutData(claim, "the time to wait is over");
+    }
     return claim.action == Action.WAIT && claim.taken != null && !mandate.isHopeless()
         ? new LockException(Reason.TAKEN, claim.taken)
         : new LockException(Reason.UNAVAILABLE, link.whyUnanswered());
+  }
+
+  private LockException withoutData(Claim claim, String why) {
+    return new LockException(
+        Reason.UNAVAILABLE,
+        "the lock \"%s\" was granted, but %s, and %s"
+            .formatted(claim.terms.name(), why, data.whyBehind()));
   }
 
   /** Ends a claim whose time is over. Returns whether it has. */
@@ -350,7 +418,9 @@ public final class LockClient {
 
   private void lose(Claim claim, String why) {
     claims.remove(claim.id);
-    if (claim.isHeld()) {
+    if (claim.isInheriting()) {
+      claim.failCallers(withoutData(claim, why));
+    } else if (claim.isHeld()) {
       claim.lose(why);
     }
     claim.answerCallers(null);
@@ -360,7 +430,7 @@ public final class LockClient {
   void handleLeaving(Now now) {
     leaving = true;
     for (Claim claim : List.copyOf(claims.values())) {
-      if (claim.isAcquiring()) {
+      if (claim.isAcquiring() || claim.isInheriting()) {
         fail(now, claim, leavingFailure());
         advance(now, claim);
       } else if (claim.isHeld() && claim.terms.maxMillis() == 0) {

@@ -4,6 +4,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.MessageCheck;
+import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
@@ -13,10 +14,13 @@ import dev.starling.core.topology.LockKeeper;
 import dev.starling.core.topology.Mandate;
 import dev.starling.core.topology.Unfinished;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +46,25 @@ public final class LockManager implements Protocol, LockKeeper {
 
     /** Reports why this node gets no shards of a group; with null, that nothing is wrong. */
     void reportShards(Now now, String group, @Nullable String problem);
+
+    /** Returns what is known of the shared data of this node and its members. */
+    Copies copies();
+
+    /** Returns the names of the voters; empty if the swarm has no fixed seats. */
+    List<String> voters();
+
+    /** Opens connections to the voters, or keeps them open. */
+    void connectToVoters(Now now);
+
+    /** Returns whether a connected member has {@link Feature#SURVEYS}. */
+    boolean numbersSurveys(String node);
+
+    /** Reports why a grant or a release waits for shared data; with null, that none does. */
+    void reportData(Now now, @Nullable String problem);
   }
 
-  private record Clients(CommanderLink link, LockClient locks, ShardClient shards) {}
+  private record Clients(
+      CommanderLink link, GrantData data, LockClient locks, ShardClient shards) {}
 
   private final String self;
   private final Function<Now, Mandate> mandates;
@@ -63,6 +83,7 @@ public final class LockManager implements Protocol, LockKeeper {
 
   private @Nullable Clients clients;
   private @Nullable LockServer server;
+  private @Nullable LongConsumer heir;
   private boolean warned;
 
   /**
@@ -99,7 +120,10 @@ public final class LockManager implements Protocol, LockKeeper {
   private Clients clients(Now now) {
     if (clients == null) {
       CommanderLink link = new CommanderLink(mandates.apply(now), effects, this::send);
-      clients = new Clients(link, new LockClient(link, ids), new ShardClient(link, ids));
+      GrantData data = new GrantData(link.mandate, effects);
+      clients =
+          new Clients(
+              link, data, new LockClient(link, data, ids), new ShardClient(link, data, ids));
       if (kept.term() > 0 && isPlausible(now, kept)) {
         table.apply(now, kept);
         // The next term must be higher, even if the wall clock was set back.
@@ -113,6 +137,41 @@ public final class LockManager implements Protocol, LockKeeper {
   private LockTable table(Now now) {
     clients(now);
     return table;
+  }
+
+  /** From now on the locks, shards and tasks of this node do not wait for shared data. */
+  public void carryNoData(Now now) {
+    clients(now).data().turnOff();
+  }
+
+  /**
+   * From now on this node fetches what earlier commanders have written whenever it commands.
+   *
+   * @param listener gets the term once it has that. Runs within an input, and must not cause
+   *     another
+   */
+  public void inheritCommands(Now now, LongConsumer listener) {
+    heir = listener;
+    inheritCommand(now);
+  }
+
+  private void inheritCommand(Now now) {
+    LockServer own = server;
+    LongConsumer listener = heir;
+    if (own != null && listener != null) {
+      Consumer<Now> begin = then -> listener.accept(own.replication.term);
+      if (!clients(now).data().inherit(now, 0, null, () -> own.equals(server), begin)) {
+        begin.accept(now);
+      }
+    }
+  }
+
+  /** Runs an action once the command may pass on, because the writes of this node are safe. */
+  public void secureCommand(Now now, Consumer<Now> resign) {
+    if (mandates.apply(now).ownTerm(now) == 0
+        || !clients(now).data().secure(now, () -> true, (then, writes) -> resign.accept(then))) {
+      resign.accept(now);
+    }
   }
 
   /** This node leaves, so the program must end its leases and the tasks of its shards. */
@@ -263,6 +322,7 @@ public final class LockManager implements Protocol, LockKeeper {
       Replication replication =
           new Replication(now, term, self, mandate, table(now), members, effects);
       server = new LockServer(now, replication, table, this::send);
+      inheritCommand(now);
     }
     boolean changed = clients(now).link().takeChange();
     client(now).update(now, changed);
@@ -274,6 +334,7 @@ public final class LockManager implements Protocol, LockKeeper {
       if (server != null) {
         server.update(now);
       }
+      clients(now).data().update(now);
     } while (!local.isEmpty());
   }
 
@@ -283,7 +344,10 @@ public final class LockManager implements Protocol, LockKeeper {
     return Math.min(
         clients == null
             ? Long.MAX_VALUE
-            : Math.min(clients.locks().untilNextNanos(now), clients.shards().untilNextNanos(now)),
+            : Math.min(
+                clients.data().untilNextNanos(now),
+                Math.min(
+                    clients.locks().untilNextNanos(now), clients.shards().untilNextNanos(now))),
         server == null ? Long.MAX_VALUE : server.untilNextNanos(now));
   }
 

@@ -40,6 +40,7 @@ final class LockServer {
   private final BiConsumer<String, Answer> send;
   private final ShardServer shards;
   private final LockQueues queues = new LockQueues();
+  private final Legacies legacies = new Legacies();
   private final Queue<Received> received = new ArrayDeque<>();
   private final Queue<Decided> decided = new ArrayDeque<>();
   private final Alarm expiry = new Alarm();
@@ -76,6 +77,7 @@ final class LockServer {
     }
     if (!begun) {
       begun = true;
+      table.locks(now).forEach(entry -> legacies.handleGranted(entry.name()));
       shards.handleAway(now, node -> !replication.reaches(node));
     }
     boolean expired = expiry.take(now);
@@ -139,7 +141,9 @@ final class LockServer {
     LockEntry after = table.get(now, request.name());
     long valid = result == Result.DONE ? table.validMillis(now, request.name()) : 0;
     callNext(now, request.name());
-    return answer(request, result, valid, after == null ? List.of() : List.of(after));
+    Answer answer = answer(request, result, valid, after == null ? List.of() : List.of(after));
+    boolean acquires = request.action() == Action.TRY || request.action() == Action.WAIT;
+    return acquires && result == Result.DONE ? answer.with(legacies.of(request.name())) : answer;
   }
 
   private Result acquire(Now now, String from, @Nullable LockEntry entry, Request request) {
@@ -158,7 +162,11 @@ final class LockServer {
     Token token = new Token(replication.term, table.version() + 1, from);
     LockEntry granted =
         new LockEntry(request.name(), request.owner(), token, request.claim(), 0, 0, 0, 0);
-    return table.hasRoomFor(granted) ? hold(now, granted, request) : Result.FULL;
+    if (!table.hasRoomFor(granted)) {
+      return Result.FULL;
+    }
+    legacies.handleGranted(request.name());
+    return hold(now, granted, request);
   }
 
   private Result hold(Now now, LockEntry entry, Request request) {
@@ -176,6 +184,7 @@ final class LockServer {
   private Result release(Now now, @Nullable LockEntry entry, Request request) {
     queues.remove(request.name(), request.claim());
     if (entry != null) {
+      legacies.handleReleased(request.name(), request.wrote());
       long min = request.action() == Action.RELEASE ? entry.minMillis() : 0;
       write(now, entry.changedBy(request.number(), 0, 0, min));
     }
@@ -214,6 +223,9 @@ final class LockServer {
     if (!over.isEmpty()) {
       replication.write(now, over);
       shards.handleExpired(now, over);
+      over.stream()
+          .filter(entry -> entry.shards() == null)
+          .forEach(entry -> legacies.handleEnded(entry.name()));
     }
     if (all.stream().anyMatch(LockServer::runsDown)) {
       if (now.nanos() - rewrittenNanos >= REWRITE_NANOS) {

@@ -25,6 +25,12 @@ public final class ShardClaim {
   private final Map<Integer, Token> owned = new TreeMap<>();
   private final Map<Integer, Stopping> stopping = new TreeMap<>();
 
+  /** Shards that are granted, and wait for the data of their earlier owners. */
+  private final Map<Integer, Token> arriving = new TreeMap<>();
+
+  /** Shards whose tasks have stopped, and that move once the writes of this node are safe. */
+  private final Map<Integer, Token> securing = new TreeMap<>();
+
   /** When the lease ends; null if there is none. */
   private @Nullable Deadline end;
 
@@ -57,6 +63,8 @@ public final class ShardClaim {
   ShardSet held() {
     List<Integer> held = new ArrayList<>(owned.keySet());
     held.addAll(stopping.keySet());
+    held.addAll(arriving.keySet());
+    held.addAll(securing.keySet());
     return ShardSet.of(count, held);
   }
 
@@ -68,15 +76,38 @@ public final class ShardClaim {
     return !stopping.isEmpty();
   }
 
-  /** The commander has renewed the lease. Shards that are new to this node get the token. */
-  void hold(ShardSet shards, Token token, Deadline until) {
+  /**
+   * The commander has renewed the lease. Shards that are new to this node get the token.
+   *
+   * @return whether there are such shards, which run only after {@link #begin}
+   */
+  boolean hold(ShardSet shards, Token token, Deadline until) {
     stopAllBut(new HashSet<>(shards.list()));
     end = until;
     for (int shard : shards.list()) {
-      if (!stopping.containsKey(shard)) {
-        owned.putIfAbsent(shard, token);
+      if (!stopping.containsKey(shard)
+          && !securing.containsKey(shard)
+          && !owned.containsKey(shard)) {
+        arriving.putIfAbsent(shard, token);
       }
     }
+    publish();
+    return awaitsData(token);
+  }
+
+  boolean awaitsData(Token token) {
+    return arriving.containsValue(token);
+  }
+
+  /** This node has the data for the shards that came with a token. */
+  void begin(Token token) {
+    arriving.forEach(
+        (shard, granted) -> {
+          if (granted.equals(token)) {
+            owned.put(shard, token);
+          }
+        });
+    arriving.keySet().removeAll(owned.keySet());
     publish();
   }
 
@@ -92,14 +123,29 @@ public final class ShardClaim {
       }
     }
     owned.keySet().retainAll(kept);
+    urgent |= arriving.keySet().retainAll(kept);
   }
 
-  /** The tasks with these tokens have stopped. */
-  void stopped(Map<Integer, Token> shards) {
-    if (stopping.entrySet().removeIf(s -> s.getValue().token().equals(shards.get(s.getKey())))) {
-      urgent = true;
+  /**
+   * The tasks with these tokens have stopped. Returns the shards that wait for {@link #giveBack}.
+   */
+  Map<Integer, Token> stopped(Map<Integer, Token> shards) {
+    Map<Integer, Token> stopped = new TreeMap<>();
+    stopping.forEach(
+        (shard, stop) -> {
+          if (stop.token().equals(shards.get(shard))) {
+            stopped.put(shard, stop.token());
+          }
+        });
+    if (stopping.keySet().removeAll(stopped.keySet())) {
+      securing.putAll(stopped);
       publish();
     }
+    return stopped;
+  }
+
+  void giveBack(Map<Integer, Token> shards) {
+    urgent |= securing.entrySet().removeAll(shards.entrySet());
   }
 
   /** Forgets the shards whose lease has ended. */
@@ -108,6 +154,8 @@ public final class ShardClaim {
     if (lapsed) {
       end = null;
       owned.clear();
+      arriving.clear();
+      securing.clear();
     }
     if (stopping.values().removeIf(shard -> lapsed || shard.end().leftNanos(now) == 0) || lapsed) {
       urgent = true;

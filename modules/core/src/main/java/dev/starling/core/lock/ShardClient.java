@@ -40,12 +40,14 @@ public final class ShardClient {
   private static final int RENEWALS = 6;
 
   private final CommanderLink link;
+  private final GrantData data;
   private final LongSupplier ids;
   private final Map<Long, ShardClaim> claims = new LinkedHashMap<>();
   private final Alarm alarm = new Alarm();
   private boolean leaving;
 
-  ShardClient(CommanderLink link, LongSupplier ids) {
+  ShardClient(CommanderLink link, GrantData data, LongSupplier ids) {
+    this.data = data;
     this.link = link;
     this.ids = ids;
   }
@@ -66,8 +68,15 @@ public final class ShardClient {
 
   /** The tasks of these shards, which ran with these tokens, have stopped. */
   public void stopped(Now now, ShardClaim claim, Map<Integer, Token> shards) {
-    claim.stopped(shards);
-    advance(now, claim);
+    Map<Integer, Token> stopped = claim.stopped(shards);
+    GrantData.Secured giveBack =
+        (then, writes) -> {
+          claim.giveBack(stopped);
+          advance(then, claim);
+        };
+    if (stopped.isEmpty() || !data.secure(now, () -> claims.containsKey(claim.id), giveBack)) {
+      giveBack.done(now, null);
+    }
   }
 
   /** Ends the terms of all shards, and hands each over once it is {@link #stopped}. */
@@ -127,8 +136,12 @@ public final class ShardClient {
               .formatted(claim.count, entry.token().node(), shards.count()));
     } else {
       Deadline end = Deadline.after(sent, answer.validMillis());
-      if (end.leftNanos(now) > 0) {
-        claim.hold(shards, entry.token(), end);
+      Token token = entry.token();
+      if (end.leftNanos(now) > 0
+          && claim.hold(shards, token, end)
+          && !data.inherit(
+              now, 0, null, () -> claim.awaitsData(token), then -> claim.begin(token))) {
+        claim.begin(token);
       }
       report(now, claim, null);
     }

@@ -50,7 +50,9 @@ public enum Feature {
   /** Announces and forwards the labels of processes. */
   LABELS,
   /** Reads bundles of messages, and confirms their bytes. */
-  BUNDLES;
+  BUNDLES,
+  /** Repeats the number of a {@linkplain OverlayMessage.StateRequest#survey survey}. */
+  SURVEYS;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 

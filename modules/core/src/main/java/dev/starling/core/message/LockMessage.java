@@ -1,6 +1,7 @@
 package dev.starling.core.message;
 
 import dev.starling.core.api.Right;
+import dev.starling.crdt.VersionVector;
 import org.jspecify.annotations.Nullable;
 
 /** A message about named locks. See {@code docs/protocols/locks.md}. */
@@ -94,6 +95,8 @@ public sealed interface LockMessage extends Message {
    * @param leaseMillis how long a renewal lasts
    * @param maxMillis 0 for a lease that is renewed
    * @param shards those that the sender still has, for {@code SHARE} and {@code LEAVE}
+   * @param wrote for {@code RELEASE} and {@code WITHDRAW}, the writes of the holder, which a
+   *     majority has; null if they are not known
    */
   record Request(
       long term,
@@ -105,7 +108,8 @@ public sealed interface LockMessage extends Message {
       long leaseMillis,
       long minMillis,
       long maxMillis,
-      @Nullable ShardSet shards)
+      @Nullable ShardSet shards,
+      @Nullable VersionVector wrote)
       implements LockMessage {
     public Request {
       if (!action.onlyReads() || !name.isEmpty()) {
@@ -115,6 +119,32 @@ public sealed interface LockMessage extends Message {
       if ((action == Action.SHARE || action == Action.LEAVE) == (shards == null)) {
         throw new IllegalArgumentException("shards belong to the actions share and leave");
       }
+    }
+
+    /** Creates a request that names no writes. */
+    public Request(
+        long term,
+        long claim,
+        long number,
+        Action action,
+        String name,
+        String owner,
+        long leaseMillis,
+        long minMillis,
+        long maxMillis,
+        @Nullable ShardSet shards) {
+      this(
+          term,
+          claim,
+          number,
+          action,
+          name,
+          owner,
+          leaseMillis,
+          minMillis,
+          maxMillis,
+          shards,
+          null);
     }
 
     /** Creates a request without shards. */
@@ -143,6 +173,9 @@ public sealed interface LockMessage extends Message {
       check.range("lease", leaseMillis, 1, 3 * MessageCheck.MAX_LEASE_MILLIS);
       check.range("min", minMillis, 0, LockEntry.MAX_MILLIS);
       check.range("max", maxMillis, 0, LockEntry.MAX_MILLIS);
+      if (wrote != null) {
+        check.vector(wrote);
+      }
     }
 
     @Override
@@ -156,13 +189,34 @@ public sealed interface LockMessage extends Message {
    *
    * @param validMillis how long the lease lasts, counted from when the request was sent
    * @param locks the lock that was asked for, if somebody has it; or all, for a list
+   * @param legacy with a grant, what its holder needs; null if the commander does not say
    */
-  record Answer(long claim, long number, Result result, long validMillis, LockChanges locks)
+  record Answer(
+      long claim,
+      long number,
+      Result result,
+      long validMillis,
+      LockChanges locks,
+      @Nullable Legacy legacy)
       implements LockMessage {
+    /** Creates an answer that is no grant of a lock. */
+    public Answer(long claim, long number, Result result, long validMillis, LockChanges locks) {
+      this(claim, number, result, validMillis, locks, null);
+    }
+
+    /** Returns this answer as a grant. */
+    public Answer with(Legacy left) {
+      return new Answer(claim, number, result, validMillis, locks, left);
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.count("seq", number);
       check.range("valid", validMillis, 0, LockEntry.MAX_MILLIS);
+      if (legacy != null) {
+        check.count("failure", legacy.failure());
+        check.vector(legacy.writes());
+      }
       locks.check(check);
     }
 

@@ -67,9 +67,15 @@ public sealed interface OverlayMessage extends Message {
    *     changed since the last state
    * @param digest hash of all current values of the sender
    * @param clockMillis the sender's wall clock, in milliseconds since the epoch
+   * @param survey the number in the {@link StateRequest} that this answers; 0 for none
    */
-  record State(boolean full, VersionVector vector, long digest, long clockMillis)
+  record State(boolean full, VersionVector vector, long digest, long clockMillis, long survey)
       implements OverlayMessage {
+    /** Creates a state that answers no survey. */
+    public State(boolean full, VersionVector vector, long digest, long clockMillis) {
+      this(full, vector, digest, clockMillis, 0);
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.vector(vector);
@@ -115,8 +121,17 @@ public sealed interface OverlayMessage extends Message {
     }
   }
 
-  /** Requests the complete {@link State} of the receiver. */
-  record StateRequest() implements OverlayMessage {
+  /**
+   * Requests the complete {@link State} of the receiver.
+   *
+   * @param survey a number that the answer repeats; 0 for none
+   */
+  record StateRequest(long survey) implements OverlayMessage {
+    /** Creates a request that belongs to no survey. */
+    public StateRequest() {
+      this(0);
+    }
+
     @Override
     public Feature feature() {
       return Feature.SUMMARIES;

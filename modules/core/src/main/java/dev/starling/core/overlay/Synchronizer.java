@@ -362,7 +362,7 @@ final class Synchronizer {
 
     @Override
     public void handle(OverlayMessage.StateRequest request) {
-      vectors.send(now, peer.node, true);
+      vectors.answer(now, peer.node, request);
     }
 
     @Override

@@ -52,6 +52,7 @@ public final class TacticalOverlay implements Protocol {
   private final Synchronizer synchronizer;
   private final Counters counters;
   private final AwaitedAcks acks;
+  private final Copies copies;
   private final Effects effects;
 
   /** What other members must have before this node leaves; null until it begins to leave. */
@@ -204,6 +205,7 @@ public final class TacticalOverlay implements Protocol {
             synchronizer,
             (now, values) -> write(now, values, true, WriteCallback.IGNORED));
     this.acks = new AwaitedAcks(replica, synchronizer, effects);
+    this.copies = new Copies(replica, synchronizer, effects);
     this.effects = effects;
   }
 
@@ -476,6 +478,11 @@ public final class TacticalOverlay implements Protocol {
     }
   }
 
+  /** Returns what is known of the changes that this node and its members have. */
+  public Copies copies() {
+    return copies;
+  }
+
   /** Returns the current state. */
   public OverlaySnapshot snapshot() {
     return replica.snapshot();
@@ -508,6 +515,7 @@ public final class TacticalOverlay implements Protocol {
   @Override
   public void handleDisconnected(Now now, String node) {
     synchronizer.handleDisconnected(now, node);
+    copies.handleDisconnected(node);
   }
 
   /**
@@ -541,6 +549,9 @@ public final class TacticalOverlay implements Protocol {
   /** A message of a connected member. */
   public void handleMessage(Now now, String from, OverlayMessage message) {
     synchronizer.handleMessage(now, from, message);
+    if (message instanceof OverlayMessage.State state) {
+      copies.handleState(from, state);
+    }
   }
 
   /** Changes of a connected member were refused, because it may not write. */

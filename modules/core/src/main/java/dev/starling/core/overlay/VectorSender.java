@@ -199,6 +199,15 @@ final class VectorSender {
    * @param full false to send only what is new since the last time
    */
   void send(Now now, String node, boolean full) {
+    send(now, node, full, 0);
+  }
+
+  /** Answers a request for the complete vector. */
+  void answer(Now now, String node, OverlayMessage.StateRequest request) {
+    send(now, node, true, request.survey());
+  }
+
+  private void send(Now now, String node, boolean full, long survey) {
     SyncPeer peer = peers.get(node);
     if (peer == null) {
       return;
@@ -210,6 +219,7 @@ final class VectorSender {
     peer.stateDue &= !full;
     peer.newsDue = false;
     effects.send(
-        node, new OverlayMessage.State(full, news, replica.store().digest(), now.epochMillis()));
+        node,
+        new OverlayMessage.State(full, news, replica.store().digest(), now.epochMillis(), survey));
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.core.lock;
 
+import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.Feature;
@@ -7,12 +8,15 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
+import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Durability;
+import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.LockKeeper;
 import dev.starling.core.topology.SeatsBench;
+import dev.starling.crdt.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,4 +140,35 @@ final class LockBench implements LockManager.Effects {
 
   @Override
   public void reportShards(Now now, String group, @Nullable String problem) {}
+
+  @Override
+  public Copies copies() {
+    TacticalOverlay.Effects alone =
+        new TacticalOverlay.Effects() {
+          @Override
+          public void send(String node, Message message) {}
+
+          @Override
+          public void emit(SwarmEvent event) {}
+        };
+    return new TacticalOverlay(
+            OverlayConfig.DEFAULT, Replica.of("m", 1), new SplittableRandom(1), alone)
+        .copies();
+  }
+
+  @Override
+  public List<String> voters() {
+    return List.of();
+  }
+
+  @Override
+  public void connectToVoters(Now now) {}
+
+  @Override
+  public boolean numbersSurveys(String node) {
+    return true;
+  }
+
+  @Override
+  public void reportData(Now now, @Nullable String problem) {}
 }

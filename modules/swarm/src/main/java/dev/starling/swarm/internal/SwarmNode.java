@@ -131,6 +131,9 @@ public final class SwarmNode implements Swarm {
       throw new SwarmException("cannot start " + parts.node.name() + ": " + Causes.describe(e), e);
     }
     loop.start(parts.inbox::expire);
+    if (!settings.deployment().grantsCarryData()) {
+      loop.input((core, now) -> core.locks().carryNoData(now));
+    }
     if (parts.cookieFile != null) {
       watch(parts.cookieFile::refresh);
     }

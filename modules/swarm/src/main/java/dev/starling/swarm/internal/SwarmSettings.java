@@ -76,5 +76,6 @@ public record SwarmSettings(
       @Nullable LeaseStore leases,
       boolean joinOnly,
       Duration leaveTimeout,
-      boolean handOverOnShutdown) {}
+      boolean handOverOnShutdown,
+      boolean grantsCarryData) {}
 }

@@ -214,8 +214,10 @@ public final class LockScenario implements DeploymentScenario.Service {
 
         @Override
         public void failed(LockException why) {
-          if (why.reason() != LockException.Reason.TAKEN) {
-            requireFault(Objects.requireNonNull(why.getMessage()));
+          String text = Objects.requireNonNull(why.getMessage());
+          // A lease of a few milliseconds can end before its node has the data.
+          if (why.reason() != LockException.Reason.TAKEN && !text.contains("maximum")) {
+            requireFault(text);
           }
           failed.run();
         }

@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommanderTasks {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
+
+  private static final long ANY_TERM = -1;
 
   /** Tasks whose terms do not follow the command. */
   public interface Duty {
@@ -40,6 +43,10 @@ public final class CommanderTasks {
   private final Runnable changed;
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
   private final List<Duty> duties = new CopyOnWriteArrayList<>();
+
+  /** The last term for which this node has the shared data; {@link #ANY_TERM} if none is needed. */
+  private final AtomicLong dataTerm = new AtomicLong(ANY_TERM);
+
   private volatile boolean ended;
 
   /**
@@ -70,6 +77,22 @@ public final class CommanderTasks {
     registrations.add(registration);
     changed.run();
     return registration;
+  }
+
+  /** From now on a task waits for {@link #handleData}. Returns whether this is the first call. */
+  boolean requireData() {
+    return dataTerm.compareAndSet(ANY_TERM, 0);
+  }
+
+  /** This node has what the commanders before a term have written. */
+  void handleData(long term) {
+    dataTerm.set(term);
+    changed.run();
+  }
+
+  private boolean hasData(Commander commander) {
+    long term = dataTerm.get();
+    return term == ANY_TERM || term == commander.token().term();
   }
 
   /** Updates further tasks from now on. */
@@ -106,7 +129,10 @@ public final class CommanderTasks {
     TopologySnapshot latest = topology.get();
     long leftNanos = latest.commandLeftNanos(nowNanos);
     Commander commander = latest.commander(nowNanos);
-    Token token = leftNanos > 0 && commander != null && !ended ? commander.token() : null;
+    Token token =
+        leftNanos > 0 && commander != null && !ended && hasData(commander)
+            ? commander.token()
+            : null;
     registrations.forEach(registration -> registration.update(nowNanos, token));
     for (Duty duty : duties) {
       long left = duty.update(nowNanos);

@@ -155,6 +155,12 @@ public final class TopologyView implements Topology {
   @Override
   public Subscription whileCommander(CommanderTask task) {
     Objects.requireNonNull(task);
+    if (tasks.requireData()) {
+      loop.input(
+          (core, now) ->
+              core.locks()
+                  .inheritCommands(now, term -> loop.afterInput(() -> tasks.handleData(term))));
+    }
     return tasks.add(
         term -> {
           try {

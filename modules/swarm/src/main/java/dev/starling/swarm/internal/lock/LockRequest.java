@@ -55,8 +55,14 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
     return with(owner, terms.minMillis(), terms.maxMillis());
   }
 
+  @Override
+  public NamedLock withoutSharedData() {
+    return new LockRequest(
+        locks, new LockTerms(name(), terms.owner(), terms.minMillis(), terms.maxMillis(), false));
+  }
+
   private NamedLock with(String owner, long minMillis, long maxMillis) {
-    return new LockRequest(locks, new LockTerms(name(), owner, minMillis, maxMillis));
+    return new LockRequest(locks, terms.with(owner, minMillis, maxMillis));
   }
 
   @Override

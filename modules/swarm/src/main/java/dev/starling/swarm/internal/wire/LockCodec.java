@@ -1,8 +1,10 @@
 package dev.starling.swarm.internal.wire;
 
+import dev.starling.core.message.Legacy;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.ShardSet;
+import dev.starling.crdt.VersionVector;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
 import java.util.List;
 
@@ -64,6 +66,10 @@ final class LockCodec {
     if (shards != null) {
       out.put("shards", shards.text());
     }
+    VersionVector wrote = request.wrote();
+    if (wrote != null) {
+      OverlayCodec.putVector(out, wrote);
+    }
   }
 
   private static LockMessage.Request request(FieldReader in) throws FieldException {
@@ -79,7 +85,8 @@ final class LockCodec {
         in.integer("max"),
         in.get("shards") == null
             ? null
-            : ShardSet.parse(FieldReader.text("shards", in.get("shards"), 300)));
+            : ShardSet.parse(FieldReader.text("shards", in.get("shards"), 300)),
+        in.get("vector") == null ? null : OverlayCodec.readVector(in));
   }
 
   private static void encodeAnswer(LockMessage.Answer answer, FieldWriter out) {
@@ -88,6 +95,11 @@ final class LockCodec {
     out.put("result", answer.result());
     out.put("valid", answer.validMillis());
     out.put(LOCKS, answer.locks().text());
+    Legacy legacy = answer.legacy();
+    if (legacy != null) {
+      out.put("failure", legacy.failure());
+      OverlayCodec.putVector(out, legacy.writes());
+    }
   }
 
   private static LockMessage.Answer answer(FieldReader in) throws FieldException {
@@ -96,7 +108,10 @@ final class LockCodec {
         in.integer("seq"),
         TopologyCodec.constant(LockMessage.Result.class, "result", in.get("result")),
         in.integer("valid"),
-        locks(in));
+        locks(in),
+        in.get("failure") == null
+            ? null
+            : new Legacy(in.integer("failure"), OverlayCodec.readVector(in)));
   }
 
   private static LockChanges locks(FieldReader in) throws FieldException {

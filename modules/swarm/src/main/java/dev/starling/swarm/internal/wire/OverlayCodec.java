@@ -59,10 +59,15 @@ final class OverlayCodec {
                 putVector(out, state.vector());
                 out.put("digest", state.digest());
                 out.put("clock", state.clockMillis());
+                putSurvey(out, state.survey());
               },
               in ->
                   new OverlayMessage.State(
-                      in.bool("full"), readVector(in), in.integer("digest"), in.integer("clock"))),
+                      in.bool("full"),
+                      readVector(in),
+                      in.integer("digest"),
+                      in.integer("clock"),
+                      survey(in))),
           MessageType.of(
               OverlayMessage.Summary.class,
               "overlay_summary",
@@ -77,8 +82,8 @@ final class OverlayCodec {
           MessageType.of(
               OverlayMessage.StateRequest.class,
               "overlay_state_request",
-              (request, out) -> {},
-              in -> new OverlayMessage.StateRequest()),
+              (request, out) -> putSurvey(out, request.survey()),
+              in -> new OverlayMessage.StateRequest(survey(in))),
           MessageType.of(
               OverlayMessage.Changes.class,
               "overlay_changes",
@@ -132,6 +137,16 @@ final class OverlayCodec {
               in -> new OverlayMessage.RemainingLives(readLives(in))));
 
   private OverlayCodec() {}
+
+  private static void putSurvey(FieldWriter out, long survey) {
+    if (survey != 0) {
+      out.put("survey", survey);
+    }
+  }
+
+  private static long survey(FieldReader in) throws FieldException {
+    return in.get("survey") == null ? 0 : in.integer("survey");
+  }
 
   private static void putChanges(OverlayMessage.Changes changes, FieldWriter out) {
     putProgress(changes, out);

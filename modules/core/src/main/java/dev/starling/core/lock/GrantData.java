@@ -1,0 +1,296 @@
+package dev.starling.core.lock;
+
+import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
+
+import dev.starling.core.message.Legacy;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the shared data follow a lock, a shard or the command to the next holder.
+ *
+ * <p><b>Invariant: a holder begins only when its node has all that earlier holders wrote before
+ * they released, and all that a majority had acknowledged before they failed.</b> A release waits
+ * until a majority has the writes of its node ({@link #secure}). So both kinds are on a majority
+ * before the next grant, and a survey of a majority that begins after the grant finds them ({@link
+ * #inherit}). A {@link Legacy} only saves that survey.
+ *
+ * <p>A member may have lost its copy in a restart, and the voters may have changed. So a survey
+ * also waits a while for each further voter that this node hears.
+ */
+final class GrantData {
+  /** A release waits for at most this many leases of the commander. Then its holder has failed. */
+  static final int RELEASE_LEASES = 12;
+
+  /** Named writes are usually on their way, so a survey begins only after this time. */
+  private static final long NAMED_NANOS = 50 * NANOS_PER_MILLI;
+
+  /** Gets the end of {@link #secure}. */
+  interface Secured {
+    /**
+     * The release may go on.
+     *
+     * @param writes those that are safe now; null if they have not become safe in time
+     */
+    void done(Now now, @Nullable VersionVector writes);
+  }
+
+  private record Writer(VersionVector writes, long sinceNanos, BooleanSupplier waits, Secured to) {}
+
+  /** A failure in a term. A survey after it also covers the earlier ones of that term. */
+  private record Mark(long term, long failure) {
+    boolean covers(Mark other) {
+      return term == other.term && failure >= other.failure;
+    }
+  }
+
+  /**
+   * A holder that cannot begin yet.
+   *
+   * @param mark null if only a survey will do
+   * @param survey the first survey that begins after its grant
+   */
+  private record Reader(
+      @Nullable Mark mark,
+      VersionVector writes,
+      long survey,
+      long sinceNanos,
+      BooleanSupplier waits,
+      Consumer<Now> begin) {}
+
+  private final Mandate mandate;
+  private final LockManager.Effects effects;
+  private final Copies copies;
+  private final List<Reader> readers = new ArrayList<>();
+  private final Deque<Writer> writers = new ArrayDeque<>();
+  private final Alarm alarm = new Alarm();
+
+  /** How many surveys have begun, and the last one that is complete. */
+  private long begun;
+
+  private long completed;
+  private boolean surveying;
+  private long surveyNanos;
+  private long askedNanos;
+
+  /** The last failure before the running survey, and the one before the last complete survey. */
+  private Mark surveyed = new Mark(0, 0);
+
+  private Mark caughtUp = surveyed;
+  private @Nullable String problem;
+  private boolean off;
+
+  GrantData(Mandate mandate, LockManager.Effects effects) {
+    this.mandate = mandate;
+    this.effects = effects;
+    this.copies = effects.copies();
+  }
+
+  /** From now on nothing waits for shared data. */
+  void turnOff() {
+    off = true;
+  }
+
+  /** Returns the changes that this process has made so far. */
+  VersionVector ownChanges() {
+    return off ? VersionVector.EMPTY : copies.ownChanges();
+  }
+
+  /**
+   * Waits until a holder that has just got its grant may begin.
+   *
+   * @param legacy what the commander of {@code term} has named; null to catch up with a majority
+   * @param waits whether the holder is still interested
+   * @param begin runs in a later {@link #update}
+   * @return false if there is nothing to wait for, and {@code begin} will not run
+   */
+  boolean inherit(
+      Now now, long term, @Nullable Legacy legacy, BooleanSupplier waits, Consumer<Now> begin) {
+    Mark mark = legacy == null ? null : new Mark(term, legacy.failure());
+    VersionVector writes = legacy == null ? VersionVector.EMPTY : legacy.writes();
+    Reader reader = new Reader(mark, writes, begun + 1, now.nanos(), waits, begin);
+    return !off && !mayBegin(reader) && readers.add(reader);
+  }
+
+  private boolean mayBegin(Reader reader) {
+    return completed >= reader.survey() || (lacksOnlyNamed(reader) && copies.has(reader.writes()));
+  }
+
+  private boolean lacksOnlyNamed(Reader reader) {
+    Mark mark = reader.mark();
+    return mark != null && caughtUp.covers(mark);
+  }
+
+  /**
+   * Waits until the writes that this process has made so far would survive its end.
+   *
+   * @param waits whether the holder is still interested
+   * @param to is called in a later {@link #update}
+   * @return false if they would already, and {@code to} will not be called
+   */
+  boolean secure(Now now, BooleanSupplier waits, Secured to) {
+    VersionVector writes = ownChanges();
+    if (isSafe(now, writes)) {
+      return false;
+    }
+    connect(now);
+    return writers.add(new Writer(writes, now.nanos(), waits, to));
+  }
+
+  private boolean isSafe(Now now, VersionVector writes) {
+    Predicate<String> has = node -> copies.isConfirmedBy(node, writes);
+    return writes.isEmpty()
+        || (copies.has(writes) && isQuorum(has) && (isMajority(now, has) || isEveryKeeper(has)));
+  }
+
+  /** Sources alone can keep data, so other voters take nothing away from a quorum. */
+  private boolean isQuorum(Predicate<String> has) {
+    return mandate.isQuorum(node -> !copies.isSource(node) || has.test(node));
+  }
+
+  private boolean isMajority(Now now, Predicate<String> has) {
+    return copies.isMajority(now, node -> copies.isSource(node) && has.test(node));
+  }
+
+  private boolean isEveryKeeper(Predicate<String> has) {
+    return keepers().stream().allMatch(node -> has.test(node) || !mandate.hears(node));
+  }
+
+  /** Returns the connected voters; all connected members unless the voters can spare one. */
+  private List<String> keepers() {
+    List<String> voters = effects.voters();
+    return (voters.size() < 3 ? copies.members() : voters)
+        .stream().filter(copies::isSource).toList();
+  }
+
+  private void connect(Now now) {
+    askedNanos = now.nanos();
+    effects.connectToVoters(now);
+  }
+
+  /** Called after each input. */
+  void update(Now now) {
+    alarm.take(now);
+    if (readers.isEmpty() && writers.isEmpty() && problem == null) {
+      return;
+    }
+    boolean again = now.nanos() - askedNanos >= mandate.leaseNanos() / 2;
+    if (again) {
+      connect(now);
+    }
+    updateWriters(now);
+    updateReaders(now, again);
+    report(now);
+    if (!readers.isEmpty() || !writers.isEmpty()) {
+      alarm.setWithin(now, askedNanos + mandate.leaseNanos() / 2 - now.nanos());
+    }
+  }
+
+  /** A later writer waits for all writes of an earlier one, so they end in order. */
+  private void updateWriters(Now now) {
+    writers.removeIf(writer -> !writer.waits().getAsBoolean());
+    for (Writer first = writers.peek(); first != null; first = writers.peek()) {
+      VersionVector writes = copies.withoutRefused(first.writes());
+      boolean safe = isSafe(now, writes);
+      if (!safe && now.nanos() - first.sinceNanos() < RELEASE_LEASES * mandate.leaseNanos()) {
+        copies.hurryOwnWrites(now);
+        return;
+      }
+      writers.remove();
+      first.to().done(now, safe ? writes : null);
+    }
+  }
+
+  private void updateReaders(Now now, boolean again) {
+    readers.removeIf(reader -> !reader.waits().getAsBoolean());
+    do {
+      if (surveying && continueSurvey(now, again)) {
+        endSurvey();
+        completed = begun;
+        caughtUp = surveyed;
+      }
+      List<Reader> ready = new ArrayList<>();
+      readers.removeIf(reader -> mayBegin(reader) && ready.add(reader));
+      ready.forEach(reader -> reader.begin().accept(now));
+    } while (!surveying && beginSurveyIfDue(now));
+    if (surveying && readers.isEmpty()) {
+      endSurvey();
+    }
+  }
+
+  private boolean beginSurveyIfDue(Now now) {
+    long untilNanos = Long.MAX_VALUE;
+    for (Reader reader : readers) {
+      long dueNanos = lacksOnlyNamed(reader) ? reader.sinceNanos() + NAMED_NANOS - now.nanos() : 0;
+      untilNanos = Math.min(untilNanos, dueNanos);
+    }
+    if (untilNanos > 0) {
+      alarm.setWithin(now, untilNanos);
+      return false;
+    }
+    for (Reader reader : readers) {
+      Mark mark = reader.mark();
+      surveyed = mark == null || surveyed.covers(mark) ? surveyed : mark;
+    }
+    begun++;
+    surveying = true;
+    surveyNanos = now.nanos();
+    copies.resetSurvey();
+    connect(now);
+    return true;
+  }
+
+  /** Returns whether the survey is complete. */
+  private boolean continueSurvey(Now now, boolean again) {
+    keepers().forEach(node -> copies.ask(node, again, effects.numbersSurveys(node)));
+    Predicate<String> done = copies::isCaughtUpWith;
+    boolean waited = now.nanos() - surveyNanos >= mandate.leaseNanos();
+    return isQuorum(done) && (isEveryKeeper(done) || (waited && isMajority(now, done)));
+  }
+
+  private void endSurvey() {
+    surveying = false;
+    copies.resetSurvey();
+  }
+
+  private void report(Now now) {
+    long lateNanos = now.nanos() - 2 * mandate.leaseNanos();
+    Writer writer = writers.peek();
+    String why = null;
+    if (!readers.isEmpty() && lateNanos - readers.get(0).sinceNanos() >= 0) {
+      why = "a lock, a shard or the commander's task cannot begin: " + whyBehind();
+    } else if (writer != null && lateNanos - writer.sinceNanos() >= 0) {
+      why =
+          "a lock, a shard or the command cannot pass to the next holder: no majority has"
+              + " confirmed what this node has written. Check its disk, and its links to the voters";
+    }
+    if (why != null || problem != null) {
+      problem = why;
+      effects.reportData(now, why);
+    }
+  }
+
+  /** Returns why a holder cannot begin. */
+  String whyBehind() {
+    List<String> awaited =
+        keepers().stream().filter(node -> !copies.isCaughtUpWith(node)).sorted().toList();
+    return "this node may lack shared data that earlier holders have written. It "
+        + (awaited.isEmpty()
+            ? "reaches no majority of the voters"
+            : "waits for that of " + awaited);
+  }
+
+  long untilNextNanos(Now now) {
+    return alarm.untilNanos(now);
+  }
+}

@@ -1,0 +1,74 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.message.Legacy;
+import dev.starling.crdt.VersionVector;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commander's memory of what holders have written, for one term. Nothing of it is stored.
+ *
+ * <p>Every write that a release names is on a majority. So the commander may forget writes at any
+ * time, if it counts a failure in their place: the next holder then catches up with a majority.
+ * Names share a fixed number of slots, which at worst makes a holder wait for more than it needs.
+ */
+final class Legacies {
+  private static final int SLOTS = 256;
+
+  /** Keeps each grant small. */
+  static final int MAX_WRITERS = 16;
+
+  private final Legacy[] slots = new Legacy[SLOTS];
+
+  /** The locks whose last lease has not been released. */
+  private final Set<String> open = new HashSet<>();
+
+  private long failures;
+
+  Legacies() {
+    Arrays.fill(slots, new Legacy(0, VersionVector.EMPTY));
+  }
+
+  private static int slot(String name) {
+    return Math.floorMod(name.hashCode(), SLOTS);
+  }
+
+  Legacy of(String name) {
+    return slots[slot(name)];
+  }
+
+  /** A lock has a new lease, or one from an earlier term. */
+  void handleGranted(String name) {
+    handleEnded(name);
+    open.add(name);
+  }
+
+  /** A lock is free. Unless it was released, its holder has failed. */
+  void handleEnded(String name) {
+    if (open.remove(name)) {
+      forget(name);
+    }
+  }
+
+  /**
+   * The holder has released a lock.
+   *
+   * @param wrote null if it does not say what it has written
+   */
+  void handleReleased(String name, @Nullable VersionVector wrote) {
+    open.remove(name);
+    Legacy before = of(name);
+    VersionVector writes = wrote == null ? null : before.writes().join(wrote);
+    if (writes == null || writes.size() > MAX_WRITERS) {
+      forget(name);
+    } else {
+      slots[slot(name)] = new Legacy(before.failure(), writes);
+    }
+  }
+
+  private void forget(String name) {
+    slots[slot(name)] = new Legacy(++failures, VersionVector.EMPTY);
+  }
+}
