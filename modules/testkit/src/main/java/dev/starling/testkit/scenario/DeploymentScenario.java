@@ -50,6 +50,14 @@ public final class DeploymentScenario {
 
     /** What only the voters or the lease store knew may be lost now. */
     default void forgetState() {}
+
+    /** A process that leaves ends the tasks that it runs as the commander. */
+    default void endTasks(SimulatedProcess process) {}
+
+    /** Returns whether the service causes faults itself, so that no step is without them. */
+    default boolean addsFaults() {
+      return false;
+    }
   }
 
   private final int steps;
@@ -92,8 +100,13 @@ public final class DeploymentScenario {
     world.setLeases(leases);
     SplittableRandom names = random.split();
     listsOnlyReady = random.nextInt(3) == 0;
-    orchestrator = new Orchestrator(world, names, listsOnlyReady, checker::tasksEnded);
+    orchestrator = new Orchestrator(world, names, listsOnlyReady, this::endTasks);
     changeLease();
+  }
+
+  private void endTasks(SimulatedProcess process) {
+    checker.tasksEnded(process);
+    service.endTasks(process);
   }
 
   public World world() {
@@ -104,7 +117,9 @@ public final class DeploymentScenario {
     return orchestrator;
   }
 
-  boolean hasLeaseStore() {
+  boolean hasDisks() { return disks; }
+
+boolean hasLeaseStore() {
     return leases != null;
   }
 
@@ -153,6 +168,7 @@ public final class DeploymentScenario {
   // Steps without faults.
 
   private void withoutFault(Runnable step) {
+if (service.addsFaults()) { step.run(); return; }
     checker.takeLongestGap();
     service.setFaultless(true);
     step.run();
@@ -197,7 +213,7 @@ public final class DeploymentScenario {
       voters = 1 + random.nextInt(5);
       admin(
           shuffled().get(0),
-          (admin, now) -> admin.resize(now, voters, DeploymentScenario::require));
+          (admin, now) -> admin.resize(now, voters, this::require));
     }
     List<String> all = shuffled();
     stop(all.subList(Math.min(wanted, all.size()), all.size()));
@@ -213,7 +229,7 @@ public final class DeploymentScenario {
 
   private void stop(List<String> hosts) {
     List<String> missed = orchestrator.stop(hosts);
-    if (!missed.isEmpty()) {
+    if (!missed.isEmpty() && !service.addsFaults()) {
       throw new AssertionError(hosts + " missed " + missed + ": " + orchestrator.describe());
     }
   }
@@ -394,8 +410,7 @@ public final class DeploymentScenario {
             (core, now) -> request.accept(core.topology().voterAdmin(now), now));
   }
 
-  private static void require(@Nullable String failure) {
-    if (failure != null) {
+  private void require(@Nullable String failure) { if (failure != null && !service.addsFaults()) {
       throw new AssertionError(failure);
     }
   }
