@@ -117,9 +117,11 @@ public final class DeploymentScenario {
     return orchestrator;
   }
 
-  boolean hasDisks() { return disks; }
+  boolean hasDisks() {
+    return disks;
+  }
 
-boolean hasLeaseStore() {
+  boolean hasLeaseStore() {
     return leases != null;
   }
 
@@ -168,7 +170,10 @@ boolean hasLeaseStore() {
   // Steps without faults.
 
   private void withoutFault(Runnable step) {
-if (service.addsFaults()) { step.run(); return; }
+    if (service.addsFaults()) {
+      step.run();
+      return;
+    }
     checker.takeLongestGap();
     service.setFaultless(true);
     step.run();
@@ -211,9 +216,7 @@ if (service.addsFaults()) { step.run(); return; }
     int wanted = 1 + random.nextInt(MAX_INSTANCES);
     if (leases == null && random.nextBoolean()) {
       voters = 1 + random.nextInt(5);
-      admin(
-          shuffled().get(0),
-          (admin, now) -> admin.resize(now, voters, this::require));
+      admin(shuffled().get(0), (admin, now) -> admin.resize(now, voters, this::require));
     }
     List<String> all = shuffled();
     stop(all.subList(Math.min(wanted, all.size()), all.size()));
@@ -410,7 +413,8 @@ if (service.addsFaults()) { step.run(); return; }
             (core, now) -> request.accept(core.topology().voterAdmin(now), now));
   }
 
-  private void require(@Nullable String failure) { if (failure != null && !service.addsFaults()) {
+  private void require(@Nullable String failure) {
+    if (failure != null && !service.addsFaults()) {
       throw new AssertionError(failure);
     }
   }

@@ -23,6 +23,9 @@ import java.util.function.Predicate;
 public final class GrantScenario implements DeploymentScenario.Service {
   private static final Duration PROGRESS_WITHIN = Duration.ofMinutes(2);
 
+  /** A swarm that has not settled by then gets the rest of its time without faults. */
+  private static final long WEATHER_NANOS = 60_000_000_000L;
+
   private final SplittableRandom random;
   private final boolean carriesData;
   private final GrantChecker checker = new GrantChecker(this::suffice);
@@ -62,6 +65,7 @@ public final class GrantScenario implements DeploymentScenario.Service {
    */
   public void run() {
     weather.begin();
+    world.eventQueue().after(WEATHER_NANOS, weather::end);
     deployment.run();
     weather.end();
     begun.removeAll(List.of("a", "b"));

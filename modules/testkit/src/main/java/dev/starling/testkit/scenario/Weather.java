@@ -59,9 +59,9 @@ final class Weather {
         cureSoon(() -> world.setLatency(one, other, Duration.ofMillis(1)));
       }
       case 2 -> {
-        Duration step = Duration.ofMillis(random.nextInt(-30_000, 30_000));
-        world.clockOf(one).step(step);
-        cureSoon(() -> world.clockOf(one).step(step.negated()));
+        long millis = random.nextInt(-30_000, 30_000);
+        world.clockOf(one).step(millis);
+        cureSoon(() -> world.clockOf(one).step(-millis));
       }
       case 3 -> failDisk(one, () -> world.disks().fail(one));
       case 4 -> failDisk(one, () -> world.disks().fill(one));

@@ -44,6 +44,12 @@ final class LocksEndpoint {
   /** The open leases, whose number the node limits. Unlike a token, an id is never listed. */
   private final Map<String, Held> byId = new ConcurrentHashMap<>();
 
+  /** What a lock guards, besides the resources of its holder. */
+  private enum Data {
+    SHARED,
+    NONE
+  }
+
   private record Held(Lease lease, Duration ttl, long minimumEndNanos) {}
 
   private record LeaseJson(String name, String lease, String token, long validMs) {}
@@ -117,7 +123,8 @@ final class LocksEndpoint {
                     .ownedBy(query.text("owner"))
                     .atLeast(minimum)
                     .atMost(longer(ttl, minimum)));
-    CompletableFuture<Lease> granted = lock.acquireAsync(wait);
+    boolean alone = query.choice("data", Data.SHARED) == Data.NONE;
+    CompletableFuture<Lease> granted = (alone ? lock.withoutSharedData() : lock).acquireAsync(wait);
     Lease lease;
     try {
       lease = await(exchange.cancelledIfClientLeaves(granted));

@@ -40,7 +40,12 @@ public final class LockRequests {
   private static final int MAX_HOLDERS = 1_000;
   private static final Atom ERROR = Atom.of("error");
   private static final List<Term> OPTIONS =
-      List.of(Atom.of("wait"), Atom.of("at_least"), Atom.of("at_most"), Atom.of("owner"));
+      List.of(
+          Atom.of("wait"),
+          Atom.of("at_least"),
+          Atom.of("at_most"),
+          Atom.of("owner"),
+          Atom.of("data"));
 
   private final ErlNode node;
   private final Locks locks;
@@ -80,7 +85,7 @@ public final class LockRequests {
     if (asMap(args.term(1)) instanceof MapTerm map && OPTIONS.containsAll(map.entries().keySet())) {
       return map;
     }
-    throw args.wrong(1, "a map with some of the keys wait, at_least, at_most and owner");
+    throw args.wrong(1, "a map with some of the keys wait, at_least, at_most, owner and data");
   }
 
   /** Converts a keyword list, in which the first value of a key counts. Returns other terms. */
@@ -102,12 +107,20 @@ public final class LockRequests {
     return option == null ? Duration.ZERO : RequestArguments.duration(option);
   }
 
+  private static NamedLock withData(NamedLock lock, @Nullable Term data) {
+    if (data == null || data.equals(Atom.of("shared"))) {
+      return lock;
+    } else if (data.equals(Atom.of("none"))) {
+      return lock.withoutSharedData();
+    }
+    throw new IllegalArgumentException("the option data is shared or none");
+  }
+
   private CompletionStage<Term> lock(Key key, MapTerm options) {
     Term owner = options.get("owner");
     Term maximum = options.get("at_most");
     NamedLock lock =
-        locks
-            .lock(key.name)
+        withData(locks.lock(key.name), options.get("data"))
             .ownedBy(owner == null ? describe(key.pid) : Terms.text(owner))
             .atLeast(millis(options.get("at_least")));
     Holder earlier = holders.get(key);
