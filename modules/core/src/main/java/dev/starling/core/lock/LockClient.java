@@ -220,8 +220,10 @@ public final class LockClient {
     }
   }
 
+  /** A lease that is over when its grant arrives guards nothing, and so needs no data. */
   private boolean awaitsData(Now now, Claim claim, Answer grant) {
     return claim.terms.carriesData()
+        && end(claim).leftNanos(now) > 0
         && data.inherit(
             now,
             claim.term,
