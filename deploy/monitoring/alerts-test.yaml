@@ -140,3 +140,38 @@ tests:
             exp_annotations:
               summary: No node of fleet reaches a majority of the 3 voters. Start the missing ones, which "starling voters" names; if they are gone for good, run "starling voters reset".
               runbook: docs/operations/alerts.md#starlingmajoritylost
+
+  - name: an overloaded link has its own alert, and hides no other problem of its kind
+    interval: 1m
+    input_series:
+      - series: starling_link_overloaded{job="fleet", instance="a", node="truck@b"}
+        values: 1x40
+      - series: starling_link_overloaded{job="fleet", instance="a", node="app@c"}
+        values: 0x40
+      - series: starling_problems{job="fleet", instance="a", kind="peer"}
+        values: 1x20 2x20
+      - series: starling_problems{job="other", instance="d", kind="peer"}
+        values: 0x20 1x20
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: StarlingLinkOverloaded
+      - eval_time: 20m
+        alertname: StarlingLinkOverloaded
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet, instance: a, node: truck@b}
+            exp_annotations:
+              summary: a offers more than its link to truck@b carries.
+              runbook: docs/operations/alerts.md#starlinglinkoverloaded
+      - eval_time: 20m
+        alertname: StarlingProblem
+      - eval_time: 40m
+        alertname: StarlingProblem
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet, kind: peer}
+            exp_annotations:
+              summary: Nodes of fleet report a lasting problem of the kind peer.
+              runbook: docs/operations/alerts.md#starlingproblem
+          - exp_labels: {severity: warning, job: other, kind: peer}
+            exp_annotations:
+              summary: Nodes of other report a lasting problem of the kind peer.
+              runbook: docs/operations/alerts.md#starlingproblem

@@ -97,6 +97,15 @@ groups:
           summary: "{{ $labels.node }} does not answer {{ $value | humanizePercentage }} of the pings of {{ $labels.instance }}."
           runbook: docs/operations/alerts.md#starlingpingslost
 
+      - alert: StarlingLinkOverloaded
+        expr: starling_link_overloaded == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} offers more than its link to {{ $labels.node }} carries."
+          runbook: docs/operations/alerts.md#starlinglinkoverloaded
+
       # Messages of low priority are dropped on purpose while a link is slow.
       - alert: StarlingMessagesDropped
         expr: |
@@ -165,8 +174,16 @@ groups:
           runbook: docs/operations/alerts.md#starlingcertificateexpires
 
       # Candidates are left out: nodes of others on the same network can be among them.
+      # Overloaded links count as problems of the kind peer, but have their own alert.
       - alert: StarlingProblem
-        expr: sum by (namespace, job, kind) (starling_problems{kind!~"candidate|certificate"}) > 0
+        expr: |
+          sum by (namespace, job, kind) (
+            starling_problems{kind!~"candidate|certificate"}
+              unless (
+                starling_problems{kind="peer"}
+                  <= on (namespace, job, instance) group_left sum by (namespace, job, instance) (starling_link_overloaded)
+              )
+          ) > 0
         for: 15m
         labels:
           severity: warning

@@ -58,6 +58,7 @@ class MonitoringFilesTest {
   private void readMetrics() {
     FakeSwarm swarm = new FakeSwarm();
     swarm.nodes = List.of(FakeSwarm.healthy("b@h"));
+    swarm.traffic = List.of(FakeSwarm.radio("b@h"));
     swarm.strategies = List.of(new StrategyStatus("gossip", 1_000, null));
     readMetrics(new PrometheusText(swarm).read());
     try (Swarm node =

@@ -35,11 +35,12 @@ class MessageCommandsTest {
 
   @Test
   void linksPrintsATable() {
+    api.swarm.traffic = List.of(FakeSwarm.radio("relay@h"), FakeSwarm.quiet("robin@127.0.0.1"));
     assertEquals(
         """
-        NODE             QUALITY       RTT      LOSS   VIA      SENT  DROPPED  QUEUED
-        robin@127.0.0.1  excellent     0.50 ms  25 %   -        3     2        1
-        c@h              disconnected  -        100 %  relay@h  3     2        1
+        NODE             QUALITY       RTT      LOSS   VIA      SENT  DROPPED  QUEUED  SENDING      RATE         DELAY
+        robin@127.0.0.1  excellent     0.50 ms  25 %   -        3     2        1       2.4 kbit/s   -            0 ms
+        c@h              disconnected  -        100 %  relay@h  3     2        1       (56 kbit/s)  (60 kbit/s)  (180 ms), overloaded
         """,
         run("links").out().replaceAll("(?m) +$", ""));
     assertEquals(0, run("links").exitCode());

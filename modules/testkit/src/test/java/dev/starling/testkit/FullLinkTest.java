@@ -73,6 +73,10 @@ class FullLinkTest {
     return swarm.node(node).comms();
   }
 
+  private long expired(String node) {
+    return swarm.world().process(node).core().comms().expiredMessages();
+  }
+
   private Note note(int bytes) {
     byte[] noise = new byte[bytes];
     random.nextBytes(noise);
@@ -269,6 +273,7 @@ class FullLinkTest {
         SendOutcome.dropped(SendOutcome.Reason.EXPIRED),
         outcome.toCompletableFuture().getNow(null));
     assertEquals(1, comms("a").links().get(0).dropped());
+    assertEquals(1, expired("a"));
     swarm.advance(ofSeconds(30));
     assertEquals(List.of(100_000, 1), arrivals.stream().map(Arrival::bytes).toList());
   }
@@ -308,6 +313,7 @@ class FullLinkTest {
     assertTrue(percentile("b", Priority.HIGH, 100) < 2_000);
     assertTrue(missed[0] > 200);
     assertEquals(30_000 / TICK_MILLIS, arrivals.size() + missed[0]);
+    assertEquals(missed[0], expired(relayed ? "relay" : "a"));
   }
 
   @ParameterizedTest(name = "through a relay: {0}")

@@ -230,9 +230,24 @@ final class Scene {
               .put("via", peer.via())
               .put("sent", 1_800L + steps * (1 + index % 3) / 2)
               .put("dropped", isBad ? 12 + steps / 8 : 0)
-              .put("queued", isBad ? 3 : 0));
+              .put("queued", isBad ? 3 : 0)
+              .set("connection", connection(peer.via() == null ? peer.node() : peer.via())));
     }
     return all;
+  }
+
+  /** A poor link is an overloaded radio. */
+  private ObjectNode connection(String node) {
+    Peer peer = peers.stream().filter(each -> each.node().equals(node)).findAny().orElseThrow();
+    boolean isFull = peer.quality().equals("poor");
+    return peer.status().equals("down")
+        ? null
+        : JSON.objectNode()
+            .put("node", node)
+            .put("sentBitsPerSecond", isFull ? 56_000 : 8_400)
+            .put("rateBitsPerSecond", isFull ? (Integer) 60_000 : null)
+            .put("queueDelayMs", isFull ? 180 : 0.4)
+            .put("overloaded", isFull);
   }
 
   ObjectNode topology() {

@@ -6,6 +6,7 @@ import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.JsonOption;
 import dev.starling.app.cli.text.TextTable;
 import dev.starling.app.client.ApiException;
+import dev.starling.app.client.LinkLoad;
 import dev.starling.app.client.NotReachableException;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -15,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "links",
-    description = "Lists a running node's links with their quality and message counts.")
+    description = "Lists a running node's links with their quality, path, load and message counts.")
 public final class LinksCommand extends AppCommand {
   @Mixin private final ClientOptions client = new ClientOptions();
 
@@ -38,9 +39,12 @@ public final class LinksCommand extends AppCommand {
 
   private void print(JsonNode links, PrintWriter out) {
     TextTable table =
-        new TextTable(ansi(), "NODE", "QUALITY", "RTT", "LOSS", "VIA", "SENT", "DROPPED", "QUEUED");
+        new TextTable(
+            ansi(), "NODE", "QUALITY", "RTT", "LOSS", "VIA", "SENT", "DROPPED", "QUEUED", "SENDING",
+            "RATE", "DELAY");
     for (JsonNode link : links) {
       JsonNode rtt = link.path("rttMs");
+      LinkLoad load = LinkLoad.of(link);
       table.row(
           link.path("node").asString(),
           link.path("quality").asString(),
@@ -49,7 +53,10 @@ public final class LinksCommand extends AppCommand {
           link.path("via").isString() ? link.path("via").asString() : "-",
           link.path("sent").asString(),
           link.path("dropped").asString(),
-          link.path("queued").asString());
+          link.path("queued").asString(),
+          load.sending(),
+          load.rate(),
+          load.queueDelay() + (load.overloaded() ? ", overloaded" : ""));
     }
     table.print(out);
   }

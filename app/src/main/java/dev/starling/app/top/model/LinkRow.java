@@ -1,5 +1,6 @@
 package dev.starling.app.top.model;
 
+import dev.starling.app.client.LinkLoad;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,4 +18,5 @@ public record LinkRow(
     @Nullable String via,
     long sent,
     long dropped,
-    long queued) {}
+    long queued,
+    LinkLoad load) {}

@@ -1,6 +1,7 @@
 package dev.starling.app.top.model;
 
 import dev.starling.app.client.EventText;
+import dev.starling.app.client.LinkLoad;
 import dev.starling.app.top.screen.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,7 +113,8 @@ public final class ModelReader {
         optional(link, "via"),
         link.path("sent").asLong(0),
         link.path("dropped").asLong(0),
-        link.path("queued").asLong(0));
+        link.path("queued").asLong(0),
+        LinkLoad.of(link));
   }
 
   private static CommanderInfo command(JsonNode topology, JsonNode voters) {

@@ -8,7 +8,7 @@ import dev.starling.app.top.view.StatusText.StyledText;
 import dev.starling.app.top.view.Table.Column;
 import java.util.List;
 
-/** Table of the queried node's links with message counts. */
+/** Table of the queried node's links with their load and message counts. */
 final class LinksPane {
   private static final int MIN_NAME_WIDTH = 12;
   private static final int MAX_NAME_WIDTH = 60;
@@ -30,13 +30,21 @@ final class LinksPane {
                 MAX_NAME_WIDTH,
                 (link, width) -> StyledText.plain(link.node())),
             Column.left("QUALITY", 1, (link, width) -> StatusText.quality(link.quality())),
-            Column.right("RTT", 5, (link, width) -> StyledText.plain(Figures.millis(link.rttMs()))),
-            Column.right("LOSS", 4, (link, width) -> StatusText.loss(link.loss())),
-            Column.right("SENT", 3, (link, width) -> StyledText.plain(Long.toString(link.sent()))),
-            Column.right("DROPPED", 2, (link, width) -> unwanted(link.dropped())),
-            Column.right("QUEUED", 2, (link, width) -> unwanted(link.queued())),
-            Column.left("VIA", 6, (link, width) -> StyledText.plain(via(link))));
+            Column.left("", 2, (link, width) -> overload(link)),
+            Column.right("RTT", 7, (link, width) -> StyledText.plain(Figures.millis(link.rttMs()))),
+            Column.right("LOSS", 7, (link, width) -> StatusText.loss(link.loss())),
+            Column.right("SENT", 9, (link, width) -> StyledText.plain(Long.toString(link.sent()))),
+            Column.right("DROPPED", 5, (link, width) -> unwanted(link.dropped())),
+            Column.right("QUEUED", 6, (link, width) -> unwanted(link.queued())),
+            Column.right("SENDING", 8, (link, width) -> StyledText.plain(link.load().sending())),
+            Column.right("RATE", 3, (link, width) -> StyledText.plain(link.load().rate())),
+            Column.right("DELAY", 4, (link, width) -> StyledText.plain(link.load().queueDelay())),
+            Column.left("VIA", 2, (link, width) -> StyledText.plain(via(link))));
     new Table<>(columns, links).draw(canvas, selected);
+  }
+
+  private static StyledText overload(LinkRow link) {
+    return new StyledText(link.load().overloaded() ? "overloaded" : "", Style.of(Color.YELLOW));
   }
 
   private static StyledText unwanted(long count) {

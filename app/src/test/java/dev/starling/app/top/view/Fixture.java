@@ -52,11 +52,17 @@ final class Fixture {
         json(
             """
             [{'node':'eagle@127.0.0.1','quality':'excellent','rttMs':0.5,'loss':0.0,'via':null,
-              'sent':120,'dropped':0,'queued':0},
+              'sent':120,'dropped':0,'queued':0,
+              'connection':{'node':'eagle@127.0.0.1','sentBitsPerSecond':2400,
+                'rateBitsPerSecond':1200000,'queueDelayMs':0.2,'overloaded':false}},
              {'node':'owl@127.0.0.1','quality':'degraded','rttMs':120.0,'loss':0.25,'via':null,
-              'sent':7,'dropped':3,'queued':12},
+              'sent':7,'dropped':3,'queued':12,
+              'connection':{'node':'owl@127.0.0.1','sentBitsPerSecond':56000,
+                'rateBitsPerSecond':60000,'queueDelayMs':1800.0,'overloaded':true}},
              {'node':'wren@127.0.0.1','quality':'disconnected','rttMs':null,'loss':1.0,
-              'via':'eagle@127.0.0.1','sent':0,'dropped':0,'queued':0}]
+              'via':'eagle@127.0.0.1','sent':0,'dropped':0,'queued':0,
+              'connection':{'node':'eagle@127.0.0.1','sentBitsPerSecond':2400,
+                'rateBitsPerSecond':1200000,'queueDelayMs':0.2,'overloaded':false}}]
             """));
   }
 

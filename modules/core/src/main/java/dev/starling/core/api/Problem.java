@@ -26,7 +26,9 @@ public record Problem(long sinceMillis, Kind kind, String subject, String text) 
    */
   public String code() {
     Matcher coded = CODED.matcher(subject);
-    return coded.matches() ? coded.group(2) : kind.name().toLowerCase(Locale.ROOT);
+    return subject.endsWith("]") && coded.matches()
+        ? coded.group(2)
+        : kind.name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns the subject without the code, such as the name of a node. */
@@ -43,7 +45,10 @@ public record Problem(long sinceMillis, Kind kind, String subject, String text) 
     DISCOVERY,
     /** The data directory cannot be written, or contains data that cannot be read. */
     DISK,
-    /** This node cannot connect to a member, or to a node named in the settings. */
+    /**
+     * With the code {@code peer}, this node cannot connect to a member, or to a node named in the
+     * settings. Other codes, such as {@code link-overloaded}, can be about a connected node.
+     */
     PEER,
     /** This node cannot connect to a node that discovery reported. The node may not exist. */
     CANDIDATE,

@@ -581,4 +581,9 @@ public final class CommsManager implements Protocol {
   public long relayDrops() {
     return relays.drops();
   }
+
+  /** Returns how many own and relayed messages were dropped because their time had passed. */
+  public long expiredMessages() {
+    return peers.expiredMessages() + relays.expired();
+  }
 }

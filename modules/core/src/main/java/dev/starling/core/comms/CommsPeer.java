@@ -85,6 +85,9 @@ final class CommsPeer {
   /** Total size of the messages that wait for all nodes. */
   static final class QueuedTotal {
     long bytes;
+
+    /** Messages that have left a queue because their time had passed. */
+    long expired;
   }
 
   CommsPeer(String node, long firstNumber, QueuedTotal ofAll) {
@@ -228,6 +231,7 @@ final class CommsPeer {
 
   private void expired(ReleasedSpace released) {
     dropped += released.messages();
+    ofAll.expired += released.messages();
     left(released);
   }
 
@@ -264,6 +268,7 @@ final class CommsPeer {
   void drop(QueuedMessage message, Reason reason) {
     left(message);
     dropped += message.count;
+    ofAll.expired += reason == Reason.EXPIRED ? message.count : 0;
     message.complete(SendOutcome.dropped(reason));
   }
 

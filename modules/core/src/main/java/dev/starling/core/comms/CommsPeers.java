@@ -85,6 +85,10 @@ final class CommsPeers {
     return queued.bytes;
   }
 
+  long expiredMessages() {
+    return queued.expired;
+  }
+
   /** The link to a peer, or the number of its messages, has changed. */
   void changed() {
     links = null;

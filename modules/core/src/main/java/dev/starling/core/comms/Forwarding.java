@@ -38,6 +38,7 @@ final class Forwarding {
   private final Links links;
   private final Map<String, Map<Lane, Waiting>> hops = new HashMap<>();
   private long drops;
+  private long expired;
 
   Forwarding(Links links) {
     this.links = links;
@@ -71,7 +72,7 @@ final class Forwarding {
   private void dropExpired(Now now, Waiting waiting) {
     while (!waiting.entries.isEmpty() && waiting.entries.element().leftMillis(now) <= 0) {
       waiting.bytes -= waiting.entries.remove().bytes();
-      drops++;
+      expired++;
     }
   }
 
@@ -100,6 +101,10 @@ final class Forwarding {
   }
 
   long drops() {
-    return drops;
+    return drops + expired;
+  }
+
+  long expired() {
+    return expired;
   }
 }

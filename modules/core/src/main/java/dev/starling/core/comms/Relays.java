@@ -146,6 +146,10 @@ final class Relays {
     return drops + forwarding.drops();
   }
 
+  long expired() {
+    return forwarding.expired();
+  }
+
   Forwarding forwarding() {
     return forwarding;
   }

@@ -27,8 +27,8 @@ import java.util.TreeMap;
  * through an input: {@code loop.input((core, now) -> core.problems().report(now.epochMillis(),
  * kind, subject, text))}.
  *
- * <p>Holds at most {@value #MAX_OF_A_KIND} problems of each kind. Further ones are ignored until
- * there is room.
+ * <p>Holds at most {@value #MAX_OF_A_KIND} problems of each kind and code. Further ones are ignored
+ * until there is room.
  */
 public final class Problems implements Timed {
   static final int MAX_OF_A_KIND = 64;
@@ -160,7 +160,7 @@ public final class Problems implements Timed {
 
   private void put(long nowMillis, Key key, String text) {
     Problem known = problems.get(key);
-    if (known == null && count(key.kind()) >= MAX_OF_A_KIND) {
+    if (known == null && count(key) >= MAX_OF_A_KIND) {
       return;
     }
     if (known == null || !known.text().equals(text)) {
@@ -197,10 +197,11 @@ public final class Problems implements Timed {
     return all;
   }
 
-  private int count(Kind kind) {
+  private int count(Key like) {
+    String code = new Problem(0, like.kind(), like.subject(), "").code();
     int count = 0;
     for (Problem problem : all) {
-      count += problem.kind() == kind ? 1 : 0;
+      count += problem.kind() == like.kind() && problem.code().equals(code) ? 1 : 0;
     }
     return count;
   }

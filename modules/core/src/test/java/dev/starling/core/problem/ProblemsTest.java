@@ -3,6 +3,7 @@ package dev.starling.core.problem;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Problem.Kind;
@@ -109,6 +110,18 @@ class ProblemsTest {
 
     assertEquals(
         List.of("no answer", "no answer"), problems.all().stream().map(Problem::text).toList());
+  }
+
+  @Test
+  void aCauseWithACodeDoesNotCrowdOutOthersOfItsKind() {
+    Problems.Cause cause = new Problems.Cause(Kind.PEER, "link-overloaded");
+    for (int i = 0; i < 1_000; i++) {
+      problems.report(i, cause, "n" + i + "@h", "full");
+    }
+    problems.report(0, Kind.PEER, "gone@h", "no answer");
+
+    assertTrue(problems.has(Kind.PEER, "gone@h"));
+    assertEquals(Problems.MAX_OF_A_KIND + 1, problems.all().size());
   }
 
   @Test

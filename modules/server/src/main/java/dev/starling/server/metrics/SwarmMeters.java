@@ -39,6 +39,7 @@ final class SwarmMeters {
   private final MeterRegistry registry;
   private final Tags tags;
   private final OverlaySize overlay;
+  private final LinkMeters links;
   private final Cached<Map<String, NodeHealth>> health;
   private final Cached<Map<String, Long>> counters;
   private final MultiGauge healthy;
@@ -53,6 +54,7 @@ final class SwarmMeters {
     this.registry = registry;
     this.tags = tags;
     overlay = new OverlaySize(swarm);
+    links = new LinkMeters(swarm, registry, tags);
     health =
         new Cached<>(
             () ->
@@ -180,6 +182,7 @@ final class SwarmMeters {
     health.clear();
     counters.clear();
     overlay.clear();
+    links.refresh();
     List<Row<?>> healthyRows = new ArrayList<>();
     List<Row<?>> lossRows = new ArrayList<>();
     List<Row<?>> rttRows = new ArrayList<>();

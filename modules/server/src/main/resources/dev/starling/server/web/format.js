@@ -95,6 +95,13 @@ export function bytes(value) {
   return mega >= 1000 ? `${(mega / 1024).toFixed(1)} GB` : `${mega.toFixed(0)} MB`;
 }
 
+/** Formats bits per second: "2.4 kbit/s", "940 Mbit/s". */
+export function bitRate(value) {
+  if (value === null || value === undefined) return "–";
+  const [figure, unit] = value < 999_500 ? [value / 1e3, "kbit/s"] : [value / 1e6, "Mbit/s"];
+  return `${figure.toFixed(figure < 9.95 ? 1 : 0)} ${unit}`;
+}
+
 /** Formats a coordinate with a fixed number of decimals. */
 export function coordinate(value, digits = 3) {
   return value.toFixed(digits).replace("-", "−");

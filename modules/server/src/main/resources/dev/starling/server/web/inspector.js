@@ -3,7 +3,7 @@
 import * as drawer from "./drawer.js";
 import { byId, h, setText } from "./dom.js";
 import { filterBy } from "./events.js";
-import { age, bytes, clock, count, millis, percent, tagTexts } from "./format.js";
+import { age, bitRate, bytes, clock, count, millis, percent, tagTexts } from "./format.js";
 import { messageForm, moveForm, removeForm, roleForm } from "./forms.js";
 import { ageWords, placeWords } from "./map.js";
 import { activity } from "./overlay.js";
@@ -62,11 +62,22 @@ function factList(rows) {
 
 const NODE_FACTS = [
   ["Name", "node"], ["Status", "status"], ["Role", "role"], ["Kind", ""], ["Tags", "tag"], ["Link", "quality"], ["Via", "via"],
+  ["Sending", "sending"], ["Rate", "linkRate"], ["Queue delay", "queueDelay"],
   ["RTT", "rtt"], ["p50", "p50"], ["p99", "p99"], ["Loss", "loss"], ["Queued", "queue"], ["Sent", "sent"],
   ["Dropped", "dropped"], ["Last seen", ""], ["Joined", ""], ["Version", ""], ["Running for", ""],
   ["Memory", "memory"], ["Processor", "cpu"], ["Incarnation", "incarnation"],
   ["Birth", "birth"],
 ];
+
+function loadFacts(link) {
+  const connection = link?.connection;
+  if (!connection) return [null, null, null];
+  return [
+    `${bitRate(connection.sentBitsPerSecond)}${connection.overloaded ? ", overloaded" : ""}`,
+    connection.rateBitsPerSecond === null ? "not full so far" : bitRate(connection.rateBitsPerSecond),
+    millis(connection.queueDelayMs),
+  ].map((text) => (link.via ? `${text} (to the relay)` : text));
+}
 
 function ofNode(id) {
   const { list, set } = factList(NODE_FACTS);
@@ -88,7 +99,7 @@ function ofNode(id) {
     const load = node.process;
     set([
       id, status.element, role.element, node.kind, tagTexts(node).join("\n") || null,
-      isSelf || node.status === "down" ? null : quality.element, node.via,
+      isSelf || node.status === "down" ? null : quality.element, node.via, ...loadFacts(node.link),
       isSelf ? null : h("span", { class: "num" }, `${millis(node.lastRttMs)} (${millis(node.avgRttMs)} on average)`),
       isSelf ? null : millis(node.p50RttMs), isSelf ? null : millis(node.p99RttMs),
       isSelf ? null : percent(node.loss), node.link ? count(node.link.queued) : null,

@@ -1,7 +1,7 @@
 // Sortable and filterable table of all nodes.
 
 import { byId, h, keyed, setAttribute, setText } from "./dom.js";
-import { age, alias, bytes, count, middle, millis, percent, tagTexts } from "./format.js";
+import { age, alias, bitRate, bytes, count, middle, millis, percent, tagTexts } from "./format.js";
 import { store } from "./store.js";
 import { badge, nodeName, sparkline } from "./symbols.js";
 
@@ -18,6 +18,7 @@ const COLUMNS = {
   p99: (node) => -(node.p99RttMs ?? -1),
   loss: (node) => -node.loss,
   memory: (node) => -(node.process?.heapUsed ?? -1),
+  sending: (node) => -(node.link?.connection?.sentBitsPerSecond ?? -1),
   queue: (node) => -(node.link?.queued ?? -1),
   sent: (node) => -(node.link?.sent ?? -1),
   dropped: (node) => -(node.link?.dropped ?? -1),
@@ -74,6 +75,9 @@ function create(node) {
     uptime: h("span", { class: "second", "data-term": "uptime" }),
     heap: h("span", {}),
     cpu: h("span", { class: "second" }),
+    sentRate: h("span", {}),
+    delay: h("span", { class: "second", "data-term": "queueDelay" }),
+    overloaded: h("span", { class: "second overloaded", "data-term": "overloaded" }),
   };
   const figure = (name, label) => {
     parts[name] = h("td", { role: "cell", class: "num", "data-label": label });
@@ -98,7 +102,7 @@ function create(node) {
       h("div", { class: "under-name" }, parts.role.element, parts.kind, parts.version, parts.tags),
     ),
     h("td", { role: "cell", class: "cell-status" }, parts.status.element, parts.uptime),
-    h("td", { role: "cell", class: "cell-quality" }, parts.quality.element, parts.via),
+    h("td", { role: "cell", class: "cell-quality" }, parts.quality.element, parts.via, parts.overloaded),
     h("td", { role: "cell", class: "cell-spark" }, h("div", { class: "spark-box" }, parts.spark.element, parts.last)),
     figure("p50", "p50"),
     figure("p99", "p99"),
@@ -107,8 +111,10 @@ function create(node) {
     figure("queue", "queued"),
     figure("sent", "sent"),
     figure("dropped", "dropped"),
+    figure("sending", "sending"),
   );
   parts.memory.append(parts.heap, parts.cpu);
+  parts.sending.append(parts.sentRate, parts.delay);
   row.parts = parts;
   return row;
 }
@@ -151,4 +157,16 @@ function update(row, node) {
   setAttribute(parts.loss, "data-alarm", node.loss >= 0.05);
   setAttribute(parts.dropped, "data-alarm", (node.link?.dropped ?? 0) > 0);
   setAttribute(parts.queue, "data-alarm", (node.link?.queued ?? 0) > 0);
+  updateLoad(parts, node.link);
+}
+
+/** The figures of a relayed node are those of the connection to its relay, and stand in parentheses. */
+function updateLoad(parts, link) {
+  const connection = link?.connection;
+  const marked = (text) => (link.via ? `(${text})` : text);
+  const rate = connection?.rateBitsPerSecond ? `of ${bitRate(connection.rateBitsPerSecond)}, ` : "";
+  setText(parts.sentRate, connection ? marked(bitRate(connection.sentBitsPerSecond)) : "–");
+  setText(parts.delay, connection ? marked(`${rate}+${millis(connection.queueDelayMs)}`) : "");
+  setText(parts.overloaded, connection?.overloaded ? marked("overloaded") : "");
+  setAttribute(parts.sending, "title", connection && link.via ? `connection to the relay ${link.via}` : null);
 }

@@ -44,12 +44,28 @@ class MessagesTest {
   void listsLinks() throws Exception {
     assertEquals(
         "[{\"node\":\"b@h\",\"quality\":\"excellent\",\"rttMs\":0.5,\"loss\":0.25,\"via\":null,"
-            + "\"sent\":3,\"dropped\":2,\"queued\":1},"
+            + "\"sent\":3,\"dropped\":2,\"queued\":1,\"connection\":null},"
             + "{\"node\":\"c@h\",\"quality\":\"disconnected\",\"rttMs\":null,\"loss\":1.0,"
-            + "\"via\":\"relay@h\",\"sent\":3,\"dropped\":2,\"queued\":1}]",
+            + "\"via\":\"relay@h\",\"sent\":3,\"dropped\":2,\"queued\":1,\"connection\":null}]",
         api.get(LINKS).body());
     api.swarm.nodes = List.of();
     assertEquals("[]", api.get(LINKS).body());
+  }
+
+  @Test
+  void aRelayedLinkShowsTheConnectionToItsRelayEvenIfItHasItsOwn() throws Exception {
+    api.swarm.traffic =
+        List.of(FakeSwarm.quiet("b@h"), FakeSwarm.quiet("c@h"), FakeSwarm.radio("relay@h"));
+
+    assertEquals(
+        List.of(
+            "{\"node\":\"b@h\",\"sentBitsPerSecond\":2400,\"rateBitsPerSecond\":null,"
+                + "\"queueDelayMs\":0.0,\"overloaded\":false}",
+            "{\"node\":\"relay@h\",\"sentBitsPerSecond\":56000,\"rateBitsPerSecond\":60000,"
+                + "\"queueDelayMs\":180.0,\"overloaded\":true}"),
+        Api.MAPPER.readTree(api.get(LINKS).body()).findValues("connection").stream()
+            .map(JsonNode::toString)
+            .toList());
   }
 
   @ParameterizedTest

@@ -36,6 +36,7 @@ class MetricsTest {
   @Test
   void pageListsExactlyTheExistingMetricsAndEachHasHelp() throws Exception {
     swarm.nodes = List.of(FakeSwarm.healthy("b@h"));
+    swarm.traffic = List.of(FakeSwarm.radio("b@h"));
     swarm.strategies = List.of(new StrategyStatus("gossip", 1_000, null));
     Set<String> actual = names("^# TYPE (starling_\\w+)", new PrometheusText(swarm).read());
     try (Swarm node =
@@ -80,6 +81,35 @@ class MetricsTest {
             "starling_overlay_bytes{kind=\"entity\"} 0.0")) {
       assertTrue(text.contains("\n" + line), line + " is missing in\n" + text);
     }
+  }
+
+  @Test
+  void eachConnectionCountsOnceAndOnlyWhileItExists() {
+    swarm.nodes = List.of(FakeSwarm.healthy("relay@h"), FakeSwarm.silent("c@h"));
+    swarm.traffic = List.of(FakeSwarm.radio("relay@h"));
+    PrometheusText metrics = new PrometheusText(swarm);
+
+    assertEquals(
+        List.of(
+            "starling_link_overloaded{node=\"relay@h\"} 1.0",
+            "starling_link_queue_delay_seconds{node=\"relay@h\"} 0.18",
+            "starling_link_rate_bytes_per_second{node=\"relay@h\"} 7500.0",
+            "starling_link_relayed{node=\"c@h\"} 1.0",
+            "starling_link_relayed{node=\"relay@h\"} 0.0",
+            "starling_link_sent_bytes_per_second{node=\"relay@h\"} 7000.0"),
+        linkLines(metrics));
+
+    swarm.traffic = List.of(FakeSwarm.quiet("relay@h"));
+    assertTrue(
+        linkLines(metrics).contains("starling_link_rate_bytes_per_second{node=\"relay@h\"} NaN"));
+
+    swarm.nodes = List.of();
+    swarm.traffic = List.of();
+    assertEquals(List.of(), linkLines(metrics));
+  }
+
+  private static List<String> linkLines(PrometheusText metrics) {
+    return metrics.read().lines().filter(line -> line.startsWith("starling_link_")).toList();
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.starling.testkit.support;
 
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
+import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
@@ -46,6 +47,7 @@ public final class FakeSwarm implements Swarm {
   public static final long INCARNATION = 1_763_823_456_789_012L;
 
   public volatile List<NodeHealth> nodes = List.of();
+  public volatile List<LinkTraffic> traffic = List.of();
   public volatile Map<String, Long> counters = Map.of();
   public volatile Map<String, Long> gauges = Map.of();
   public volatile List<Problem> problems = List.of();
@@ -70,6 +72,16 @@ public final class FakeSwarm implements Swarm {
   private final Map<String, RemoteFunction> functions = new ConcurrentHashMap<>();
 
   private final AtomicInteger messageHandlers = new AtomicInteger();
+
+  /** A connection that is full, and overloaded. */
+  public static LinkTraffic radio(String node) {
+    return new LinkTraffic(node, 56_000, OptionalLong.of(60_000), 180_000_000, true);
+  }
+
+  /** A connection that has not been full. */
+  public static LinkTraffic quiet(String node) {
+    return new LinkTraffic(node, 2_400, OptionalLong.empty(), 0, false);
+  }
 
   /** Returns a Starling node with two measured pings. */
   public static NodeHealth healthy(String name) {
@@ -241,6 +253,11 @@ public final class FakeSwarm implements Swarm {
                         2,
                         1))
             .toList();
+      }
+
+      @Override
+      public List<LinkTraffic> traffic() {
+        return traffic;
       }
 
       @Override

@@ -40,10 +40,7 @@ public final class Endpoints {
     endpoints.add(new EntriesEndpoint(node));
     endpoints.add(new BackupEndpoint(node));
     endpoints.add(new RestoreEndpoint(node));
-    endpoints.add(
-        new JsonEndpoint(
-            PREFIX + "/links",
-            () -> node.swarm().comms().links().stream().map(LinkView::of).toList()));
+    endpoints.add(new JsonEndpoint(PREFIX + "/links", () -> LinkView.all(node.swarm().comms())));
     endpoints.add(new MessagesEndpoint(node));
     endpoints.add(new SendEndpoint(node));
     endpoints.add(new JsonEndpoint(PublishEndpoint.TOPICS, () -> node.swarm().topics()));

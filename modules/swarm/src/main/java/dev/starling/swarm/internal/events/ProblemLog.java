@@ -50,7 +50,10 @@ public final class ProblemLog {
 
   private void write(Problem problem, Level level, String format, Object... arguments) {
     boolean isFlood = problem.kind() == Kind.CANDIDATE && !candidates.take();
-    Logger logger = HAVE_EVENTS.contains(problem.kind()) ? REACHING : LOG;
+    // A cause with a code of its own only borrows the kind, and has no event.
+    boolean hasEvent =
+        HAVE_EVENTS.contains(problem.kind()) && problem.about().equals(problem.subject());
+    Logger logger = hasEvent ? REACHING : LOG;
     logger.log(isFlood ? Level.DEBUG : level, format, arguments);
   }
 }

@@ -20,6 +20,7 @@ final class CoreMetrics {
     DIALS_FAILED,
     DISCOVERY_FAILURES,
     JOURNAL_FAILURES,
+    MESSAGES_EXPIRED,
     OVERLAY_DIVERGENCES,
     OVERLAY_CONTRADICTIONS,
     OVERLAY_CROWDED_WRITES,
@@ -58,6 +59,7 @@ final class CoreMetrics {
       case DIALS_FAILED -> core.connector().failedDials();
       case DISCOVERY_FAILURES -> core.discovery().failures();
       case JOURNAL_FAILURES -> core.storage().failures();
+      case MESSAGES_EXPIRED -> core.comms().expiredMessages();
       case OVERLAY_DIVERGENCES -> overlay.divergences();
       case OVERLAY_CONTRADICTIONS -> overlay.contradictions();
       case OVERLAY_CROWDED_WRITES -> overlay.crowdedWrites();

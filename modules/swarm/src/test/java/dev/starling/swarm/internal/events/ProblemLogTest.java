@@ -1,0 +1,37 @@
+package dev.starling.swarm.internal.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.starling.core.api.Problem;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import org.junit.jupiter.api.Test;
+
+class ProblemLogTest {
+  @Test
+  void aCauseWithoutAnEventIsNotSilencedWithThoseOfItsKind() throws InterruptedException {
+    BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    Logger logger = Logger.getLogger("dev.starling.problems");
+    logger.setFilter(
+        entry -> {
+          String text = new SimpleFormatter().formatMessage(entry);
+          return !text.startsWith("truck@h") || !lines.add(text);
+        });
+    try {
+      new ProblemLog(() -> 0)
+          .log(
+              List.of(),
+              List.of(
+                  new Problem(0, Problem.Kind.PEER, "truck@h", "no answer"),
+                  new Problem(0, Problem.Kind.PEER, "truck@h [link-overloaded]", "full")));
+
+      assertEquals("truck@h [link-overloaded]: full", lines.poll(60, TimeUnit.SECONDS));
+    } finally {
+      logger.setFilter(null);
+    }
+  }
+}
