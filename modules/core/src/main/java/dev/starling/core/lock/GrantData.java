@@ -254,7 +254,9 @@ final class GrantData {
   private boolean continueSurvey(Now now, boolean again) {
     keepers().forEach(node -> copies.ask(node, again, effects.numbersSurveys(node)));
     Predicate<String> done = copies::isCaughtUpWith;
-    boolean waited = now.nanos() - surveyNanos >= mandate.leaseNanos();
+    long untilNanos = surveyNanos + mandate.leaseNanos() / 5 - now.nanos();
+    boolean waited = untilNanos <= 0;
+    alarm.setWithin(now, waited ? Long.MAX_VALUE : untilNanos);
     return isQuorum(done) && (isEveryKeeper(done) || (waited && isMajority(now, done)));
   }
 
