@@ -34,11 +34,15 @@ final class FollowedWriters {
   private record Lack(long counter, long sinceNanos) {}
 
   private final OverlayReplica replica;
+  private final Fanout fanout;
+  private final SnapshotTransfer transfer;
   private final TacticalOverlay.Effects effects;
-  private final Map<Replica, SyncPeer> forwarders = new HashMap<>();
+  private final Map<Replica, SyncPeer> forwarders = new LinkedHashMap<>();
   private final Map<Replica, Lack> lacks = new HashMap<>();
 
-  FollowedWriters(OverlayReplica replica, TacticalOverlay.Effects effects) {
+  FollowedWriters(OverlayReplica replica, Fanout fanout, SnapshotTransfer transfer, TacticalOverlay.Effects effects) {
+    this.fanout = fanout;
+    this.transfer = transfer;
     this.replica = replica;
     this.effects = effects;
   }
@@ -46,11 +50,8 @@ final class FollowedWriters {
   /**
    * Returns the replicas whose changes a member has and this node lacks, and that are not expected
    * from anywhere.
-   *
-   * @param patient whether all changes may be on their way, in a tree or in a large transfer
-   * @param busy whether a large transfer runs, which can keep a forwarder from delivering
    */
-  List<Replica> overdue(Now now, SyncPeer peer, boolean patient, boolean busy) {
+  List<Replica> overdue(Now now, SyncPeer peer) {
     List<Replica> overdue = new ArrayList<>();
     if (!peer.follows || !effects.isReachable(peer.node)) {
       return overdue;
@@ -63,22 +64,39 @@ final class FollowedWriters {
             lack = new Lack(known, now.nanos());
             lacks.put(writer, lack);
           }
-          long missingNanos = now.nanos() - lack.sinceNanos();
-          SyncPeer forwarder = forwarders.get(writer);
-          String sender = forwarder == null ? writer.node() : forwarder.node;
-          boolean sends = forwarder == null ? deliversItself(writer) : effects.isReachable(sender);
-          boolean expected =
-              (patient && forwarder == null)
-                  || (sends
-                      && (missingNanos < MISSING_NANOS
-                          || !isSilent(sender)
-                          || isSilent(peer.node)));
-          boolean retries = missingNanos >= PATIENCE_NANOS && !(busy && forwarder != null);
-          if ((retries || !expected) && overdue.size() < OverlayMessage.Follow.MAX_REPLICAS) {
+          if (overdue.size() < OverlayMessage.Follow.MAX_REPLICAS
+              && now.nanos() - lack.sinceNanos() >= patienceNanos(writer, peer)) {
             overdue.add(writer);
           }
         });
     return overdue;
+  }
+
+  /** Returns how long changes of a writer may be missing before this node asks that member. */
+  private long patienceNanos(Replica writer, SyncPeer asked) {
+    SyncPeer forwarder = forwarders.get(writer);
+    if (forwarder != null) {
+      if (!effects.isReachable(forwarder.node)) {
+        return 0;
+      }
+      // A large transfer can keep any forwarder from delivering.
+      long otherwise = transfer.isBusy() ? Long.MAX_VALUE : PATIENCE_NANOS;
+      return isCut(forwarder.node, asked) ? MISSING_NANOS : otherwise;
+    }
+    if (fanout.hasTree() || (transfer.isBusy() && !transfer.isSource(asked.node))) {
+      return PATIENCE_NANOS;
+    }
+    if (!deliversItself(writer)) {
+      return 0;
+    }
+    // A writer with many members counts on a tree of them, to which this node has no links.
+    boolean leftOut = fanout.isFlat() && writer.node().equals(asked.node) && !transfer.isBusy();
+    return leftOut || isCut(writer.node(), asked) ? MISSING_NANOS : PATIENCE_NANOS;
+  }
+
+  /** If both are silent, the link of this node has failed, and another path would not help. */
+  private boolean isCut(String sender, SyncPeer other) {
+    return isSilent(sender) && !isSilent(other.node);
   }
 
   private boolean isSilent(String node) {
@@ -106,10 +124,23 @@ final class FollowedWriters {
   }
 
   private void stop(SyncPeer forwarder, List<Replica> writers) {
-    effects.send(forwarder.node, new OverlayMessage.Follow(List.of(), writers));
+    int most = OverlayMessage.Follow.MAX_REPLICAS;
+    for (int from = 0; from < writers.size(); from += most) {
+      List<Replica> some = writers.subList(from, Math.min(from + most, writers.size()));
+      effects.send(forwarder.node, new OverlayMessage.Follow(List.of(), some));
+    }
   }
 
-  /** A member has sent a delta. If it delivers its own changes, nobody has to forward them. */
+  /** All changes travel along a tree from now on. */
+  void stopAll() {
+    Map<SyncPeer, List<Replica>> released = new LinkedHashMap<>();
+    forwarders.forEach(
+        (writer, former) -> released.computeIfAbsent(former, none -> new ArrayList<>()).add(writer));
+    forwarders.clear();
+    released.forEach(this::stop);
+  }
+
+  /** A member has sent a delta. Changes that come their usual way again need no forwarder. */
   void handleDelta(SyncPeer from, Delta<?, ?> delta) {
     if (forwarders.isEmpty()) {
       return;
@@ -118,7 +149,8 @@ final class FollowedWriters {
       SyncPeer forwarder = forwarders.get(span.replica());
       if (forwarder != null
           && forwarder != from
-          && span.replica().node().equals(from.node)
+          && !span.replica().node().equals(forwarder.node)
+          && !isSilent(span.replica().node())
           && deliversItself(span.replica())) {
         forwarders.remove(span.replica());
         stop(forwarder, List.of(span.replica()));

@@ -84,6 +84,9 @@ final class SyncPeer {
    */
   boolean waits;
 
+  /** Whether it was offered a snapshot in place of a long history, and has not asked for it yet. */
+  boolean offered;
+
   /** Whether the complete version vector is due to be sent to it, even if nothing has changed. */
   boolean stateDue;
 

@@ -29,18 +29,13 @@ final class Synchronizer {
   /** So many changes are sent as deltas, however small the store is. */
   private static final int FEW_CHANGES = 1_024;
 
-  /** Maximum number of messages with remaining changes for each member when this node leaves. */
-  private static final int MAX_LAST_BATCHES = 1_024;
-
-  /** Sizes are estimated generously, so smaller messages would consist mostly of their header. */
-  private static final int MIN_BATCH_BYTES = 1_024;
-
   private final OverlayReplica replica;
   private final TacticalOverlay.Effects effects;
   private final Fanout fanout;
   private final Outlet outlet;
   private final DeltaSender deltas;
   private final SnapshotSenders snapshots;
+  private final Feed feed;
   private final AckSender acks;
   private final FollowedWriters followed;
   private final VectorSender vectors;
@@ -84,10 +79,11 @@ final class Synchronizer {
             (now, peer) -> poll(now, peer.node, DeltaSender.MAX_BATCH_BYTES),
             peer -> peer.number - peer.acknowledged + snapshots.unanswered(peer));
     this.deltas = new DeltaSender(replica, peers, fanout, outlet);
+    this.feed = new Feed(replica.expiry, deltas, snapshots, effects);
     this.acks = new AckSender(effects, syncNanos);
-    this.followed = new FollowedWriters(replica, effects);
     this.vectors = new VectorSender(config, replica, peers, deltas, fanout, effects);
     this.transfer = new SnapshotTransfer(replica, random, effects, vectors::send);
+    this.followed = new FollowedWriters(replica, fanout, transfer, effects);
   }
 
   /**
@@ -240,6 +236,9 @@ final class Synchronizer {
 
   void setTree(@Nullable ForwardingTree tree) {
     fanout.setTree(tree);
+    if (tree != null) {
+      followed.stopAll();
+    }
     vectors.setTree(tree);
     replica.expiry.setSwarmSize(tree == null ? 0 : tree.size());
   }
@@ -251,37 +250,7 @@ final class Synchronizer {
   /** See {@link TacticalOverlay#poll}. */
   @Nullable OverlayMessage poll(Now now, String node, int maxBytes) {
     SyncPeer peer = peers.get(node);
-    if (peer == null) {
-      return null;
-    }
-    OverlayMessage message = peer.next;
-    peer.next = null;
-    if (message != null) {
-      return message;
-    }
-    int bytes = Math.min(Math.max(maxBytes, MIN_BATCH_BYTES), DeltaSender.MAX_BATCH_BYTES);
-    message = nextFor(now, peer, bytes);
-    if (message == null) {
-      return null;
-    }
-    List<OverlayMessage.RemainingLife> lives = replica.expiry.lives(now, message);
-    peer.next = lives.isEmpty() ? null : message;
-    if (peer.isCatchingUp() || snapshots.isRunning(peer)) {
-      effects.wake(node, !peer.overtook && !peer.hasPressing());
-    }
-    return lives.isEmpty() ? message : new OverlayMessage.RemainingLives(lives);
-  }
-
-  /** What may overtake takes turns with the rest, so that both make progress. */
-  private @Nullable OverlayMessage nextFor(Now now, SyncPeer peer, int maxBytes) {
-    OverlayMessage pressing = peer.overtook ? null : deltas.pollPressing(now, peer);
-    OverlayMessage other = pressing == null ? snapshots.poll(now, peer, maxBytes) : null;
-    if (pressing == null && other == null) {
-      other = deltas.poll(now, peer, maxBytes);
-      pressing = other == null ? deltas.pollPressing(now, peer) : null;
-    }
-    peer.overtook = pressing != null;
-    return pressing == null ? other : pressing;
+    return peer == null ? null : feed.poll(now, peer, maxBytes);
   }
 
   void handleMessage(Now now, String from, OverlayMessage message) {
@@ -405,6 +374,7 @@ final class Synchronizer {
 
     private void sendSnapshot() {
       if (snapshots.isRunning(peer)) {
+        peer.offered = false;
         peer.holdBack();
         outlet.wake(now, peer, !peer.hasPressing());
       }
@@ -512,7 +482,8 @@ final class Synchronizer {
       divergences++;
       effects.send(peer.node, new OverlayMessage.Offer());
     }
-    if (isFirst && isStoreSmallerThanChanges(peer.expectedVector)) {
+    peer.offered = (isFirst || peer.offered) && isStoreSmallerThanChanges(peer.expectedVector);
+    if (peer.offered) {
       peer.holdBack();
       effects.send(peer.node, new OverlayMessage.Offer());
     } else if (!peer.expectedVector.covers(ours)) {
@@ -655,16 +626,7 @@ final class Synchronizer {
 
   /** Sends all remaining changes to all members, since this node leaves. */
   void handleLeave(Now now) {
-    for (SyncPeer peer : peers.values()) {
-      deltas.handleLeave(peer);
-      for (int i = 0; i < MAX_LAST_BATCHES && !peer.waits; i++) {
-        OverlayMessage message = poll(now, peer.node, DeltaSender.MAX_BATCH_BYTES);
-        if (message == null) {
-          break;
-        }
-        effects.send(peer.node, message);
-      }
-    }
+    peers.values().forEach(peer -> feed.handleLeave(now, peer));
   }
 
   void advance(Now now) {
@@ -725,8 +687,7 @@ final class Synchronizer {
   }
 
   private void askForChanges(Now now, SyncPeer peer) {
-    boolean patient = fanout.hasTree() || (transfer.isBusy() && !transfer.isSource(peer.node));
-    List<Replica> overdue = followed.overdue(now, peer, patient, transfer.isBusy());
+    List<Replica> overdue = followed.overdue(now, peer);
     if (!overdue.isEmpty()) {
       vectors.send(now, peer.node, false);
       followed.follow(now, peer, overdue);

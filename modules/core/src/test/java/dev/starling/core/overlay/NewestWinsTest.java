@@ -170,6 +170,31 @@ class NewestWinsTest {
   }
 
   @Test
+  void anotherRelayTakesOverFromOneThatIsSilent() {
+    startRelayed("r", "s");
+    for (String relay : List.of("r", "s")) {
+      bench.setStopped(relay, true);
+      move(60, "a");
+      assertEquals("at 59", bench.text("b", "a"));
+      bench.setStopped(relay, false);
+    }
+  }
+
+  /** The hub has too many members to send to each, and expects them to forward to each other. */
+  @Test
+  void eachSpokeOfALargeStarGetsTheChangesOfTheHubAndOfOtherSpokes() {
+    bench.start("hub");
+    for (int i = 0; i < 20; i++) {
+      bench.start("n" + i);
+      bench.connect("hub", "n" + i);
+    }
+
+    move(60, "hub", "n0");
+
+    assertTrue(bench.converges(Duration.ofMillis(1)));
+  }
+
+  @Test
   void aRelayLetsAWriterOvertakeTheBacklogOfAnother() {
     startRelayed("r");
     bench.setStopped("b", true);

@@ -154,6 +154,11 @@ final class OverlayBench {
               }
 
               @Override
+              public long silentNanos(String other) {
+                return stopped.contains(other) ? Long.MAX_VALUE : 0;
+              }
+
+              @Override
               public boolean supports(String other, Feature feature) {
                 return !alone.contains(node) && !alone.contains(other);
               }

@@ -173,6 +173,8 @@ class SnapshotTransferTest {
     }
     history.start("b");
     history.connect("a", "b");
+    OverlayMessage.State early = history.sent(OverlayMessage.State.class).get(1);
+    history.overlays.get("a").handleMessage(history.now("a"), "b", early);
     assertTrue(history.converges(Duration.ofSeconds(1)));
     assertEquals(0, history.countSent(OverlayMessage.Changes.class));
     assertEquals(10, history.events.get("b").size());
