@@ -94,6 +94,11 @@ final class OverlayEffects extends NodeEffects implements TacticalOverlay.Effect
   }
 
   @Override
+  public long roundTripNanos(String node) {
+    return core.links.baseNanos(node);
+  }
+
+  @Override
   public long silentNanos(String node) {
     return core.transport.silentNanos(node);
   }

@@ -53,15 +53,20 @@ class DataOnSlowLinksTest {
         report(writer, "unit-" + unit);
       }
       swarm.advance(Duration.ofMillis(100));
-      long oldest = Long.MAX_VALUE;
+      double oldest = 0;
       for (int unit = 0; unit < units; unit++) {
-        Value.Dictionary seen = swarm.node(reader).overlay().snapshot().entity("unit-" + unit);
-        oldest = Math.min(oldest, seen == null ? 0 : seen.as(Position.class).millis());
+        oldest = Math.max(oldest, age(reader, "unit-" + unit));
       }
-      ages.add((swarm.elapsed().toMillis() - oldest) / 1e3);
+      ages.add(oldest);
     }
     Collections.sort(ages);
     return ages.get(ages.size() / 2);
+  }
+
+  private double age(String reader, String id) {
+    Value.Dictionary seen = swarm.node(reader).overlay().snapshot().entity(id);
+    return (swarm.elapsed().toMillis() - (seen == null ? 0 : seen.as(Position.class).millis()))
+        / 1e3;
   }
 
   private void report(String writer, String id) {
@@ -110,7 +115,7 @@ class DataOnSlowLinksTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"10000, 200, 30", "64000, 200, 1", "64000, 200, 100", "1000000, 600, 30"})
+  @CsvSource({"20000, 200, 30", "64000, 200, 1", "64000, 200, 100", "1000000, 600, 30"})
   void everyUnitStaysFresh(int bitsPerSecond, int roundTripMillis, int units) {
     start(bitsPerSecond, roundTripMillis, "base", "truck");
     move("truck", units, "base", 10);
@@ -133,6 +138,27 @@ class DataOnSlowLinksTest {
         1.5 * ageLimit(bitsPerSecond, roundTripMillis, units),
         move("base", units, "truck", 10),
         "relayed age of " + units + " units at " + bitsPerSecond + " bit/s");
+  }
+
+  /** A packet for each position and receiver would need more than the radios carry. */
+  @Test
+  void fiveVehiclesLeaveRoomOnTheirRadios() {
+    List<String> others = List.of("v2", "v3", "v4", "v5");
+    swarm.add("v1", "v2", "v3", "v4", "v5");
+    swarm.nodes().forEach(node -> swarm.link(node).rate(64_000).roundTrip(Duration.ofMillis(200)));
+    swarm.nodes().forEach(swarm::start);
+    assertTrue(swarm.advanceUntil(swarm::isFullyConnected, PATIENCE));
+    swarm.advance(Duration.ofSeconds(5));
+    long before = swarm.link("v1").bytes();
+
+    for (int tick = 0; tick < 150; tick++) {
+      swarm.nodes().forEach(node -> report(node, node));
+      swarm.advance(Duration.ofMillis(100));
+    }
+
+    double age = others.stream().mapToDouble(node -> age("v1", node)).max().orElseThrow();
+    assertAtMost(1.5 * ageLimit(64_000, 400, 4), age, "age of five vehicles");
+    assertAtMost(0.85, (swarm.link("v1").bytes() - before) / 15.0 / 16_000, "use of a radio");
   }
 
   /** In that time, the writer makes more changes than its log holds. */

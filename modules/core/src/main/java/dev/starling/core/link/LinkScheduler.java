@@ -221,6 +221,12 @@ public final class LinkScheduler implements Protocol, Links {
         : pingNanos;
   }
 
+  /** Returns the round trip of a link without any queue; 0 if it is not known. */
+  public long baseNanos(String node) {
+    Link link = links.get(node);
+    return link == null ? 0 : link.delay.baseNanos();
+  }
+
   /** Returns the measurements of all links, sorted by node name. Immutable. */
   public List<LinkTraffic> traffic(Now now) {
     List<LinkTraffic> current = traffic;

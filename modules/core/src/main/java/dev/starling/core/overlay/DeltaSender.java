@@ -31,7 +31,7 @@ final class DeltaSender {
   private final Map<String, SyncPeer> peers;
   private final Outlet outlet;
   private final Fanout fanout;
-  private final MergePause pause = new MergePause();
+  private final MergePause pause;
 
   /** Members that may lack changes, which become {@link SyncPeer#due} after the pause. */
   private final Set<SyncPeer> pending = new LinkedHashSet<>();
@@ -44,7 +44,13 @@ final class DeltaSender {
    *
    * @param peers the connected members by name
    */
-  DeltaSender(OverlayReplica replica, Map<String, SyncPeer> peers, Fanout fanout, Outlet outlet) {
+  DeltaSender(
+      OverlayReplica replica,
+      Map<String, SyncPeer> peers,
+      Fanout fanout,
+      Outlet outlet,
+      MergePause pause) {
+    this.pause = pause;
     this.replica = replica;
     this.peers = peers;
     this.fanout = fanout;

@@ -18,7 +18,11 @@ final class Feed {
   private final SnapshotSenders snapshots;
   private final TacticalOverlay.Effects effects;
 
-  Feed(Expiry expiry, DeltaSender deltas, SnapshotSenders snapshots, TacticalOverlay.Effects effects) {
+  Feed(
+      Expiry expiry,
+      DeltaSender deltas,
+      SnapshotSenders snapshots,
+      TacticalOverlay.Effects effects) {
     this.expiry = expiry;
     this.deltas = deltas;
     this.snapshots = snapshots;

@@ -40,7 +40,11 @@ final class FollowedWriters {
   private final Map<Replica, SyncPeer> forwarders = new LinkedHashMap<>();
   private final Map<Replica, Lack> lacks = new HashMap<>();
 
-  FollowedWriters(OverlayReplica replica, Fanout fanout, SnapshotTransfer transfer, TacticalOverlay.Effects effects) {
+  FollowedWriters(
+      OverlayReplica replica,
+      Fanout fanout,
+      SnapshotTransfer transfer,
+      TacticalOverlay.Effects effects) {
     this.fanout = fanout;
     this.transfer = transfer;
     this.replica = replica;
@@ -135,7 +139,8 @@ final class FollowedWriters {
   void stopAll() {
     Map<SyncPeer, List<Replica>> released = new LinkedHashMap<>();
     forwarders.forEach(
-        (writer, former) -> released.computeIfAbsent(former, none -> new ArrayList<>()).add(writer));
+        (writer, former) ->
+            released.computeIfAbsent(former, none -> new ArrayList<>()).add(writer));
     forwarders.clear();
     released.forEach(this::stop);
   }

@@ -29,6 +29,13 @@ final class MergePause {
   private static final int MANY_CHANGES = 128;
 
   private final RecentCount rate = new RecentCount(BUSY_WINDOW_NANOS);
+  private final TacticalOverlay.Effects effects;
+  private final long syncNanos;
+
+  MergePause(TacticalOverlay.Effects effects, long syncNanos) {
+    this.effects = effects;
+    this.syncNanos = syncNanos;
+  }
 
   /** The store has changed. */
   void countChange(Now now) {
@@ -41,7 +48,10 @@ final class MergePause {
       return 0;
     }
     boolean merges = isBusy(now) && peer.singleChanges < MAX_FAILED_MERGES;
-    return (merges ? BUSY_GAP_NANOS : MIN_GAP_NANOS) - (now.nanos() - peer.sentNanos);
+    // On a long path, half a round trip adds little to the age of a value, and saves many packets.
+    long farNanos = Math.min(effects.roundTripNanos(peer.node), syncNanos) / 2;
+    long gapNanos = Math.max(merges ? BUSY_GAP_NANOS : MIN_GAP_NANOS, farNanos);
+    return gapNanos - (now.nanos() - peer.sentNanos);
   }
 
   /** Records that this node has sent the member a delta with its unsent changes. */

@@ -135,6 +135,11 @@ public final class TacticalOverlay implements Protocol {
       return true;
     }
 
+    /** Returns the round trip to a connected member without queues; 0 if it is not known. */
+    default long roundTripNanos(String node) {
+      return 0;
+    }
+
     /** Returns the time since a byte has last arrived from a connected member. */
     default long silentNanos(String node) {
       return 0;
