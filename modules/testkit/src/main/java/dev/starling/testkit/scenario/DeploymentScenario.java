@@ -54,6 +54,11 @@ public final class DeploymentScenario {
     /** A process that leaves ends the tasks that it runs as the commander. */
     default void endTasks(SimulatedProcess process) {}
 
+    /** Returns whether disks must keep shared data, and not only votes and locks. */
+    default boolean writesData() {
+      return false;
+    }
+
     /** Returns whether the service causes faults itself, so that no step is without them. */
     default boolean addsFaults() {
       return false;
@@ -93,8 +98,8 @@ public final class DeploymentScenario {
                 printed,
                 OverlayConfig.DEFAULT,
                 TopologyConfig.DEFAULT.withQuorum(stored ? Quorum.ONE : Quorum.majorityOf(voters)),
-                disks,
-                false,
+                disks && !service.writesData(),
+                disks && service.writesData(),
                 List.of(service::start, checker::observe)));
     leases = stored ? new LeaseServer(world, seed) : null;
     world.setLeases(leases);

@@ -119,6 +119,7 @@ public final class GrantScenario implements DeploymentScenario.Service {
       @Override
       public void died() {
         programs.remove(process);
+        weather.handleEnded(process.host());
       }
     };
   }
@@ -129,6 +130,11 @@ public final class GrantScenario implements DeploymentScenario.Service {
     if (program != null) {
       program.endTasks();
     }
+  }
+
+  @Override
+  public boolean writesData() {
+    return true;
   }
 
   @Override

@@ -33,6 +33,13 @@ final class Weather {
     cures.clear();
   }
 
+  /** No process could start on a failing disk, and the orchestrator does not wait for one. */
+  void handleEnded(String host) {
+    if (disks) {
+      world.disks().heal(host);
+    }
+  }
+
   boolean isActive() {
     return active;
   }
