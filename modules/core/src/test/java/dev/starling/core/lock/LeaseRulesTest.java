@@ -11,6 +11,7 @@ import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.port.Now;
+import dev.starling.core.topology.SeatsBench;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -103,6 +104,31 @@ class LeaseRulesTest implements Claim.Holder {
     client.extend(bench.now(), claim, 0, 1_100, Claim.Caller.NONE);
 
     assertEquals(1_000, leftMillis());
+  }
+
+  /** Otherwise the answer to a renewal would be taken for the confirmation of the new maximum. */
+  @Test
+  void anAnswerDoesNotCountForARequestThatFoundNoCommander() {
+    Claim claim = hold(0);
+    long answered = claim.number;
+    LockChanges entry = new LockChanges(0, 0, false, bench.locks.image().entries());
+    bench.election.advance(SeatsBench.LEASE);
+    client.extend(bench.now(), claim, 0, 60_000, Claim.Caller.NONE);
+    long left = leftMillis();
+    bench.receive("a", new Answer(claim.id, answered, Result.DONE, 50_000, entry));
+
+    assertEquals(left, leftMillis());
+  }
+
+  @Test
+  void aLongerMaximumCountsOnlyWhenItIsConfirmed() {
+    Claim claim = hold(11_000);
+    client.extend(bench.now(), claim, 0, 22_000, Claim.Caller.NONE);
+    bench.locks.settle(bench.now());
+    assertEquals(10_000, leftMillis());
+
+    bench.confirm("a");
+    assertEquals(20_000, leftMillis());
   }
 
   @Test

@@ -182,6 +182,38 @@ class LockRulesTest {
   }
 
   @Test
+  void theVotersGetEachChangeInOrderAndTheWholeTableIfTheyAreStuck() {
+    assertEquals(
+        List.of(new LockMessage.Fetch(bench.term)), bench.take("b", LockMessage.Fetch.class));
+    grantToX();
+    assertEquals(List.of("2 whole"), stores("a"));
+    assertEquals(List.of("2 whole"), stores("b"));
+    confirmed("x", Action.RELEASE);
+    assertEquals(List.of("3"), stores("a"));
+    assertEquals(List.of("3"), stores("b"));
+
+    bench.advance(Duration.ofSeconds(3));
+    assertEquals(List.of(), stores("a"));
+    assertEquals(List.of("3 whole"), stores("b"));
+    assertEquals(List.of(), stores("y"), "it has no seat");
+  }
+
+  private List<String> stores(String to) {
+    return bench.take(to, Store.class).stream()
+        .map(store -> store.locks().version() + (store.locks().whole() ? " whole" : ""))
+        .toList();
+  }
+
+  @Test
+  void aLeaseThatHasRunOutCannotBeExtended() {
+    grantToX();
+    assertEquals(DONE, confirmed("x", Action.EXTEND));
+    bench.advance(Duration.ofMillis(LEASE_MILLIS));
+
+    assertEquals(GONE, confirmed("x", Action.EXTEND));
+  }
+
+  @Test
   void aVoterStoresNoChangeAfterAGapAndNoOlderTable() {
     long later = SeatsBench.TERM;
     bench.receive("a", new Store(heldByX(later, 5, LEASE_MILLIS)));

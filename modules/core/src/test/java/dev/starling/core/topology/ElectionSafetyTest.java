@@ -76,6 +76,76 @@ class ElectionSafetyTest {
   }
 
   @Test
+  void theVoteOfAProcessThatWasReplacedDoesNotCount() {
+    SeatsBench bench = SeatsBench.commander(SET, "a", LockKeeper.NONE);
+    bench.node.die("a");
+    bench.joinElder("a", 2);
+
+    assertFalse(bench.commands());
+  }
+
+  @Test
+  void aCandidateWhoseVoteCannotBeStoredNeverAsks() {
+    SeatsBench bench = SeatsBench.restarted(SET, LockKeeper.NONE);
+    bench.node.keepsAtOnce = false;
+    bench.joinYounger("a", 'a');
+    bench.advance(BOUND);
+    Vote refused = bench.lastVote();
+    bench.node.topology.handleVoteNotStored(bench.now(), refused);
+    bench.advance(Duration.ofMillis(500));
+
+    assertEquals(List.of(), bench.node.sent(Request.class));
+    assertTrue(bench.lastVote().term() > refused.term(), "it tries again in another term");
+  }
+
+  @Test
+  void withoutSeatsAFormerCommanderSupportsNoEarlierTerm() {
+    TopologyBench bench = commanderWithoutSeats();
+    long term = bench.sent(Request.class).get(0).term();
+    bench.stall(BOUND);
+    bench.topology.decide(bench.now());
+
+    assertEquals(VoteRule.LATER_TERM, denial(bench, term - 1, true));
+  }
+
+  @Test
+  void withoutSeatsACommanderThatFollowsALaterOneFreesItsVoters() {
+    TopologyBench bench = commanderWithoutSeats();
+    bench.receive("a", new Request(TERM, 1, TopologyBench.YOUNGER, true, List.of(), 0));
+
+    assertEquals(1, bench.sent(VoteMessage.TermReleased.class).size());
+  }
+
+  private static TopologyBench commanderWithoutSeats() {
+    TopologyBench bench = new TopologyBench(2, new Vote(OLD_TERM, "a", 1), true);
+    bench.joinYounger("a");
+    bench.advance(BOUND);
+    Request claim = bench.sent(Request.class).get(0);
+    bench.receive("a", new VoteMessage.Granted(claim.term(), claim.number(), List.of(), 0));
+    assertTrue(bench.topology.commands());
+    return bench;
+  }
+
+  @Test
+  void aCommanderThatJoinsALaterSetFreesItsVoters() {
+    SeatsBench bench = SeatsBench.commander(SET, "ab", LockKeeper.NONE);
+    bench.renew("a", TERM, new VoterSet(4, TERM, 1, 3, 3, voters("a").seats()));
+
+    assertFalse(bench.commands());
+    assertEquals(2, bench.node.sent(VoteMessage.TermReleased.class).size());
+  }
+
+  @Test
+  void aNodeLearnsANewerSetFromTheStateOfAMember() {
+    VoterSet newer = voters(OLD_TERM, 2, "ab");
+    SeatsBench bench = SeatsBench.restarted(SET, LockKeeper.NONE);
+    bench.reported = newer;
+    bench.joinYounger("a", 'a');
+
+    assertEquals(newer, bench.written());
+  }
+
+  @Test
   void aCandidateAsksOnlyWhenItsOwnVoteIsStored() {
     SeatsBench bench = SeatsBench.restarted(SET, LockKeeper.NONE);
     bench.node.keepsAtOnce = false;

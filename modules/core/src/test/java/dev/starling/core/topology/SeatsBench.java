@@ -39,13 +39,16 @@ public final class SeatsBench {
   public static final long TERM = 1L << 42;
 
   final TopologyBench node;
+
+  /** The set that other nodes name in their states. */
+  @Nullable VoterSet reported;
+
   private final int wanted;
-  private final @Nullable VoterSet first;
   private final Map<String, Long> memories = new HashMap<>();
 
   SeatsBench(int wanted, Vote kept, LockKeeper locks) {
     this.wanted = wanted;
-    this.first = kept.voters();
+    this.reported = kept.voters();
     this.node = new TopologyBench(Quorum.majorityOf(wanted), kept, locks);
   }
 
@@ -114,7 +117,8 @@ public final class SeatsBench {
   private void report(
       String name, long incarnation, long birth, JoinState standing, Profile.Stage stage) {
     Profile profile =
-        new Profile(Profile.Mode.SEATS, wanted, memory(name), LEASE.toMillis(), true, stage, first);
+        new Profile(
+            Profile.Mode.SEATS, wanted, memory(name), LEASE.toMillis(), true, stage, reported);
     node.receive(
         name,
         new TopologyMessage.State(
