@@ -137,6 +137,17 @@ public final class Lan implements AutoCloseable {
       Command.run("ip", "link", "set", port, "nomaster");
     }
 
+    /** Lets the switch drop larger packets from and to this host, without telling anybody. */
+    void dropPacketsAbove(int bytes) {
+      sendSinglePackets();
+      Command.run("ip", "link", "set", port, "mtu", Integer.toString(bytes));
+    }
+
+    /** Otherwise the kernel passes several packets as one, whose size the switch does not check. */
+    void sendSinglePackets() {
+      ip("link set eth0 gso_max_segs 1");
+    }
+
     /** Removes the host from the network for good. */
     public void remove() {
       hosts.remove(this);

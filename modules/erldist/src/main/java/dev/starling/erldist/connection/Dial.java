@@ -219,6 +219,7 @@ final class Dial implements HandshakeHandler.Listener {
 
   private void connect(InetSocketAddress address) {
     dialedAddress = address;
+    long startNanos = System.nanoTime();
     Bootstrap client = SocketTransport.client(settings.eventLoop());
     if (table.stalls().mayBeNarrow(node)) {
       SocketTransport.of(settings.eventLoop()).keepPacketsSmall(client);
@@ -237,14 +238,14 @@ final class Dial implements HandshakeHandler.Listener {
           if (channel != opened) {
             Sockets.close(opened);
           } else if (done.isSuccess()) {
-            connected(opened);
+            connected(opened, (System.nanoTime() - startNanos) / 1_000_000);
           } else {
             connectFailed(address, done.cause());
           }
         });
   }
 
-  private void connected(Channel opened) {
+  private void connected(Channel opened, long openingMillis) {
     if (table.isConnectedToSelf(opened)) {
       end(
           ConnectFailure.WRONG_NODE,
@@ -273,7 +274,7 @@ final class Dial implements HandshakeHandler.Listener {
     initiator = started;
     TlsHandlers tls = table.tls();
     if (tls != null && !plain) {
-      tls.dial(opened, started);
+      tls.dial(opened, started, openingMillis);
     }
     opened.pipeline().addLast(new HandshakeHandler(started, this, settings.handshakeTimeout()));
   }
@@ -305,7 +306,8 @@ final class Dial implements HandshakeHandler.Listener {
     if (channel != context.channel()) {
       return;
     }
-    if (failure == ConnectFailure.TIMEOUT || message.equals(TlsFailures.NO_ANSWER)) {
+    boolean isTlsStalled = message.equals(TlsFailures.NO_ANSWER) && !settings.plainAllowed();
+    if (failure == ConnectFailure.TIMEOUT || isTlsStalled) {
       table.stalls().handleStalled(node);
     }
     if (failure == ConnectFailure.ALREADY_CONNECTED) {

@@ -26,6 +26,9 @@ final class TlsHandlers {
   /** The time that a peer has to answer, if it may turn out not to use TLS at all. */
   private static final long PROBE_MILLIS = 2_000;
 
+  /** Certificates take far longer on a slow link than the small packets that open a socket. */
+  private static final int PROBE_ROUND_TRIPS = 20;
+
   private static final long IDLE_SECONDS = 10;
 
   private final TlsIdentity identity;
@@ -47,11 +50,15 @@ final class TlsHandlers {
     return thread;
   }
 
-  /** Starts TLS on a socket that this node has opened. */
-  void dial(Channel opened, Handshake handshake) {
+  /**
+   * Starts TLS on a socket that this node has opened.
+   *
+   * @param openingMillis how long it took to open the socket
+   */
+  void dial(Channel opened, Handshake handshake, long openingMillis) {
     SslHandler handler = handler(identity.dial(), opened);
     if (plainAllowed) {
-      handler.setHandshakeTimeoutMillis(PROBE_MILLIS);
+      handler.setHandshakeTimeoutMillis(PROBE_MILLIS + PROBE_ROUND_TRIPS * openingMillis);
     }
     handshake.useTls();
     opened.pipeline().addLast(handler);
