@@ -1,6 +1,8 @@
 package dev.starling.beam;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -76,6 +78,9 @@ final class SilentPathScenario {
     Lan.Host erlangHost = lan.addHost();
     Lan.Host truckHost = lan.addHost();
     String name = "erl@" + erlangHost.address();
+    List<String> epmdCommand = new ArrayList<>(erlangHost.prefix());
+    epmdCommand.add("epmd");
+    Process epmd = new ProcessBuilder(epmdCommand).inheritIO().start();
     try (Beam erlang = Beam.start(erlangHost, name, "overlay-tests")) {
       OverlayProcess truck = swarm.add(OverlayProcess.start(truckHost, TIMES));
       truck.act("connect " + name);
@@ -92,6 +97,8 @@ final class SilentPathScenario {
       if (!nodes.contains(truck.name())) {
         throw new AssertionError("Erlang lists " + nodes);
       }
+    } finally {
+      epmd.destroyForcibly();
     }
   }
 }

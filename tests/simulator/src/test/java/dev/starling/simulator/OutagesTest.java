@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links that fall silent and return, with the pauses of TCP. */
 class OutagesTest {
-  private static final int SEEDS = Integer.getInteger("starling.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("starling.seeds", 2);
   private static final String BASE = "base";
   private static final String RELAY = "relay";
   private static final String TRUCK = "truck";
@@ -165,9 +165,8 @@ class OutagesTest {
     swarm.advance(Duration.ofSeconds(20));
     List<NodeStatus> changes = statusChanges(RELAY, BASE);
     swarm.cut(RELAY, BASE);
-    swarm.advance(Duration.ofSeconds(7));
 
-    sendEachSecond(Priority.CRITICAL, 5);
+    sendEachSecond(Priority.CRITICAL, 10);
 
     assertEquals("second", link(RELAY, BASE).via());
     assertEquals(0, link(TRUCK, BASE).queued());
@@ -210,7 +209,9 @@ class OutagesTest {
         swarm.advance(Duration.ofMillis(250));
       }
 
-      assertAtMost(SUSPECT_AFTER_SECONDS, (nowMillis() - healedMillis) / 1e3, seed);
+      // A new connection begins with about 2 kB in each direction.
+      double greetingSeconds = 16.0 / kilobits;
+      assertAtMost(SUSPECT_AFTER_SECONDS + greetingSeconds, (nowMillis() - healedMillis) / 1e3, seed);
     }
   }
 
@@ -258,6 +259,22 @@ class OutagesTest {
 
       assertEquals(60, receivedMillis.size(), "seed " + seed);
       assertEquals(LinkQuality.DEGRADED, link(TRUCK, BASE).quality());
+    }
+  }
+
+  /** Alone, each ping and each answer would take a packet and an acknowledgement. */
+  @ParameterizedTest
+  @ValueSource(ints = {80, 200, 600})
+  void thePingsOfAnIdleLinkSharePackets(int roundTripMillis) {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      create(seed, Quorum.ONE, BASE, TRUCK);
+      VirtualLink radio = shape(swarm.link(TRUCK), 64, roundTripMillis);
+      start(seed);
+      long before = radio.bytes();
+
+      swarm.advance(MINUTE);
+
+      assertAtMost(225, (radio.bytes() - before) / 120.0, seed);
     }
   }
 

@@ -260,6 +260,15 @@ public final class NodeMonitor implements Timed {
     }
   }
 
+  /** This node answers a ping of a member. Its own ping goes along if that is nearly due. */
+  public void handlePinged(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    if (member != null && member.connected && schedule.isPingNearlyDue(now, member)) {
+      subtractOwnDelay(now);
+      ping(now, member);
+    }
+  }
+
   /** A helper got an answer from a node that this node had asked it to ping. */
   public void handleProbed(Now now, String helper, String target) {
     MonitoredNode member = members.get(target);

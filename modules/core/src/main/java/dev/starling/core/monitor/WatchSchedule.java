@@ -1,6 +1,7 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +25,15 @@ final class WatchSchedule {
    */
   private static final int EXTRA_PINGS = 6;
 
+  /** From this round-trip time on, a link may be slow enough for the packets of pings to count. */
+  private static final long FAR_NANOS = 10_000_000;
+
+  private final String self;
   private final Deadlines deadlines;
+
+  /** How much sooner or later a ping may leave, so that it shares a packet with an answer. */
+  private final long slackNanos;
+
   private final WatchRing ring;
   private final DeadlineQueue queue = new DeadlineQueue(this::dueNanos);
   private boolean ringIsOld;
@@ -39,7 +48,9 @@ final class WatchSchedule {
   private boolean wakeSet;
 
   WatchSchedule(String self, Deadlines deadlines) {
+    this.self = self;
     this.deadlines = deadlines;
+    this.slackNanos = deadlines.intervalNanos / 10;
     this.ring = new WatchRing(self);
   }
 
@@ -120,20 +131,40 @@ final class WatchSchedule {
   long nextPingNanos(long nowNanos, MonitoredNode member, MemberList members) {
     long pace = isPingedOften(nowNanos, member) ? 1 : ring.unwatchedPace();
     long nextNanos = nowNanos + pace * deadlines.intervalNanos;
+    if (pace == 1 && follows(member)) {
+      return nextNanos + slackNanos;
+    }
     long slotNanos = members.size() >= MANY ? Math.max(1, deadlines.intervalNanos / SLOTS) : 1;
     return nextNanos - Math.floorMod(nextNanos, slotNanos);
+  }
+
+  /**
+   * Returns whether this node adapts its pings to those of a member. It sends each a little late,
+   * until one is nearly due when the member's ping arrives. From then on, it travels with the
+   * answer.
+   */
+  private boolean follows(MonitoredNode member) {
+    return member.kind == PeerKind.STARLING
+        && member.contact == MonitoredNode.Contact.ANSWERING
+        && self.compareTo(member.node) > 0
+        && member.medianNanos(1) >= FAR_NANOS;
+  }
+
+  /** Returns whether to ping a member together with the answer to its ping. */
+  boolean isPingNearlyDue(Now now, MonitoredNode member) {
+    return member.nextPingNanos - now.nanos() <= 2 * slackNanos && follows(member);
   }
 
   boolean isPingDue(Now now, MonitoredNode member) {
     long untilPing = member.nextPingNanos - now.nanos();
     return untilPing <= 0
-        || (untilPing > deadlines.intervalNanos && isPingedOften(now.nanos(), member));
+        || (untilPing > deadlines.intervalNanos + slackNanos && isPingedOften(now.nanos(), member));
   }
 
   /** Returns when a member has to be checked at the latest. */
   private long dueNanos(MonitoredNode member) {
     long wait = deadlines.untilAnyNanos(member, asOfNanos);
-    if (member.connected && member.nextPingNanos - asOfNanos > deadlines.intervalNanos) {
+    if (member.connected && member.nextPingNanos - asOfNanos > deadlines.intervalNanos + slackNanos) {
       // A member that is silent for more than an interval is watched from then on.
       long untilWatched = deadlines.intervalNanos + 1 - member.silentNanos(asOfNanos);
       wait = Math.min(wait, isPingedOften(asOfNanos, member) ? 0 : untilWatched);

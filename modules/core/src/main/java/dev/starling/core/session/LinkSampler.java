@@ -51,10 +51,10 @@ public final class LinkSampler implements Timed {
     pinged.clear();
   }
 
-  /** Follows the timers of the monitor, and has none of its own. */
+  /** A ping that goes along with an answer has no timer of the monitor to follow. */
   @Override
   public long untilNextNanos(Now now) {
-    return Long.MAX_VALUE;
+    return pinged.isEmpty() ? Long.MAX_VALUE : 0;
   }
 
   private void sample(Now now, String node) {

@@ -272,6 +272,7 @@ public final class SessionManager implements Timed {
     @Override
     public void handle(SessionMessage.Ping ping) {
       links.send(from, new SessionMessage.Pong(ping.sequence()));
+      monitor.handlePinged(now, from);
     }
 
     @Override

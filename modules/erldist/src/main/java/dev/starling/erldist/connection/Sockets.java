@@ -18,6 +18,13 @@ final class Sockets {
     SocketTransport.of(settings.eventLoop()).keepKernelQueueShort(channel);
   }
 
+  /** Keeps the kernel from sending after the close what nobody will read. */
+  static void discardUnsent(Channel channel) {
+    if (channel.isOpen()) {
+      channel.config().setOption(ChannelOption.SO_LINGER, 0);
+    }
+  }
+
   /** Closes a channel without waiting. The pipeline is notified when it is closed. */
   static void close(Channel channel) {
     var unused = channel.close();

@@ -231,6 +231,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     ended = true;
     if (reason == CloseReason.LOCAL) {
       outbound.writer().flush();
+    } else if (reason == CloseReason.REPLACED) {
+      Sockets.discardUnsent(channel);
     }
     outbound.release();
     table.ended(this);

@@ -139,6 +139,7 @@ final class NodeParts {
         new MeshCompletion(
             node,
             loop::isConnectedBeam,
+            loop::isSlow,
             named -> loop.input((core, now) -> core.connector().handleReported(now, named)));
     this.counters = startServers(bundles);
     boolean preferTls = settings.tls() != null && settings.tls().mode() == TlsMode.PREFER;

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Link;
+import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.NodeHealth;
@@ -112,6 +113,11 @@ public final class CoreLoop implements CoreAccess {
   public boolean isConnectedBeam(String node) {
     NodeHealth member = core.monitor().members().health(now(), node);
     return member != null && member.connected() && member.kind() == PeerKind.BEAM;
+  }
+
+  /** Returns whether the link to a node is worse than good. Only for the event loop. */
+  public boolean isSlow(String node) {
+    return core.comms().quality(node).compareTo(LinkQuality.GOOD) > 0;
   }
 
   @Override

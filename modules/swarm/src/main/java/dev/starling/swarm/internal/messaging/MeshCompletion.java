@@ -32,12 +32,13 @@ import org.jspecify.annotations.Nullable;
  * unless automatic connections are disabled there.
  *
  * <p>Queries one neighbor per second while there are new ones, otherwise a random one every ten
- * seconds, regardless of the size of the swarm. Ignores hidden nodes, and is idle on one until
+ * seconds, regardless of the size of the swarm; a Starling node on a slow link only every minute. Ignores hidden nodes, and is idle on one until
  * {@link #completeIfHidden}. Used only on the event loop.
  */
 public final class MeshCompletion {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int IDLE_TICKS = 10;
+  private static final int IDLE_TICKS_IF_SLOW = 6 * IDLE_TICKS;
   private static final int MAX_PAIRS = 10_000;
 
   /** Two nodes that were connected may have been disconnected on purpose. */
@@ -58,6 +59,7 @@ public final class MeshCompletion {
 
   private final ErlNode node;
   private final Predicate<String> isBeam;
+  private final Predicate<String> isSlow;
   private final Consumer<String> mentioned;
   private final RandomGenerator random = new SplittableRandom();
   private final Set<String> newNeighbors = new LinkedHashSet<>();
@@ -74,11 +76,13 @@ public final class MeshCompletion {
    * Creates an instance that is idle until {@link #start}.
    *
    * @param isBeam whether a node is a connected BEAM node without Starling
+   * @param isSlow whether the link to a node is slow
    * @param mentioned receives the names of unknown nodes to which neighbors are connected
    */
-  public MeshCompletion(ErlNode node, Predicate<String> isBeam, Consumer<String> mentioned) {
+  public MeshCompletion(ErlNode node, Predicate<String> isBeam, Predicate<String> isSlow, Consumer<String> mentioned) {
     this.node = node;
     this.isBeam = isBeam;
+    this.isSlow = isSlow;
     this.mentioned = mentioned;
   }
 
@@ -113,7 +117,10 @@ public final class MeshCompletion {
       newNeighbors.remove(next);
       query(next);
     } else if (ticks % IDLE_TICKS == 0 && !neighbors.isEmpty()) {
-      query(neighbors.get(random.nextInt(neighbors.size())));
+      String next = neighbors.get(random.nextInt(neighbors.size()));
+      if (ticks % IDLE_TICKS_IF_SLOW == 0 || isBeam.test(next) || !isSlow.test(next)) {
+        query(next);
+      }
     }
     start();
   }
