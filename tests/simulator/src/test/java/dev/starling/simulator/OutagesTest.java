@@ -155,6 +155,30 @@ class OutagesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void sharedDataPassASilentLinkThroughOthers(int nodes) {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      create(seed, Quorum.ONE, BASE, TRUCK);
+      IntStream.range(2, nodes).forEach(i -> swarm.add(RELAY + i));
+      shape(swarm.link(TRUCK), 1_000, 80);
+      start(seed);
+      var written = swarm.node(TRUCK).map("positions", String.class, Long.class);
+      var read = swarm.node(BASE).map("positions", String.class, Long.class);
+      long oldestMillis = 0;
+      for (int second = 0; second < 90; second++) {
+        if (second == 5) {
+          swarm.cut(BASE, TRUCK);
+        }
+        written.put(TRUCK, nowMillis());
+        swarm.advance(SECOND);
+        oldestMillis = Math.max(oldestMillis, nowMillis() - read.get(TRUCK).orElseThrow());
+      }
+
+      assertAtMost(1.5 * SUSPECT_AFTER_SECONDS + 1, oldestMillis / 1e3, seed);
+    }
+  }
+
   @Test
   void aRelayAvoidsItsOwnSilentLink() {
     create(1, Quorum.ONE, BASE, RELAY, "second", TRUCK);

@@ -13,7 +13,7 @@ public enum LinkQuality {
   DEGRADED(200),
   /** Below 1 s. */
   POOR(1_000),
-  /** 1 s or more, or no connection. */
+  /** 1 s or more, or no connection that carries anything. */
   DISCONNECTED(Long.MAX_VALUE);
 
   private static final double LOSS_FOR_ONE_CLASS = 0.05;
