@@ -235,7 +235,8 @@ class OutagesTest {
 
       // A new connection begins with about 2 kB in each direction.
       double greetingSeconds = 16.0 / kilobits;
-      assertAtMost(SUSPECT_AFTER_SECONDS + greetingSeconds, (nowMillis() - healedMillis) / 1e3, seed);
+      assertAtMost(
+          SUSPECT_AFTER_SECONDS + greetingSeconds, (nowMillis() - healedMillis) / 1e3, seed);
     }
   }
 

@@ -74,6 +74,9 @@ final class MonitoredNode {
   /** When the first ping since its last answer was sent; null if there was none. */
   @Nullable Long awaitedSinceNanos;
 
+  /** Whether it has pinged this node since this node last pinged it. */
+  boolean hasPinged;
+
   /** When the monitor last looked for traffic. */
   long trafficCheckedNanos;
 
@@ -172,6 +175,7 @@ final class MonitoredNode {
   void pinged(long sequence, long nowNanos) {
     extraPings = Math.max(0, extraPings - 1);
     pings.sent(sequence, nowNanos);
+    hasPinged = false;
     if (awaitedSinceNanos == null) {
       awaitedSinceNanos = nowNanos;
     }

@@ -263,7 +263,11 @@ public final class NodeMonitor implements Timed {
   /** This node answers a ping of a member. Its own ping goes along if that is nearly due. */
   public void handlePinged(Now now, String node) {
     MonitoredNode member = members.get(node);
-    if (member != null && member.connected && schedule.isPingNearlyDue(now, member)) {
+    if (member == null || !member.connected) {
+      return;
+    }
+    member.hasPinged = true;
+    if (schedule.isPingNearlyDue(now, member)) {
       subtractOwnDelay(now);
       ping(now, member);
     }

@@ -1,7 +1,6 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeStatus;
-import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.Set;
@@ -144,7 +143,7 @@ final class WatchSchedule {
    * answer.
    */
   private boolean follows(MonitoredNode member) {
-    return member.kind == PeerKind.STARLING
+    return member.hasPinged
         && member.contact == MonitoredNode.Contact.ANSWERING
         && self.compareTo(member.node) > 0
         && member.medianNanos(1) >= FAR_NANOS;
@@ -164,7 +163,8 @@ final class WatchSchedule {
   /** Returns when a member has to be checked at the latest. */
   private long dueNanos(MonitoredNode member) {
     long wait = deadlines.untilAnyNanos(member, asOfNanos);
-    if (member.connected && member.nextPingNanos - asOfNanos > deadlines.intervalNanos + slackNanos) {
+    if (member.connected
+        && member.nextPingNanos - asOfNanos > deadlines.intervalNanos + slackNanos) {
       // A member that is silent for more than an interval is watched from then on.
       long untilWatched = deadlines.intervalNanos + 1 - member.silentNanos(asOfNanos);
       wait = Math.min(wait, isPingedOften(asOfNanos, member) ? 0 : untilWatched);

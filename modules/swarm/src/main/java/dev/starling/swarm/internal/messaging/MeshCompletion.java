@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * unless automatic connections are disabled there.
  *
  * <p>Queries one neighbor per second while there are new ones, otherwise a random one every ten
- * seconds, regardless of the size of the swarm; a Starling node on a slow link only every minute. Ignores hidden nodes, and is idle on one until
- * {@link #completeIfHidden}. Used only on the event loop.
+ * seconds, regardless of the size of the swarm; a Starling node on a slow link only every minute.
+ * Ignores hidden nodes, and is idle on one until {@link #completeIfHidden}. Used only on the event
+ * loop.
  */
 public final class MeshCompletion {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -79,7 +80,11 @@ public final class MeshCompletion {
    * @param isSlow whether the link to a node is slow
    * @param mentioned receives the names of unknown nodes to which neighbors are connected
    */
-  public MeshCompletion(ErlNode node, Predicate<String> isBeam, Predicate<String> isSlow, Consumer<String> mentioned) {
+  public MeshCompletion(
+      ErlNode node,
+      Predicate<String> isBeam,
+      Predicate<String> isSlow,
+      Consumer<String> mentioned) {
     this.node = node;
     this.isBeam = isBeam;
     this.isSlow = isSlow;
