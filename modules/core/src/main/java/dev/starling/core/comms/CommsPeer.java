@@ -23,7 +23,7 @@ final class CommsPeer {
   private static final long DIAL_WAIT_NANOS = 2_000_000_000L;
 
   /** The queues are searched for stale messages at most this often. None of those is sent. */
-  private static final long SWEEP_NANOS = 20_000_000;
+  private static final long SWEEP_NANOS = 100_000_000;
 
   final String node;
   final LinkGauge gauge = new LinkGauge();

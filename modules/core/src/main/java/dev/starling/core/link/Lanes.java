@@ -24,9 +24,6 @@ final class Lanes {
   /** If more messages wait in a lane, they go to the connection, which has a limit in bytes. */
   static final int MAX_QUEUED = 4_096;
 
-  /** A source fills a piece with its content, and the rest of its message should go along. */
-  private static final int ENVELOPE_BYTES = 256;
-
   final Turns turns = new Turns();
 
   private final LinkPeer peer;
@@ -47,10 +44,10 @@ final class Lanes {
   }
 
   /** Writes a message now if it may, and otherwise queues it. */
-  void add(Message message, int pieceBytes, boolean hasRoom) {
+  void add(Message message, int partBytes, boolean hasRoom) {
     Lane lane = message.lane();
     if (!holds(lane) && (lane.isControl() || (hasRoom && turns.isEmpty()))) {
-      write(lane, message, pieceBytes);
+      write(lane, message, partBytes);
     } else {
       Queue<Message> queue = queued.computeIfAbsent(lane, none -> new ArrayDeque<>());
       queue.add(message);
@@ -72,22 +69,27 @@ final class Lanes {
     return unfinished.contains(lane) || (queue != null && !queue.isEmpty());
   }
 
-  /** Writes one message or piece. Returns false if the lane has none. */
-  boolean takeTurn(Now now, Lane lane, int pieceBytes) {
+  /**
+   * Writes one message or a part of it. Returns false if the lane has none.
+   *
+   * @param pieceBytes the size of a message that suits the link
+   * @param partBytes how much to write now
+   */
+  boolean takeTurn(Now now, Lane lane, int pieceBytes, int partBytes) {
     if (lane == Lane.HIGH && foreign) {
       foreignFirst = !foreignFirst;
-      if (!foreignFirst && writeOwn(now, lane, pieceBytes)) {
+      if (!foreignFirst && writeOwn(now, lane, pieceBytes, partBytes)) {
         return true;
       }
       turns.add(lane);
-      foreign = writer.writeForeign(pieceBytes);
+      foreign = writer.writeForeign();
       return foreign;
     }
-    return writeOwn(now, lane, pieceBytes);
+    return writeOwn(now, lane, pieceBytes, partBytes);
   }
 
-  private boolean writeOwn(Now now, Lane lane, int pieceBytes) {
-    if (writeHeld(lane, pieceBytes)) {
+  private boolean writeOwn(Now now, Lane lane, int pieceBytes, int partBytes) {
+    if (writeHeld(lane, partBytes)) {
       return true;
     }
     turns.remove(lane); // Before the call, in which the source may wake the lane again.
@@ -95,14 +97,14 @@ final class Lanes {
     Message message = source == null ? null : source.poll(now, peer.node(), lane, pieceBytes);
     if (message != null) {
       turns.add(lane);
-      write(lane, message, pieceBytes);
+      write(lane, message, partBytes);
     }
     return message != null;
   }
 
-  private boolean writeHeld(Lane lane, int pieceBytes) {
+  private boolean writeHeld(Lane lane, int partBytes) {
     if (unfinished.contains(lane)) {
-      if (writer.resume(lane, pieceBytes)) {
+      if (writer.resume(lane, partBytes)) {
         unfinished.remove(lane);
       }
       return true;
@@ -110,14 +112,14 @@ final class Lanes {
     Queue<Message> queue = queued.get(lane);
     Message message = queue == null ? null : queue.poll();
     if (message != null) {
-      write(lane, message, pieceBytes);
+      write(lane, message, partBytes);
     }
     return message != null;
   }
 
-  private void write(Lane lane, Message message, int pieceBytes) {
+  private void write(Lane lane, Message message, int partBytes) {
     Message readable = peer.readable(message);
-    int maxBytes = Math.max(pieceBytes + ENVELOPE_BYTES, lane.isControl() ? CONTROL_BYTES : 0);
+    int maxBytes = Math.max(partBytes, lane.isControl() ? CONTROL_BYTES : 0);
     if (readable != null && !writer.write(readable, maxBytes)) {
       unfinished.add(lane);
       turns.add(lane);

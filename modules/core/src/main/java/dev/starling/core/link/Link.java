@@ -19,6 +19,9 @@ final class Link {
   /** No message takes more at once, however fast the link is. */
   static final int MAX_PIECE_BYTES = 16_384;
 
+  /** A piece that lacks less than this is complete. */
+  private static final int MIN_PART_BYTES = 128;
+
   /** Marks of nodes without bundles are pings, with higher numbers than those of the monitor. */
   static final long FIRST_PING = 1L << 52;
 
@@ -30,6 +33,9 @@ final class Link {
 
   /** Timers are too coarse for a shorter pause. */
   private static final long MIN_PAUSE_NANOS = 5_000_000;
+
+  /** Pieces that follow each other faster are spread well enough by their receipts. */
+  private static final long MIN_GAP_NANOS = 20_000_000;
 
   /** Compression pays off from this round trip on, up to that rate. */
   private static final long SLOW_NANOS = 10_000_000;
@@ -95,7 +101,7 @@ final class Link {
 
   /** Writes a message now if it may, and otherwise before anything that its lane pulls. */
   void send(Message message) {
-    lanes.add(message, pieceBytes(), hasRoom());
+    lanes.add(message, partBytes(), hasRoom());
   }
 
   void sendLater(Message message) {
@@ -126,7 +132,7 @@ final class Link {
     try {
       for (Lane lane = next(); lane != null; lane = next()) {
         long before = writer.writtenBytes();
-        if (lanes.takeTurn(now, lane, pieceBytes())) {
+        if (lanes.takeTurn(now, lane, pieceBytes(), partBytes())) {
           long bytes = writer.writtenBytes() - before;
           criticalBytes += lane == Lane.CRITICAL ? bytes : 0;
           lanes.turns.wrote(lane, bytes);
@@ -153,6 +159,12 @@ final class Link {
   private boolean hasRoom() {
     long room = window.bytes() - (writer.writtenBytes() - flight.confirmed().bytes());
     return leaving ? room + LAST_BYTES > 0 : room > 0 && !paused;
+  }
+
+  /** Returns how much may be written before the next mark. Compression leaves some of that over. */
+  private int partBytes() {
+    long leftBytes = window.pieceBytes() - (writer.writtenBytes() - flight.last().bytes());
+    return (int) Math.max(MIN_PART_BYTES, Math.min(leftBytes, 2L * MAX_PIECE_BYTES));
   }
 
   private int pieceBytes() {
@@ -206,14 +218,14 @@ final class Link {
 
   private void markIfDue(Now now) {
     long bytes = writer.writtenBytes() - flight.last().bytes();
-    if (bytes >= window.pieceBytes() * 2 / 3) {
+    if (bytes >= window.pieceBytes() - MIN_PART_BYTES) {
       mark(now);
       pause(now, window.gapNanos(bytes));
     }
   }
 
   private void pause(Now now, long nanos) {
-    if (nanos >= MIN_PAUSE_NANOS && !draining) {
+    if (nanos >= MIN_GAP_NANOS && !draining) {
       wakeIn(now, nanos);
       paused = true;
     }
@@ -237,13 +249,18 @@ final class Link {
   /**
    * Measures the path once its queue is empty. A full link sends nothing that can wait until then.
    *
-   * @param ofFullLinksNanos the longest pause of the full links, whose queue this one may share
+   * @param ofFullLinksNanos the longest pause of the full links, whose queue this one may share. It
+   *     takes that pause, unless its own queue is clearly another one
    */
   void letPathDrain(Now now, long ofFullLinksNanos) {
     long nanos = drainNanos(now);
     if (nanos > 0) {
       boolean full = usage.isMostlyFull();
-      wakeIn(now, full || ofFullLinksNanos == 0 ? nanos : ofFullLinksNanos);
+      wakeIn(
+          now,
+          (full && nanos < ofFullLinksNanos / 3) || ofFullLinksNanos == 0
+              ? nanos
+              : ofFullLinksNanos);
       draining = true;
       paused = full;
     }
@@ -317,7 +334,7 @@ final class Link {
       confirmedNanos = now.nanos();
       usage.confirmed(mark.bytes() - before);
       boolean full = usage.wasFullSince(mark.sentNanos());
-      window.confirmed(mark.bytes() - before, delay, full, usage.bytesPerSecond());
+      window.confirmed(now.nanos(), mark.bytes() - before, delay, full, usage.bytesPerSecond());
       double rate = Math.max(usage.bytesPerSecond(), usage.capacityBytesPerSecond());
       writer.setSlow(delay.baseNanos() >= SLOW_NANOS && rate < SLOW_BYTES_PER_SECOND);
       if (isQueueing(now)) {

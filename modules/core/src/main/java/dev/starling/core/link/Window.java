@@ -16,6 +16,9 @@ final class Window {
   /** A smaller piece would consist mostly of headers. */
   static final int MIN_BYTES = 600;
 
+  /** Fits into one packet, also with TLS and in most tunnels. */
+  private static final int PACKET_BYTES = 1_360;
+
   static final int MAX_BYTES = 16 << 20;
 
   /** The least target. It covers the time for which a busy process does not run. */
@@ -34,8 +37,12 @@ final class Window {
   /** The bytes that were confirmed since a mark last met a queue. */
   private long calmBytes = INITIAL_BYTES;
 
+  /** Whether the last mark has met a queue far above the target, and when the first such did. */
+  private boolean isLong;
+
+  private long longSinceNanos;
   private double targetSeconds = 0.1;
-  private int pieceBytes = INITIAL_BYTES / 3;
+  private int pieceBytes = PACKET_BYTES;
 
   int bytes() {
     return (int) bytes;
@@ -67,9 +74,18 @@ final class Window {
    * @param full whether the window has kept anything from being sent. Otherwise a short queue says
    *     nothing about a larger window, which grows only as far as the traffic needs it
    */
-  void confirmed(long confirmedBytes, PathDelay delay, boolean full, double bytesPerSecond) {
+  void confirmed(
+      long nowNanos, long confirmedBytes, PathDelay delay, boolean full, double bytesPerSecond) {
     baseSeconds = delay.baseNanos() / 1e9;
     double queue = delay.queueNanos() / 1e9;
+    if (!isLong) {
+      longSinceNanos = nowNanos;
+    }
+    isLong = queue >= 2 * targetSeconds;
+    if (isLong && nowNanos - longSinceNanos < delay.baseNanos() / 2) {
+      // A lost packet holds back the marks behind it, which then arrive together. A queue lasts.
+      return;
+    }
     double gain = (targetSeconds - queue) / Math.max(baseSeconds + queue, 1e-4);
     calmBytes = queue < targetSeconds / 3 ? calmBytes + confirmedBytes : 0;
     if (calmBytes >= bytes / 2) {
@@ -77,7 +93,7 @@ final class Window {
     } else if (queue < 2 * targetSeconds) {
       gain *= 0.6; // The effect shows only after a round trip, so a full step would swing.
     }
-    roundTripNanos = delay.smoothedNanos();
+    roundTripNanos = Math.min(delay.smoothedNanos(), delay.baseNanos() + 3 * targetNanos());
     double next = bytes + confirmedBytes * Math.min(gain, MAX_GAIN);
     resize(full ? next : Math.min(next, Math.max(bytes, neededFor(bytesPerSecond))));
   }
@@ -97,7 +113,9 @@ final class Window {
     targetSeconds =
         Math.max(MIN_TARGET_SECONDS, baseSeconds / 8 + SLOW_TARGET / Math.sqrt(bytesPerSecond));
     // A piece is written at once, so it must not fill the queue by itself.
-    pieceBytes =
-        (int) Math.max(MIN_BYTES, Math.min(bytes / 2, 0.8 * targetSeconds * bytesPerSecond));
+    double piece = Math.min(bytes / 2, 0.6 * targetSeconds * bytesPerSecond);
+    // TCP counts packets, and each has headers, so they should be full.
+    long packets = (long) (piece / PACKET_BYTES + 0.4);
+    pieceBytes = packets == 0 ? (int) Math.max(MIN_BYTES, piece) : (int) packets * PACKET_BYTES;
   }
 }

@@ -38,7 +38,7 @@ public interface LinkWriter {
   default void holdLargeMessages(boolean hold) {}
 
   /** Writes the next piece of a foreign message. Returns false if none waits. */
-  default boolean writeForeign(int maxBytes) {
+  default boolean writeForeign() {
     return false;
   }
 

@@ -392,6 +392,9 @@ public final class SimulatedProcess implements Transport {
 
   private void handleOne(PendingInput waiting) {
     CoreInput input = waiting.input();
+    if (input.kind() != CoreInput.Kind.TIMER) {
+      timer.countInput();
+    }
     world.trace().add(world.nowNanos(), creation, input.kind().name().hashCode(), input.detail());
     for (Observer observer : observers) {
       observer.beforeInput(input);

@@ -61,6 +61,11 @@ final class WakeTimer {
     action.run();
   }
 
+  /** Any other input may need a timer of its own, such as the end of a pause. */
+  void countInput() {
+    wakes = Math.max(0, wakes - 1);
+  }
+
   private void countWake() {
     long now = world.nowNanos() / SECOND_NANOS;
     wakes = now == second ? wakes + 1 : 1;

@@ -187,8 +187,8 @@ public final class Bundles {
     }
 
     @Override
-    public boolean writeForeign(int maxBytes) {
-      return terms.writeForeign(maxBytes);
+    public boolean writeForeign() {
+      return terms.writeForeign();
     }
 
     @Override

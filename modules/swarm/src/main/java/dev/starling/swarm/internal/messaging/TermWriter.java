@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * of a large one are Erlang's fragments.
  */
 final class TermWriter implements LinkWriter {
+  /** With its header, such a fragment fits into one packet. */
+  private static final int SLOW_FRAGMENT_BYTES = 1_300;
+
   private final Senders senders;
   private final String to;
   private final boolean plain;
@@ -111,21 +114,21 @@ final class TermWriter implements LinkWriter {
 
   @Override
   public boolean resume(Lane lane, int maxBytes) {
-    return !release(senders.of(lane).pid()::equals, maxBytes) || !isHeld(lane);
+    return !release(senders.of(lane).pid()::equals) || !isHeld(lane);
   }
 
   @Override
-  public boolean writeForeign(int maxBytes) {
-    return release(senders::isForeign, maxBytes);
+  public boolean writeForeign() {
+    return release(senders::isForeign);
   }
 
-  private boolean release(Predicate<Pid> of, int maxBytes) {
+  private boolean release(Predicate<Pid> of) {
     if (!holding || !(connection instanceof PacedConnection paced)) {
       return false;
     }
     long before = paced.streamBytes();
-    // The size cannot change within a message, and the window of a fast link grows at once.
-    boolean released = paced.release(of, slow ? maxBytes : Integer.MAX_VALUE);
+    // The size cannot change within a message, so it does not follow the window.
+    boolean released = paced.release(of, slow ? SLOW_FRAGMENT_BYTES : Integer.MAX_VALUE);
     writtenBytes += paced.streamBytes() - before;
     return released;
   }
