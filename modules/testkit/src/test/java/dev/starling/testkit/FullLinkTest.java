@@ -183,23 +183,25 @@ class FullLinkTest {
     }
   }
 
-  @Test
-  void ownTrafficDoesNotChangeTheClassOfItsLinkOrOfOneBesideIt() {
+  @ParameterizedTest(name = "{0} bit/s, {1} ms")
+  @CsvSource({"64000, 100, DEGRADED", "128000, 150, DEGRADED", "1000000, 30, GOOD"})
+  void ownTrafficDoesNotChangeTheClassOfItsLinkOrOfOneBesideIt(
+      int rate, int millis, LinkQuality quality) {
     swarm.add("a", "b", "c");
-    swarm.link("a").rate(RADIO).roundTrip(ofMillis(100));
+    swarm.link("a").rate(rate).roundTrip(ofMillis(millis));
     start("a", "b", "c");
     Set<LinkQuality> seen = EnumSet.noneOf(LinkQuality.class);
     run(
         60,
         tick -> {
-          send("a", "b", Priority.NORMAL, twice(RADIO));
+          send("a", "b", Priority.NORMAL, twice(rate));
           for (String other : List.of("b", "c")) {
             seen.add(comms("a").quality(other));
             seen.add(comms(other).quality("a"));
           }
         });
 
-    assertEquals(Set.of(LinkQuality.DEGRADED), seen);
+    assertEquals(Set.of(quality), seen);
   }
 
   @Test

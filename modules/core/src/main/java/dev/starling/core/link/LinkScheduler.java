@@ -217,7 +217,7 @@ public final class LinkScheduler implements Protocol, Links {
   public long unloadedNanos(Now now, String node, long pingNanos) {
     Link link = links.get(node);
     return link != null && link.delay.isMeasured() && tides.isLoaded(now)
-        ? Math.min(pingNanos, link.delay.baseNanos())
+        ? Math.min(pingNanos, link.delay.certainNanos())
         : pingNanos;
   }
 

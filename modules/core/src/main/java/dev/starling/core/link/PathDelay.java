@@ -14,6 +14,7 @@ final class PathDelay {
   private long queueNanos;
   private long recentQueueNanos;
   private long smoothedNanos;
+  private long certainNanos;
 
   /** The lowest sample of the last two periods that had any; 0 before the first. */
   private static final class Lowest {
@@ -45,6 +46,10 @@ final class PathDelay {
     queueNanos = (long) Math.min(oneWayNanos, (double) roundTrip - baseNanos());
     recentQueueNanos = Math.max(queueNanos, recentQueueNanos - (recentQueueNanos - queueNanos) / 8);
     smoothedNanos = smoothedNanos == 0 ? roundTrip : (3 * smoothedNanos + roundTrip) / 4;
+    long riseNanos = baseNanos() - certainNanos;
+    if (riseNanos < 0 || riseNanos >= smoothedNanos - baseNanos()) {
+      certainNanos = baseNanos();
+    }
   }
 
   /** Takes the one-way delay of something that the peer has sent. */
@@ -60,6 +65,14 @@ final class PathDelay {
   long baseNanos() {
     return (long)
         Math.max(0, Math.min(roundTripNanos.get(), (thereMillis.get() + backMillis.get()) * 1e6));
+  }
+
+  /**
+   * Same as {@link #baseNanos}, without a rise that the queues could explain: no mark may have
+   * found them quite empty.
+   */
+  long certainNanos() {
+    return certainNanos;
   }
 
   /** Returns how long the last mark has waited on its way to the peer. */
