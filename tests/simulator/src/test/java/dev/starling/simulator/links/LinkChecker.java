@@ -1,0 +1,224 @@
+package dev.starling.simulator.links;
+
+import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.SendOutcome;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges delays against the limits of the {@link Paths}.
+ *
+ * <p>A change of the links begins a disturbance, which ends when the swarm should have adapted.
+ * Outside of disturbances, nine of ten delays of each kind must be within their bound. Every
+ * critical message must arrive, unless a disturbance takes up its deadline.
+ */
+final class LinkChecker {
+  static final double SUSPECT_AFTER = HealthConfig.DEFAULT.suspectAfter().toMillis() / 1e3;
+  private static final double DEADLINE = CommsConfig.DEFAULT.criticalDeadline().toMillis() / 1e3;
+  private static final double SYNC = OverlayConfig.DEFAULT.syncInterval().toMillis() / 1e3;
+
+  /** The queue that a sender may keep in the network, so that a fast link does not idle. */
+  private static final double SHORT_QUEUE = 0.05;
+
+  /** With fewer samples, one unlucky packet would decide. */
+  private static final int LEAST_SAMPLES = 20;
+
+  private record Disturbance(double from, double until) {}
+
+  private record Sample(double began, double took, double bound, String what) {}
+
+  /** A critical message on its way to one node. */
+  final class Critical {
+    private final String from;
+    private final String to;
+    private final double sent = timeline.now();
+    private final double bound;
+    private final boolean lossless;
+    private double arrived = Double.POSITIVE_INFINITY;
+    private @Nullable SendOutcome outcome;
+
+    private Critical(String from, String to, int bytes) {
+      this.from = from;
+      this.to = to;
+      this.bound = bound(from, to, bytes);
+      this.lossless = (relayed ? paths.worst(paths::loss) : paths.loss(from, to)) == 0;
+    }
+
+    void arrived() {
+      if (arrived != Double.POSITIVE_INFINITY) {
+        violated("critical twice", "%s arrived twice", this);
+      }
+      arrived = timeline.now();
+      timeline.log(format("%s took %.3f s; bound %.3f s", this, arrived - sent, bound));
+    }
+
+    void ended(@Nullable SendOutcome last) {
+      outcome = last;
+    }
+
+    @Override
+    public String toString() {
+      return format("critical from %s to %s at %.1f s", from, to, sent);
+    }
+  }
+
+  private final Timeline timeline;
+  private final Paths paths;
+  private final List<Critical> criticals = new ArrayList<>();
+  private final List<Disturbance> disturbances = new ArrayList<>();
+  private final Map<String, List<Sample>> samples = new TreeMap<>();
+  private final SortedMap<String, String> violations = new TreeMap<>();
+  private boolean relayed;
+
+  LinkChecker(Timeline timeline, Paths paths) {
+    this.timeline = timeline;
+    this.paths = paths;
+  }
+
+  /** Allows any delay from now on for so many seconds. */
+  void disturb(double seconds) {
+    disturbances.add(new Disturbance(timeline.now(), timeline.now() + seconds));
+  }
+
+  /** Sets whether a relay carries the traffic of some pair, beside its own. */
+  void setRelayed(boolean now) {
+    relayed = now;
+  }
+
+  /** Returns how long a critical message may take: twice its limit. */
+  double bound(String from, String to, double bytes) {
+    return relayed
+        ? 2 * paths.worst((a, b) -> directBound(a, b, bytes))
+        : directBound(from, to, bytes);
+  }
+
+  private double directBound(String from, String to, double bytes) {
+    return 2 * (paths.limit(from, to, bytes) + paths.stall(from, to)) + SHORT_QUEUE;
+  }
+
+  double worstBound() {
+    return paths.worst((from, to) -> bound(from, to, 200));
+  }
+
+  /**
+   * Returns how old a position may be: 1.5 times the round trip, the interval of synchronization
+   * and the time to send {@code bytes}.
+   */
+  double ageBound(String from, String to, double bytes) {
+    return relayed
+        ? 2 * paths.worst((a, b) -> directAgeBound(a, b, bytes))
+        : directAgeBound(from, to, bytes);
+  }
+
+  private double directAgeBound(String from, String to, double bytes) {
+    return 1.5
+        * (paths.roundTrip(from, to)
+            + paths.stall(from, to)
+            + SYNC
+            + bytes / paths.share(from, to));
+  }
+
+  Critical critical(String from, String to, int bytes) {
+    Critical critical = new Critical(from, to, bytes);
+    criticals.add(critical);
+    return critical;
+  }
+
+  boolean haveCriticalsEnded() {
+    return criticals.stream().allMatch(critical -> critical.outcome != null);
+  }
+
+  /** Records a delay that ends now. */
+  void sample(String kind, double began, double bound, String what) {
+    add(kind, new Sample(began, timeline.now() - began, bound, what));
+  }
+
+  /** Records a delay that is judged by the moment at which it is seen. */
+  void sampleAge(String kind, double age, double bound, String what) {
+    add(kind, new Sample(timeline.now(), age, bound, what));
+  }
+
+  private void add(String kind, Sample sample) {
+    samples.computeIfAbsent(kind, key -> new ArrayList<>()).add(sample);
+  }
+
+  void violated(String rule, String problem, @Nullable Object... details) {
+    violations.putIfAbsent(rule, format(problem, details));
+  }
+
+  /** Returns the first violation of each rule. */
+  SortedMap<String, String> finish() {
+    criticals.forEach(this::checkArrival);
+    samples.forEach(this::checkNinthDecile);
+    return violations;
+  }
+
+  private void checkArrival(Critical critical) {
+    double usable = endOfDisturbances(critical.sent, critical.bound);
+    double due = usable + 5 * critical.bound;
+    double took = critical.arrived - critical.sent;
+    add("critical delay", new Sample(critical.sent, took, critical.bound, critical.toString()));
+    if (usable > critical.sent && due > critical.sent + DEADLINE) {
+      return;
+    }
+    if (!SendOutcome.DELIVERED.equals(critical.outcome) || Double.isInfinite(took)) {
+      long all = criticals.stream().filter(c -> !SendOutcome.DELIVERED.equals(c.outcome)).count();
+      violated(
+          "critical expired",
+          "%s ended as %s; %d of %d were not delivered",
+          critical,
+          critical.outcome,
+          all,
+          criticals.size());
+    } else if (critical.lossless && critical.arrived > due) {
+      violated(
+          usable > critical.sent ? "critical late after change" : "critical late",
+          "%s took %.2f s, of which %.2f s are allowed",
+          critical,
+          took,
+          due - critical.sent);
+    }
+  }
+
+  /** Returns the end of the disturbances that something meets within its bound; else its start. */
+  private double endOfDisturbances(double began, double bound) {
+    double end = began;
+    for (Disturbance disturbance : disturbances) {
+      if (disturbance.from() <= end + bound) {
+        end = Math.max(end, disturbance.until());
+      }
+    }
+    return end;
+  }
+
+  private void checkNinthDecile(String kind, List<Sample> all) {
+    List<Sample> calm =
+        all.stream()
+            .filter(s -> endOfDisturbances(s.began() - s.bound(), 2 * s.bound()) < s.began())
+            .sorted(Comparator.comparingDouble(sample -> sample.took() / sample.bound()))
+            .toList();
+    if (calm.size() >= LEAST_SAMPLES) {
+      Sample decile = calm.get((calm.size() - 1) * 9 / 10);
+      String figure =
+          format(
+              "p90 of %d is %.2f s, bound %.2f s (%s)",
+              calm.size(), decile.took(), decile.bound(), decile.what());
+      timeline.log(kind + ": " + figure);
+      if (decile.took() > decile.bound()) {
+        violated(kind, "%s", figure);
+      }
+    }
+  }
+
+  private static String format(String text, @Nullable Object... details) {
+    return String.format(Locale.ROOT, text, details);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.starling.simulator.links;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The rules of {@link LinkChecker} and {@link LinkScenario} hold on random links. */
+class LinkFaultsTest {
+  private static final int SEEDS =
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 3);
+
+  @Test
+  void criticalMessagesArriveInTimeAndDataConverge() {
+    Long only = Long.getLong("starling.seed");
+    Map<String, List<Long>> seedsByRule = new TreeMap<>();
+    for (long seed : (only == null ? LongStream.range(0, SEEDS) : LongStream.of(only)).toArray()) {
+      run(seed, only != null)
+          .forEach(
+              (rule, problem) -> {
+                System.out.println("seed " + seed + ": " + rule + ": " + problem);
+                seedsByRule.computeIfAbsent(rule, key -> new ArrayList<>()).add(seed);
+              });
+    }
+    assertTrue(
+        seedsByRule.isEmpty(), () -> "to print the steps: -Dstarling.seed=N; " + seedsByRule);
+  }
+
+  @Test
+  void sameSeedGivesSameRun() {
+    RandomLinks first = new RandomLinks(2, false);
+    RandomLinks second = new RandomLinks(2, false);
+
+    assertEquals(first.run(), second.run());
+    assertEquals(first.fingerprint(), second.fingerprint());
+  }
+
+  private static Map<String, String> run(long seed, boolean printed) {
+    try {
+      return new RandomLinks(seed, printed).run();
+    } catch (AssertionError | RuntimeException e) {
+      if (printed) {
+        throw e;
+      }
+      return Map.of("failure", e.toString());
+    }
+  }
+}
