@@ -21,16 +21,19 @@ defmodule Starling.Lock do
 
   @typedoc """
   Times in milliseconds: how long to `:wait` (default: 0), and for how long the lock stays taken
-  `:at_least` and `:at_most`. The `:owner` appears in lists of locks.
+  `:at_least` and `:at_most`. The `:owner` appears in lists of locks. With `data: :none` the lock does
+  not wait for the shared data that earlier holders have written.
   """
   @type option ::
-          {:wait | :at_least | :at_most, non_neg_integer()} | {:owner, String.t()}
+          {:wait | :at_least | :at_most, non_neg_integer()}
+          | {:owner, String.t()}
+          | {:data, :shared | :none}
 
   @doc "Takes a lock for the calling process. Returns `{:error, {:taken, text}}` if another has it."
   @spec acquire(Starling.nodes(), String.t(), [option()]) ::
           {:ok, t()} | {:error, Starling.reason()}
   def acquire(nodes, name, options \\ []) do
-    options = Map.new(Keyword.validate!(options, [:at_least, :at_most, :owner, wait: 0]))
+    options = Map.new(Keyword.validate!(options, [:at_least, :at_most, :owner, :data, wait: 0]))
 
     with {:ok, node} <- Request.connect(nodes) do
       # The node itself may wait for an election first.

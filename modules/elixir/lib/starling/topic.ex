@@ -25,7 +25,7 @@ defmodule Starling.Topic do
   ends or calls `Starling.unsubscribe/1`. `from` is the JVM node of the publisher.
 
   In place of lost messages it receives `{:starling, {:missed, {:topic, name}, count}}`. The count
-  is `:unknown` after a time without a node.
+  is `:unknown` if nobody can tell, as after a time without a node or the crash of a member.
   """
   @spec subscribe(Starling.nodes(), String.t()) :: {:ok, pid()} | {:error, Starling.reason()}
   def subscribe(nodes, name), do: Starling.Subscription.start(nodes, {:topic, name}, self())

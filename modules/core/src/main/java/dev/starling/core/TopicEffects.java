@@ -2,6 +2,7 @@ package dev.starling.core;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.message.Feature;
+import dev.starling.core.port.Now;
 import dev.starling.core.topic.TopicManager;
 
 /** What topics have to know about members. */
@@ -13,6 +14,11 @@ final class TopicEffects extends NodeEffects implements TopicManager.Peers {
   @Override
   public boolean supports(String node, Feature feature) {
     return core.peers.supports(node, feature);
+  }
+
+  @Override
+  public boolean hasJoined(Now now) {
+    return core.overlay().hasMembers() && core.lifecycle().knowsSwarm();
   }
 
   @Override

@@ -14,7 +14,8 @@ public sealed interface TopicEvent<T> {
   /**
    * Stands for messages that this subscriber does not get.
    *
-   * @param count their number, at least 1
+   * @param count their number; 0 if messages may be missing and nobody can count them, as after the
+   *     crash of a member
    * @param detail the cause, in one line
    */
   record Missed<T>(long count, Cause cause, String detail) implements TopicEvent<T> {}

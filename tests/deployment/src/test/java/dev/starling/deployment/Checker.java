@@ -29,6 +29,7 @@ final class Checker {
     new DataRules(events, verdict).check();
     JobRules.check(events, verdict);
     ShardRules.check(events, verdict);
+    CounterRules.check(events, verdict);
     return verdict;
   }
 

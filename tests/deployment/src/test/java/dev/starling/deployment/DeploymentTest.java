@@ -39,6 +39,18 @@ class DeploymentTest {
     Lan.runScenario(Orchestrator.class, "--seed=" + seed, "--rollouts=12");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("long")
+  void counterUnderALockIsExact(boolean disks) throws Exception {
+    Lan.runScenario(
+        Orchestrator.class,
+        "--counter",
+        "--seed=1",
+        "--disks=" + disks,
+        "--steps=surge,crash,rolling_restart,crash,blue_green,crash");
+  }
+
   @Test
   @Tag("long")
   void oneOwnerOfEachDevice() throws Exception {

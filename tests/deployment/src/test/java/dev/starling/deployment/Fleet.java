@@ -106,6 +106,9 @@ final class Fleet implements AutoCloseable {
     if (options.devices) {
       settings.put("devices", true);
     }
+    if (options.counter) {
+      settings.put("counter", true);
+    }
     Path disk = identity.disk();
     if (disk != null) {
       settings.put("disk", disk);

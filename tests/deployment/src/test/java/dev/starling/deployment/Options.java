@@ -83,6 +83,11 @@ final class Options {
   boolean devices;
 
   @Option(
+      names = "--counter",
+      description = "Also adds to an entry under a lock, and judges the sums.")
+  boolean counter;
+
+  @Option(
       names = "--out",
       paramLabel = "DIR",
       description = "Where to create the folder of the run (default: tests/deployment/target).")

@@ -58,6 +58,9 @@ final class Service {
       new Thread(this::readWhenReady).start();
     }
     swarm.topology().whileCommander(new Job(reporter));
+    if (settings.containsKey("counter") && !earlier) {
+      new LockedCounter(swarm, reporter, lease).start();
+    }
     if (settings.containsKey("devices")) {
       DevicesExample.start(swarm, reporter);
     }

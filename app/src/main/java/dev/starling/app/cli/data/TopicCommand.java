@@ -218,7 +218,11 @@ public final class TopicCommand extends CommandGroup {
       } else if (isValue) {
         out().println(event.path("value"));
       } else {
-        tell("missed " + event.path("count") + ": " + event.path("detail").asString());
+        String what =
+            event.hasNonNull("count")
+                ? "missed " + event.path("count")
+                : "may have missed messages";
+        tell(what + ": " + event.path("detail").asString());
       }
       out().flush();
       return isValue;

@@ -79,6 +79,11 @@ public final class TopicChannel {
     relays.answer(node, outbound.incarnation(), message, relays.lastHop(node));
   }
 
+  /** Sends a small body before all that wait, because this node leaves. */
+  public void sendLast(String node, Value body) {
+    sendUnqueued(node, new CommsMessage.Topical(new CommsMessage.Ordinary(Priority.HIGH, body)));
+  }
+
   /** Returns whether the link to a node is better than poor, or is about to be opened. */
   public boolean isHealthy(String node) {
     CommsPeer peer = peers.get(node);

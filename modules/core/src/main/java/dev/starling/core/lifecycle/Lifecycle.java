@@ -204,6 +204,11 @@ public final class Lifecycle implements Protocol {
     joined |= hasData && anyMember && hasAll;
   }
 
+  /** Returns whether this node has the data and the labels that the swarm had when it started. */
+  public boolean knowsSwarm() {
+    return !lacksData() && !awaitsLabels;
+  }
+
   private boolean lacksData() {
     return !joined && (!hasData || awaitsElder);
   }

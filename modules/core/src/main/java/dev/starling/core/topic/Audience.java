@@ -3,6 +3,7 @@ package dev.starling.core.topic;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
+import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +30,15 @@ final class Audience {
    */
   record Subscriber(String node, long id, boolean live) {}
 
+  private record Own(long id, long sinceNanos) {}
+
+  /**
+   * The subscriptions of this process, by topic, and the version of the labels that they follow.
+   */
+  private final Map<String, Own> own = new HashMap<>();
+
+  private long ownVersion;
+
   Audience(LabelExchange labels, Predicate<String> mayReceive) {
     this.mayReceive = mayReceive;
     this.labels = labels;
@@ -42,6 +52,24 @@ final class Audience {
   /** Returns the id of the subscription of this process, or {@link #NONE}. */
   long ownId(String topic) {
     return id(labels.snapshot().own(), topic);
+  }
+
+  /** Notes when the subscriptions of this process begin. Call at the end of each input. */
+  void noteOwn(Now now) {
+    LabelRecord record = labels.snapshot().own();
+    if (record.version() != ownVersion) {
+      ownVersion = record.version();
+      own.entrySet().removeIf(each -> each.getValue().id() != id(record, each.getKey()));
+      for (String topic : record.of(LabelKind.TOPIC).keySet()) {
+        own.computeIfAbsent(topic, first -> new Own(id(record, topic), now.nanos()));
+      }
+    }
+  }
+
+  /** Returns for how long this process has subscribed to a topic; -1 if it does not. */
+  long ownAgeMillis(Now now, String topic) {
+    Own subscription = own.get(topic);
+    return subscription == null ? -1 : (now.nanos() - subscription.sinceNanos()) / 1_000_000;
   }
 
   /** Returns the other processes that subscribe. */

@@ -18,6 +18,20 @@ import org.jspecify.annotations.Nullable;
 record Envelope(String topic, long to, long stream, long settled, long number, List<Value> values) {
   private static final int HEAD = 5;
 
+  /**
+   * Returns a body that tells a subscription that it may have missed messages.
+   *
+   * @param ageMillis how long ago the last of them was published. It takes the place of the stream
+   */
+  static Envelope gap(String topic, long to, long ageMillis) {
+    return new Envelope(topic, to, ageMillis, 0, 0, List.of());
+  }
+
+  /** No message has the number 0, so earlier releases drop a gap as a duplicate. */
+  boolean isGap() {
+    return number == 0;
+  }
+
   Value toValue() {
     List<Value> parts = new ArrayList<>(HEAD + values.size());
     parts.add(Value.of(topic));

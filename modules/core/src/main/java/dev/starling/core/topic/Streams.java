@@ -197,6 +197,20 @@ final class Streams implements Timed {
     }
   }
 
+  /** This node leaves. No mark can follow the messages that still wait, or are not confirmed. */
+  void handleLeave(Now now) {
+    streams.forEach(
+        (key, stream) -> {
+          for (Reader reader : stream.readers) {
+            if (reader.open > 0 && reader.settled < stream.number) {
+              Value gap = Envelope.gap(key.topic(), reader.subscriber.id(), 0).toValue();
+              channel.sendLast(reader.subscriber.node(), gap);
+            }
+          }
+        });
+    check(now);
+  }
+
   @Override
   public void advance(Now now) {
     if (untilNextNanos(now) <= 0) {

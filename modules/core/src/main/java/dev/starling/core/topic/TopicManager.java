@@ -14,6 +14,7 @@ import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes to the subscribers of topics, and receives for those of this node. See {@code
@@ -49,6 +51,9 @@ public final class TopicManager implements Protocol {
   private final Audience audience;
   private final Streams streams;
   private final Confirmations confirmations;
+  private final TopicChannel channel;
+  private final Gaps gaps;
+  private final EarlyTopics early;
 
   /** The last number of each received stream. Those that were used last come last. */
   private final Map<Received, Long> received = new LinkedHashMap<>(16, 0.75f, true);
@@ -62,6 +67,9 @@ public final class TopicManager implements Protocol {
       new TreeSet<>(
           (a, b) -> Long.signum(a.endNanos == b.endNanos ? a.id - b.id : a.endNanos - b.endNanos));
 
+  /** The gaps that publishers have named during the present input. */
+  private final List<Named> named = new ArrayList<>(0);
+
   private long timers;
   private Subscribers subscribers = new Subscribers() {};
 
@@ -72,6 +80,8 @@ public final class TopicManager implements Protocol {
     final Deque<Publication> messages = new ArrayDeque<>();
     boolean released;
   }
+
+  private record Named(String from, Envelope gap) {}
 
   private record Received(String from, long to, long stream) {}
 
@@ -84,6 +94,13 @@ public final class TopicManager implements Protocol {
 
     /** Messages of a topic were lost on their way to this node. */
     default void lost(String topic, long count) {}
+
+    /**
+     * Messages may be missing, and nobody can count them.
+     *
+     * @param topic null for all topics
+     */
+    default void mayHaveMissed(@Nullable String topic, String why) {}
   }
 
   /** What the manager has to know about other nodes. */
@@ -93,6 +110,11 @@ public final class TopicManager implements Protocol {
 
     /** Returns whether a node has the right to subscribe. */
     boolean maySubscribe(String node);
+
+    /** Returns whether this node has members, and knows the subscriptions of all. */
+    default boolean hasJoined(Now now) {
+      return true;
+    }
   }
 
   /** Creates a manager without subscribers. */
@@ -106,6 +128,9 @@ public final class TopicManager implements Protocol {
     this.peers = peers;
     this.audience = new Audience(labels, peers::maySubscribe);
     this.streams = new Streams(channel, audience, random);
+    this.channel = channel;
+    this.gaps = new Gaps(members, peers::maySubscribe);
+    this.early = new EarlyTopics(audience);
     this.confirmations =
         new Confirmations(
             channel,
@@ -172,7 +197,7 @@ public final class TopicManager implements Protocol {
   public void handleLeave(Now now) {
     held.forEach(batch -> batch.released = true);
     sendReleased(now);
-    streams.check(now);
+    streams.handleLeave(now);
   }
 
   private void send(Now now, Publication message) {
@@ -185,6 +210,8 @@ public final class TopicManager implements Protocol {
   }
 
   private void makeCopies(Now now, Publication message) {
+    updateJoined(now);
+    early.handlePublished(now, message.topic);
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
       boolean taken = subscribers.take(message.topic, self, message.priority, message.values);
@@ -223,9 +250,36 @@ public final class TopicManager implements Protocol {
         });
   }
 
+  private void updateJoined(Now now) {
+    if (!early.hasJoined() && peers.hasJoined(now)) {
+      early.handleJoined(now);
+    }
+  }
+
+  @Override
+  public void settle(Now now) {
+    audience.noteOwn(now);
+    for (Named each : named) {
+      // A subscription is not owed what was published before it began.
+      if (audience.ownAgeMillis(now, each.gap().topic()) >= each.gap().stream()) {
+        subscribers.mayHaveMissed(
+            each.gap().topic(), each.from() + " has published while it joined or left");
+      }
+    }
+    named.clear();
+    if (!early.isEmpty()) {
+      updateJoined(now);
+      early.tellNew(now, channel);
+    }
+  }
+
   /** An event of the monitor. */
   @Override
   public void handleMemberChanged(Now now, SwarmEvent event) {
+    String why = gaps.after(now, event);
+    if (why != null) {
+      subscribers.mayHaveMissed(null, why);
+    }
     if (event instanceof SwarmEvent.NodeUp up && peers.supports(up.node(), Feature.TOPICS)) {
       newcomers.put(up.node(), now.nanos());
     } else if (event instanceof SwarmEvent.NodeDown down) {
@@ -252,6 +306,7 @@ public final class TopicManager implements Protocol {
   /** Labels, members or their rights have changed. */
   public void handleAudienceChanged() {
     audience.changed();
+    early.handleAudienceChanged();
     streams.handleAudienceChanged();
   }
 
@@ -281,6 +336,9 @@ public final class TopicManager implements Protocol {
       Envelope message = Envelope.of(body);
       if (message == null || message.to() != audience.ownId(message.topic())) {
         return false;
+      }
+      if (message.isGap()) {
+        return named.add(new Named(from, message));
       }
       Received stream = new Received(from, message.to(), message.stream());
       long last = received.getOrDefault(stream, message.settled());

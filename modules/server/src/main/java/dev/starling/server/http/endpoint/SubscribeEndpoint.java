@@ -88,7 +88,7 @@ record SubscribeEndpoint(NodeHandle node, EventsEndpoint streams) implements End
 
   private static String frame(TopicEvent<Value> event) {
     if (event instanceof TopicEvent.Missed<Value> gap) {
-      return missed(gap.count(), JsonNames.of(gap.cause()), gap.detail());
+      return missed(gap.count() == 0 ? null : gap.count(), JsonNames.of(gap.cause()), gap.detail());
     }
     TopicEvent.Message<Value> message = (TopicEvent.Message<Value>) event;
     String priority = JsonNames.of(message.priority());

@@ -77,7 +77,8 @@ record TopicRequests(Topics topics, Executor reads) {
                 Term value = ValueCodec.toTerm(message.value());
                 events.accept(TupleTerm.of(TOPIC, given, Atom.of(message.from()), value));
               } else if (event instanceof TopicEvent.Missed<Value> missed) {
-                Term count = IntegerTerm.of(missed.count());
+                Term count =
+                    missed.count() == 0 ? Atom.of("unknown") : IntegerTerm.of(missed.count());
                 events.accept(TupleTerm.of(Atom.of("missed"), TupleTerm.of(TOPIC, given), count));
               }
             });

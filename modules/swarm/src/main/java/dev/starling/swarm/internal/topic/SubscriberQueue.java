@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The messages that wait for one subscriber, with the gaps between them. Thread-safe. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
@@ -40,6 +41,9 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
   private static final class Gap implements Item {
     long slow;
     long lost;
+
+    /** Why further ones may be missing; null if the counts are complete. */
+    @Nullable String doubt;
 
     @Override
     public long bytes() {
@@ -99,6 +103,15 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
     wake();
   }
 
+  void mayHaveMissed(String why) {
+    synchronized (this) {
+      if (!closed) {
+        gap().doubt = why;
+      }
+    }
+    wake();
+  }
+
   private Gap gap() {
     if (last() instanceof Gap last) {
       return last;
@@ -126,6 +139,9 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
     } else if (item instanceof Gap gap) {
       miss(gap.lost, Cause.LOST, "dropped by their publisher's node, or lost on the way");
       miss(gap.slow, Cause.SLOW, "the subscriber is too slow, and its queue was full");
+      if (gap.doubt != null) {
+        report(0, Cause.LOST, gap.doubt);
+      }
     }
   }
 
@@ -144,11 +160,15 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
 
   private void miss(long count, Cause cause, String detail) {
     if (count > 0) {
-      TopicEvent.Missed<T> missed =
-          new TopicEvent.Missed<>(count, cause, detail.replaceAll("\\p{Cc}+", " "));
-      hub.log(topic, missed);
-      call(missed);
+      report(count, cause, detail);
     }
+  }
+
+  private void report(long count, Cause cause, String detail) {
+    TopicEvent.Missed<T> missed =
+        new TopicEvent.Missed<>(count, cause, detail.replaceAll("\\p{Cc}+", " "));
+    hub.log(topic, missed);
+    call(missed);
   }
 
   private void call(TopicEvent<T> event) {

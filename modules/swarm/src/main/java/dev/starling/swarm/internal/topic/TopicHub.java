@@ -16,12 +16,14 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** The subscribers of one process, their labels, and the counters of its topics. Thread-safe. */
 public final class TopicHub implements TopicManager.Subscribers {
@@ -116,12 +118,25 @@ public final class TopicHub implements TopicManager.Subscribers {
     of(topic).forEach(queue -> queue.lost(count));
   }
 
+  @Override
+  public void mayHaveMissed(@Nullable String topic, String why) {
+    Collection<List<SubscriberQueue<?>>> told =
+        topic == null ? queues.values() : List.of(of(topic));
+    told.forEach(all -> all.forEach(queue -> queue.mayHaveMissed(why)));
+  }
+
   void count(Cause cause, long messages) {
     missed.merge(cause, messages, Long::sum);
   }
 
   void log(String topic, TopicEvent.Missed<?> gap) {
-    if (throttle.take()) {
+    if (gap.count() == 0) {
+      LOG.log(
+          Level.DEBUG,
+          "a subscriber of the topic {0} may have missed messages: {1}",
+          topic,
+          gap.detail());
+    } else if (throttle.take()) {
       LOG.log(
           Level.WARNING,
           "a subscriber of the topic {0} has missed messages ({1}): {2}",
