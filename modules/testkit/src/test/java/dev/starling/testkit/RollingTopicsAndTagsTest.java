@@ -53,7 +53,7 @@ class RollingTopicsAndTagsTest {
       topic(name)
           .subscribe(
               number -> add(received, streams.get(number), number),
-              missed -> add(received, missed.toString(), -1));
+              missed -> add(received, "missed", (int) missed.count()));
     }
   }
 
@@ -106,6 +106,7 @@ class RollingTopicsAndTagsTest {
   private void end(String name, boolean crashes) {
     if (crashes) {
       swarm.kill(name);
+      running.values().forEach(survivor -> add(survivor.expected, "missed", 0));
     } else {
       var unused = publish(name, Priority.HIGH); // Still on its way when the node leaves.
       swarm.leave(name);

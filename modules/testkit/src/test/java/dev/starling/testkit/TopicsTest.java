@@ -198,7 +198,7 @@ class TopicsTest {
     assertEquals(Map.of(), await(news("a").publish("one", CRITICAL)).outcomes());
     news("a").publish("two", CRITICAL);
     swarm.heal("a", "b");
-    assertSeen(60, "b LOST 2");
+    assertSeen(60, "b LOST 0", "b LOST 0", "b LOST 2");
   }
 
   @Test
