@@ -37,6 +37,7 @@ import org.springframework.util.unit.DataSize;
  * @param fsync When a write to the data directory is complete. Default: always.
  * @param bufferMemory Memory for queues and buffers, such as 64MB. Default: half of the heap.
  * @param storeMemory Memory for shared data. Default: a quarter of the heap.
+ * @param grantsCarryData Whether locks, shards and jobs wait for shared data. Default: true.
  */
 @ConfigurationProperties("starling")
 record NodeProperties(
@@ -60,7 +61,8 @@ record NodeProperties(
     @Nullable Duration criticalDeadline,
     @Nullable Fsync fsync,
     @Nullable DataSize bufferMemory,
-    @Nullable DataSize storeMemory) {
+    @Nullable DataSize storeMemory,
+    @Nullable Boolean grantsCarryData) {
 
   void applyTo(SwarmBuilder builder) {
     ifSet(formerCookie, builder::formerCookie);
@@ -84,5 +86,6 @@ record NodeProperties(
     ifSet(fsync, builder::fsync);
     ifSet(bufferMemory, size -> builder.bufferMemory(size.toBytes()));
     ifSet(storeMemory, size -> builder.storeMemory(size.toBytes()));
+    ifSet(grantsCarryData, builder::grantsCarryData);
   }
 }
