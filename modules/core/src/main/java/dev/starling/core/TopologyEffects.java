@@ -1,6 +1,7 @@
 package dev.starling.core;
 
 import dev.starling.core.api.Right;
+import dev.starling.core.port.Now;
 import dev.starling.core.topology.LockKeeper;
 import dev.starling.core.topology.TopologyManager;
 
@@ -38,6 +39,11 @@ final class TopologyEffects extends NodeEffects implements TopologyManager.Effec
   @Override
   public boolean isRefusedTwin() {
     return core.sessions().isRefusedTwin();
+  }
+
+  @Override
+  public boolean isDiskRefusing(Now now) {
+    return core.storage().isRefusing(now);
   }
 
   @Override

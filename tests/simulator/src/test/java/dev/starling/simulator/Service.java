@@ -28,6 +28,11 @@ final class Service {
   final World world;
 
   Service(long seed, Quorum quorum, boolean disks) {
+    this(seed, quorum, disks, false);
+  }
+
+  /** Creates a service whose disks keep either only votes and locks, or all state and can fail. */
+  Service(long seed, Quorum quorum, boolean keepsVotes, boolean keepsState) {
     world =
         new World(
             new WorldSettings(
@@ -36,8 +41,8 @@ final class Service {
                 false,
                 OverlayConfig.DEFAULT,
                 TopologyConfig.DEFAULT.withQuorum(quorum),
-                disks,
-                false,
+                keepsVotes,
+                keepsState,
                 List.of(checker::observe)));
   }
 
@@ -60,13 +65,18 @@ final class Service {
   List<String> stop(String... hosts) {
     List<Shutdown> all = new ArrayList<>();
     for (String host : hosts) {
-      SimulatedProcess process = world.requireProcess(host);
-      all.add(new Shutdown(process, () -> checker.tasksEnded(process)));
+      all.add(terminate(host));
     }
     assertTrue(
         world.advanceUntil(() -> all.stream().allMatch(Shutdown::isOver), Duration.ofSeconds(30)));
     await(1);
     return all.stream().flatMap(shutdown -> shutdown.missed().stream()).toList();
+  }
+
+  /** Begins a clean stop. */
+  Shutdown terminate(String host) {
+    SimulatedProcess process = world.requireProcess(host);
+    return new Shutdown(process, () -> checker.tasksEnded(process));
   }
 
   void cut(List<String> zone, List<String> others) {

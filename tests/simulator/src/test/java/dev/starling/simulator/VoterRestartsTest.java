@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Quorum;
+import dev.starling.testkit.world.Shutdown;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +51,36 @@ class VoterRestartsTest {
         }
       }
     }
+  }
+
+  @Test
+  void anyMajorityElectsAfterAllWereStoppedAtAboutTheSameTime() {
+    for (String order : List.of("abc", "cba", "bac")) {
+      for (int gapMillis : List.of(0, 3, 20, 200, 900)) {
+        Service service = new Service(gapMillis, Quorum.majorityOf(3), true).start("a", "b", "c");
+        List<String> hosts = List.of(order.split(""));
+        List<Shutdown> stops = new ArrayList<>();
+        for (String host : hosts) {
+          stops.add(service.terminate(host));
+          service.world.advance(Duration.ofMillis(gapMillis));
+        }
+        service.await(1);
+        assertTrue(stops.stream().allMatch(stop -> stop.isOver() && stop.missed().isEmpty()));
+
+        service.start(hosts.get(0), hosts.get(1));
+
+        assertNotEquals("nobody", service.commander(), order + ", " + gapMillis + " ms");
+      }
+    }
+  }
+
+  @Test
+  void aVoterThatStaysStillCommandsAlone() {
+    Service service = new Service(1, Quorum.majorityOf(3), true).start("a", "b", "c");
+
+    assertEquals(List.of(), service.stop("a", "b"));
+
+    assertEquals("c", service.await(20).commander());
+    assertEquals(List.of("c"), service.seats("c"));
   }
 }

@@ -65,6 +65,11 @@ public final class JournalStatus {
     return durability.isFailing();
   }
 
+  /** Returns whether the journal has failed, or has not answered for too long. */
+  public boolean isRefusing(Now now) {
+    return durability.refusal(now) != null;
+  }
+
   /** Returns how often the journal has failed. */
   public long failures() {
     return durability.failures();

@@ -24,6 +24,7 @@ import dev.starling.core.topology.Unfinished;
 import dev.starling.crdt.VersionVector;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -47,6 +48,12 @@ public final class Lifecycle implements Protocol {
   private static final int MANY_PEERS = 16;
 
   private static final long LOOK_NANOS_PER_PEER = 2_000_000;
+
+  /** Voters that are stopped within this time count as stopped together. */
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private static final Problems.Cause HOLDER_UNREACHABLE =
+      new Problems.Cause(Problem.Kind.QUORUM, "commander-unreachable");
 
   private final Sessions sessions;
   private final SessionManager manager;
@@ -88,6 +95,8 @@ public final class Lifecycle implements Protocol {
   private long votersVersion;
   private @Nullable String reportedProblem;
   private @Nullable String reportedDifference;
+  private @Nullable String reportedHolder;
+  private @Nullable String dialedHolder;
 
   public Lifecycle(
       Sessions sessions,
@@ -160,6 +169,27 @@ public final class Lifecycle implements Protocol {
     String subject = options.leases() == null ? "majority" : "lease-store";
     reportedProblem = report(now, subject, reportedProblem, own.problem());
     reportedDifference = report(now, "settings", reportedDifference, own.difference());
+    String holder = own.missingHolder();
+    if (holder != null && !holder.equals(dialedHolder)) {
+      // The store may name a node that discovery does not report.
+      connector.handleReachable(now, holder);
+    }
+    dialedHolder = holder;
+    reportedHolder = report(now, HOLDER_UNREACHABLE, subject, reportedHolder, own.holderProblem());
+  }
+
+  private @Nullable String report(
+      Now now,
+      Problems.Cause cause,
+      String subject,
+      @Nullable String before,
+      @Nullable String text) {
+    if (text == null && before != null) {
+      problems.solved(cause, subject);
+    } else if (text != null && !text.equals(before)) {
+      problems.report(now.epochMillis(), cause, subject, text);
+    }
+    return text;
   }
 
   private @Nullable String report(
@@ -245,10 +275,14 @@ public final class Lifecycle implements Protocol {
     return new Readiness(waitingFor);
   }
 
-  /** This node begins to leave. It is not ready any more, and others prepare to take over. */
-  public void handleLeaving(Now now) {
+  /**
+   * This node begins to leave. It is not ready any more, and others prepare to take over.
+   *
+   * @param timeout for the whole handover
+   */
+  public void handleLeaving(Now now, Duration timeout) {
     leaving = topology.participation(now);
-    leaving.enter(now, Stage.LEAVING);
+    leaving.beginLeaving(now, Collections.min(List.of(PATIENCE, timeout.dividedBy(8))));
     locks.handleLeaving(now);
   }
 

@@ -1,6 +1,7 @@
 package dev.starling.core.message;
 
 import dev.starling.core.api.Quorum;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,34 @@ public record Profile(
     long leaseMillis,
     boolean durable,
     Stage stage,
-    @Nullable VoterSet voters) {
+    @Nullable VoterSet voters,
+    Notes notes) {
+  /**
+   * What helps the others to choose well. No rule of safety depends on it, since earlier releases
+   * neither send nor read it.
+   *
+   * @param diskFails whether its disk has refused writes for a lease, so that it cannot vote in a
+   *     new term
+   * @param patient whether it leaves, and still waits to see whether the other voters leave too
+   * @param jobs a hash for each of its tasks of a commander; null if they are unknown
+   */
+  public record Notes(boolean diskFails, boolean patient, @Nullable List<Integer> jobs) {
+    public static final int MAX_JOBS = 64;
+    public static final Notes NONE = new Notes(false, false, null);
+  }
+
+  /** Creates a profile without notes. */
+  public Profile(
+      Mode mode,
+      int number,
+      long voter,
+      long leaseMillis,
+      boolean durable,
+      Stage stage,
+      @Nullable VoterSet voters) {
+    this(mode, number, voter, leaseMillis, durable, stage, voters, Notes.NONE);
+  }
+
   /** How a node is configured to choose the commander. */
   public enum Mode {
     /** The oldest node commands, without a vote. */

@@ -39,7 +39,8 @@ final class CandidateOrder {
     return electorate.isVoter(peer)
         && electorate.electsAlike(peer)
         && electorate.isSeated(peer)
-        && !peer.lapsed;
+        && !peer.lapsed
+        && !peer.notes().diskFails();
   }
 
   /** Returns whether a reachable member that could command comes before {@code rank}. */

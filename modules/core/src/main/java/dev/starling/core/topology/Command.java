@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.message.Profile;
+import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoteMessage.Verdict;
 import dev.starling.core.message.VoterSet;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,9 @@ final class Command {
   private int wanted;
   private boolean settled;
   private boolean anyoneStays = true;
+
+  /** Whether voters that leave must still vote, because their seats may have to go. */
+  private boolean awaitsLeavers;
 
   /** Begins a term that this node has won, with a set that has this term. */
   Command(
@@ -90,6 +95,21 @@ final class Command {
     return settled && own.hasAnswered(peer, setNumber);
   }
 
+  /** Returns whether the other voters could elect one of them without the vote of this node. */
+  boolean isDispensable(Now now) {
+    VoterSet voters = electorate.voters();
+    Predicate<PeerState> votes =
+        peer ->
+            electorate.isSeated(peer)
+                && own.isSupportedBy(now, peer)
+                && !peer.isLeaving()
+                && !peer.notes().diskFails()
+                && peer.state.memory() != VoteMemory.FRESH;
+    return voters != null
+        && electorate.peers.reachable().stream().filter(votes).count() >= voters.majority()
+        && order.hasSuccessor(votes);
+  }
+
   void advance(Now now) {
     if (now.nanos() - nextRenewNanos >= 0) {
       renew(now);
@@ -130,6 +150,7 @@ final class Command {
       planNumber = renew(now);
     }
     planned = next;
+    awaitsLeavers = plan.awaitsLeavers();
     if (!electorate.voter.isStored() || !own.isAnsweredByMajority(voters, setNumber)) {
       return false;
     }
@@ -162,7 +183,11 @@ final class Command {
       Profile profile = peer.state.profile();
       boolean supports = own.isSupportedBy(now, peer);
       boolean takesPart = !own.withdrawn.contains(peer.node) && (supports || isAwaited(now, peer));
-      if (profile != null && electorate.electsAlike(peer) && takesPart) {
+      // A voter without a working disk renews its vote, but would be missing in the next election.
+      if (profile != null
+          && electorate.electsAlike(peer)
+          && takesPart
+          && !profile.notes().diskFails()) {
         others.add(
             new SeatPlan.Member(
                 peer.seat(),
@@ -187,7 +212,7 @@ final class Command {
   private void tell(Now now, PeerState peer) {
     Verdict verdict = Verdict.NONE;
     if (settled && peer.isLeaving()) {
-      verdict = Verdict.DISMISSED;
+      verdict = awaitsLeavers ? Verdict.NONE : Verdict.DISMISSED;
     } else if (settled && !peer.isJoining() && own.isSupportedBy(now, peer)) {
       verdict = Verdict.COUNTED;
     }

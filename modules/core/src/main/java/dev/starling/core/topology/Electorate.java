@@ -28,6 +28,7 @@ final class Electorate {
   final Profile.Mode mode;
   final Search search;
   final Voter voter;
+  final OwnNotes notes;
 
   /** Whether this node has a data directory. */
   final boolean durable;
@@ -76,6 +77,7 @@ final class Electorate {
     Duration lease = options.lease();
     this.leaseNanos = leaseNanos(lease == null ? 0 : lease.toMillis());
     this.renewNanos = Math.min(health.pingInterval().toNanos(), leaseNanos / 4);
+    this.notes = new OwnNotes(leaseNanos);
   }
 
   static Profile.Mode mode(Quorum quorum, ElectionOptions options) {
@@ -107,7 +109,8 @@ final class Electorate {
     int number = mode == Profile.Mode.SEATS ? config.quorum().seats() : config.quorum().size();
     Vote vote = voter.lastVote();
     long leaseMillis = Math.max(leaseNanos / 1_000_000, vote.leaseMillis());
-    return new Profile(mode, number, vote.voter(), leaseMillis, durable, stage, vote.voters());
+    return new Profile(
+        mode, number, vote.voter(), leaseMillis, durable, stage, vote.voters(), notes.get());
   }
 
   /** Enters a stage, unless this process is already further. */
@@ -152,7 +155,7 @@ final class Electorate {
 
   /** Returns whether this node may be a candidate. One that leaves is so only for its seat. */
   boolean mayStand() {
-    if (!selfVotes() || stage == Profile.Stage.GONE) {
+    if (!selfVotes() || stage == Profile.Stage.GONE || notes.diskFails()) {
       return false;
     }
     // A single voter may never meet the member that would settle its birth.

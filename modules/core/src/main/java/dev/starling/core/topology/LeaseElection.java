@@ -33,6 +33,7 @@ final class LeaseElection implements Election {
   private final CandidateOrder order;
   private final Vacancy vacancy;
   private final MachineSuspension suspension;
+  final HolderContact contact;
 
   /** The latest version, and when it was first seen; null before the first answer. */
   private @Nullable StoredLease seen;
@@ -78,6 +79,7 @@ final class LeaseElection implements Election {
     this.order = new CandidateOrder(electorate);
     this.vacancy = new Vacancy(now, electorate.config.claimTimeout()::toNanos, random);
     this.suspension = new MachineSuspension(now);
+    this.contact = new HolderContact(electorate);
     this.longestNanos = electorate.leaseNanos;
     this.nextNanos = now.nanos();
   }
@@ -189,6 +191,8 @@ final class LeaseElection implements Election {
     } else if (held != null || lease == null || !isOwn(lease)) {
       vacancy.close();
     }
+    Commander holder = lease == null || isFree(now, lease) ? null : commanderOf(lease);
+    contact.update(now, holder == null ? null : holder.node(), seenNanos);
     if (!busy) {
       call(now, lease);
     }
@@ -329,7 +333,9 @@ final class LeaseElection implements Election {
     String why = problem != null ? problem : "nobody holds " + store.name() + " yet";
     // A later failure ends the term, but does not take the service out of its load balancer.
     String unready =
-        seen != null ? null : problem != null ? problem : store.name() + " has not answered yet";
+        seen != null
+            ? contact.unready()
+            : problem != null ? problem : store.name() + " has not answered yet";
     return new ElectionStatus(
         Quorum.ONE,
         1,

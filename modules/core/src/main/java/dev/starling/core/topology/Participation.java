@@ -3,6 +3,7 @@ package dev.starling.core.topology;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.port.Now;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,16 @@ public final class Participation {
     return status.problem();
   }
 
+  /** Returns the holder of a stored lease that is no member or is down; otherwise null. */
+  public @Nullable String missingHolder() {
+    return election instanceof LeaseElection stored ? stored.contact.missing() : null;
+  }
+
+  /** Returns that this node is apart from that holder, once that lasts; otherwise null. */
+  public @Nullable String holderProblem() {
+    return election instanceof LeaseElection stored ? stored.contact.problem() : null;
+  }
+
   /** Returns how the settings of a member differ from those of this node; null if none do. */
   public @Nullable String difference() {
     return difference;
@@ -105,6 +116,19 @@ public final class Participation {
       electorate.refused = refused;
       changed.accept(now);
     }
+  }
+
+  /**
+   * This node begins to leave.
+   *
+   * @param patience how long a voter with a data directory waits for the others to leave too,
+   *     before it gives up its seat so that they keep a majority
+   */
+  public void beginLeaving(Now now, Duration patience) {
+    if (electorate.durable && electorate.mode == Profile.Mode.SEATS) {
+      electorate.notes.beginPatience(now, patience.toNanos());
+    }
+    enter(now, Stage.LEAVING);
   }
 
   /** This process enters a stage. A stage never falls. The last one releases its term. */

@@ -98,6 +98,11 @@ final class PeerState {
     return profile == null ? Profile.Stage.SERVING : profile.stage();
   }
 
+  Profile.Notes notes() {
+    Profile profile = state.profile();
+    return profile == null ? Profile.Notes.NONE : profile.notes();
+  }
+
   boolean isJoining() {
     return stage() == Profile.Stage.JOINING;
   }

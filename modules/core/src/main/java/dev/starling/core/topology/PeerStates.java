@@ -140,6 +140,11 @@ final class PeerStates {
     return members.isLive(peer.node);
   }
 
+  /** The same for a node that may have sent no state. */
+  boolean isLive(String node) {
+    return members.isLive(node);
+  }
+
   /** Whether the member is connected and answers pings itself. */
   boolean isReachable(PeerState peer) {
     return peer.connected && members.isReachable(peer.node);

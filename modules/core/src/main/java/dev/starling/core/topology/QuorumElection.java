@@ -529,7 +529,8 @@ final class QuorumElection implements Election {
                 || electorate.voters() == null
                 || order.hasSuccessor(command::isPrepared)
             : order.yieldsToPromoted(command::isPrepared);
-    if (yields) {
+    // Without a disk that works, a commander could not pass on any seat.
+    if (yields || (electorate.notes.diskFails() && command.isDispensable(now))) {
       release(now);
     }
   }

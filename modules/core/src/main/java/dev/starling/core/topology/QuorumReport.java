@@ -7,6 +7,7 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteRule;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -160,9 +161,29 @@ final class QuorumReport {
     if (present < quorum.size()) {
       return count + "; start more nodes, or check that discovery finds them";
     }
+    List<String> failing = votersWithFailingDisks();
+    if (present - failing.size() < quorum.size()) {
+      return "a commander needs %s voters, and the disk of %s cannot store a vote; free space there, or repair it"
+          .formatted(quorum.size(), String.join(", ", failing));
+    }
     return recovery.isRunning()
         ? justStarted()
         : "the voters are electing a commander" + lastDenial;
+  }
+
+  private List<String> votersWithFailingDisks() {
+    List<String> nodes = new ArrayList<>();
+    if (electorate.notes.diskFails()
+        && (electorate.voters() == null ? electorate.selfVotes() : electorate.hasSeat())) {
+      nodes.add(electorate.self);
+    }
+    for (PeerState peer : electorate.peers.reachable()) {
+      if (peer.notes().diskFails()
+          && (electorate.voters() == null ? electorate.isVoter(peer) : electorate.isSeated(peer))) {
+        nodes.add(peer.node);
+      }
+    }
+    return nodes;
   }
 
   private boolean isFounding(List<Voters.Voter> seats) {

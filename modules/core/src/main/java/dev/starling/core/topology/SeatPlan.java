@@ -89,7 +89,7 @@ final class SeatPlan {
             .filter(m -> m.stays() && m.prepared() && !voters.hasSeat(m.seat().voter()))
             .findFirst()
             .orElse(null);
-    boolean shrinks = size > voters.wanted() || mustShrink(staying.size());
+    boolean shrinks = size > voters.wanted() || mustShrink();
 
     // A missing voter goes before its replacement comes: with both, the majority would be larger.
     if (!absent.isEmpty() && (shrinks || (spare != null && size == voters.wanted()))) {
@@ -118,11 +118,24 @@ final class SeatPlan {
    * Returns whether voters that leave lose their seats although nobody replaces them. A voter with
    * a data directory may return, so it keeps its seat unless the others need it for a majority.
    */
-  private boolean mustShrink(int stayingSeats) {
-    boolean majorityLeaves = stayingSeats < voters.majority() && anyoneStays;
-    return seated.stream()
-        .map(Member::profile)
-        .anyMatch(profile -> profile.isLeaving() && (!profile.durable() || majorityLeaves));
+  private boolean mustShrink() {
+    return leavers().anyMatch(p -> !p.durable() || (majorityLeaves() && !p.notes().patient()));
+  }
+
+  /**
+   * Returns whether the voters will shrink unless the rest leaves, too. If it does, all keep their
+   * seats, and any majority of them can elect after a restart.
+   */
+  boolean awaitsLeavers() {
+    return majorityLeaves() && leavers().anyMatch(profile -> profile.notes().patient());
+  }
+
+  private boolean majorityLeaves() {
+    return anyoneStays && seated.stream().filter(Member::stays).count() < voters.majority();
+  }
+
+  private Stream<Profile> leavers() {
+    return seated.stream().map(Member::profile).filter(Profile::isLeaving);
   }
 
   private List<Seat> without(Seat removed) {

@@ -62,6 +62,9 @@ public final class TopologyManager implements Protocol {
     /** Returns whether the members refuse this process, because an older one has its name. */
     boolean isRefusedTwin();
 
+    /** Returns whether the disk would refuse a vote now. */
+    boolean isDiskRefusing(Now now);
+
     /** Returns the named locks, which must outlast commanders and voters. */
     LockKeeper locks();
   }
@@ -507,6 +510,8 @@ public final class TopologyManager implements Protocol {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
     run.urgent |= run.electorate.search.advance(now, effects);
+    boolean storesVotes = run.election instanceof QuorumElection;
+    run.urgent |= run.electorate.notes.advance(now, storesVotes && effects.isDiskRefusing(now));
     if (!paused && untilDueNanos(now, run) > 0) {
       return;
     }
@@ -523,6 +528,7 @@ public final class TopologyManager implements Protocol {
     run.mandate.handleDecided();
     long untilNanos = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));
     untilNanos = Math.min(untilNanos, run.electorate.search.untilNextNanos(now));
+    untilNanos = Math.min(untilNanos, run.electorate.notes.untilNextNanos(now));
     run.dueNanos = now.nanos() + Math.min(untilNanos, sender.update(now, state(now, run)));
   }
 

@@ -261,6 +261,11 @@ final class TopologyBench implements TopologyManager.Effects {
   }
 
   @Override
+  public boolean isDiskRefusing(Now now) {
+    return false;
+  }
+
+  @Override
   public LockKeeper locks() {
     return locks;
   }

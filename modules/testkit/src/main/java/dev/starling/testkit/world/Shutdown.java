@@ -24,7 +24,9 @@ public final class Shutdown {
     this.world = process.world();
     this.startNanos = world.nowNanos();
     world.log("hand over", process.host);
-    process.input(CoreInput.HANDOVER, (core, now) -> core.lifecycle().handleLeaving(now));
+    process.input(
+        CoreInput.HANDOVER,
+        (core, now) -> core.lifecycle().handleLeaving(now, Lifecycle.DEFAULT_LEAVE_TIMEOUT));
     when(
         Lifecycle::mayEndTasks,
         TIMEOUT_NANOS / 4,

@@ -47,7 +47,7 @@ public final class Departure {
     long startNanos = System.nanoTime();
     List<String> missed = new ArrayList<>();
     tasks.tasks().handleLeaving();
-    loop.input((core, now) -> core.lifecycle().handleLeaving(now));
+    loop.input((core, now) -> core.lifecycle().handleLeaving(now, Duration.ofNanos(timeoutNanos)));
     await(loop.when(core -> core.lifecycle().mayEndTasks()), timeoutNanos / 4);
     // Before the command is released, so that no other node takes over while a task runs here.
     if (!tasks.end(timeoutNanos / 2)) {

@@ -180,6 +180,7 @@ final class TopologyCodec {
       out.put("durable", profile.durable());
       out.put("stage", profile.stage());
       VotersCodec.put(out, profile.voters());
+      NotesCodec.put(out, profile.notes());
     }
   }
 
@@ -239,7 +240,8 @@ final class TopologyCodec {
         number(in, "lease", 0),
         in.bool("durable"),
         constant(Profile.Stage.class, "stage", in.get("stage")),
-        VotersCodec.get(in));
+        VotersCodec.get(in),
+        NotesCodec.get(in));
   }
 
   private static void putUnlessZero(FieldWriter out, String key, long value) {

@@ -76,7 +76,15 @@ class TopologyCodecTest {
   void setsLeasesAndRulesSurviveTheWire() throws Exception {
     VoterSet voters = new VoterSet(TERM, TERM + 1, 4, 3, 5, List.of(new VoterSet.Seat(A, 7)));
     Profile profile =
-        new Profile(Profile.Mode.SEATS, 3, 7, 900, true, Profile.Stage.LEAVING, voters);
+        new Profile(
+            Profile.Mode.SEATS,
+            3,
+            7,
+            900,
+            true,
+            Profile.Stage.LEAVING,
+            voters,
+            new Profile.Notes(true, true, List.of(-5, 7)));
     for (Message message :
         List.of(
             new TopologyMessage.State(

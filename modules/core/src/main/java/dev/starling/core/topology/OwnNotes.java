@@ -1,0 +1,64 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.message.Profile.Notes;
+import dev.starling.core.port.Now;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the {@link Notes} that this node announces. */
+final class OwnNotes {
+  private final long leaseNanos;
+  private @Nullable Long refusingSinceNanos;
+  private @Nullable Long patientUntilNanos;
+  private boolean diskFails;
+  private boolean patient;
+  private @Nullable List<Integer> jobs = List.of();
+
+  OwnNotes(long leaseNanos) {
+    this.leaseNanos = leaseNanos;
+  }
+
+  Notes get() {
+    return new Notes(diskFails, patient, jobs);
+  }
+
+  boolean diskFails() {
+    return diskFails;
+  }
+
+  void setJobs(List<Integer> hashes) {
+    jobs = hashes.size() > Notes.MAX_JOBS ? null : hashes;
+  }
+
+  /** This node begins to leave, and is patient for that long. Only the first call counts. */
+  void beginPatience(Now now, long nanos) {
+    if (patientUntilNanos == null) {
+      patientUntilNanos = now.nanos() + nanos;
+      patient = nanos > 0;
+    }
+  }
+
+  /**
+   * Follows the time and the disk. A single failed write moves no seat.
+   *
+   * @return whether the notes have changed
+   */
+  boolean advance(Now now, boolean diskRefuses) {
+    if (!diskRefuses) {
+      refusingSinceNanos = null;
+    } else if (refusingSinceNanos == null) {
+      refusingSinceNanos = now.nanos();
+    }
+    boolean fails = refusingSinceNanos != null && now.nanos() - refusingSinceNanos >= leaseNanos;
+    boolean waits = patientUntilNanos != null && patientUntilNanos - now.nanos() > 0;
+    boolean changed = fails != diskFails || waits != patient;
+    diskFails = fails;
+    patient = waits;
+    return changed;
+  }
+
+  /** The disk needs no timer, since an election decides at least once in each ping interval. */
+  long untilNextNanos(Now now) {
+    return patient && patientUntilNanos != null ? patientUntilNanos - now.nanos() : Long.MAX_VALUE;
+  }
+}

@@ -1,0 +1,60 @@
+package dev.starling.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Quorum;
+import dev.starling.testkit.world.LeaseServer;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Nodes that reach the lease store, but perhaps not the holder of the lease. */
+class LeaseHolderTest {
+  private final Service service = new Service(7, Quorum.ONE, false);
+
+  @BeforeEach
+  void startTheHolder() {
+    service.world.setLeases(new LeaseServer(service.world, 7));
+    service.start("a");
+  }
+
+  private void assertApartUntilHealed() {
+    assertFalse(service.isReady("b"));
+    assertTrue(service.problems("b", Problem.Kind.QUORUM).contains("cannot reach the commander a"));
+    assertTrue(service.isReady("a"));
+
+    service.world.heal("a", "b");
+
+    assertTrue(service.await(15).isReady("b"));
+    assertEquals("", service.problems("b", Problem.Kind.QUORUM));
+  }
+
+  @Test
+  void aNodeThatHasNeverReachedTheHolderIsNotReady() {
+    service.world.cut("a", "b");
+    service.world.add("b");
+    service.world.start("b");
+    assertFalse(service.world.advanceUntil(() -> service.isReady("b"), Duration.ofSeconds(30)));
+    assertApartUntilHealed();
+  }
+
+  @Test
+  void aNodeThatLosesTheHolderIsNotReadyAnyMore() {
+    service.start("b").world.cut("a", "b");
+    service.await(45);
+    assertApartUntilHealed();
+  }
+
+  @Test
+  void theDeathOfTheHolderMakesNobodyUnready() {
+    service.start("b", "c").world.kill("a");
+
+    assertFalse(
+        service.world.advanceUntil(
+            () -> !service.isReady("b") || !service.isReady("c"), Duration.ofSeconds(45)));
+    assertEquals("b", service.commander());
+  }
+}
