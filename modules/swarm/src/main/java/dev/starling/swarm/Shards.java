@@ -41,6 +41,8 @@ public interface Shards {
    * <p>When a shard moves, its term ends. The next term begins when the task has returned and its
    * resources are closed, or when the lease has run out: within twice {@link SwarmBuilder#lease}.
    *
+   * <p>If the task keeps failing for all shards of this node, the other nodes get them for a while.
+   *
    * <p>While other nodes take part with another count, this node gets no shards, and reports that
    * in its log and in {@link Swarm#problems}. So does a node without the right {@code write}.
    *

@@ -14,6 +14,7 @@ import dev.starling.swarm.internal.state.SharedData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
@@ -164,6 +165,24 @@ public interface Swarm extends AutoCloseable {
    */
   default Shards shards(String name, int count) {
     throw new UnsupportedOperationException(getClass().getName() + " has no shards");
+  }
+
+  /**
+   * Runs {@code task} on one of the nodes that call this method with the same name. Unlike {@link
+   * Topology#whileCommander}, it does not matter which program the commander runs.
+   *
+   * <p>A singleton is the only shard of the group {@code name}, so all of {@link Shards#whileOwner}
+   * applies. It stays on its node until that node leaves, dies or closes the subscription, or the
+   * task keeps failing there.
+   *
+   * @param name as for {@link #shards}
+   * @return ends the task on this node when closed, without waiting for it
+   * @throws IllegalArgumentException if {@code name} is not usable
+   * @throws IllegalStateException as {@link Shards#whileOwner} does
+   */
+  default Subscription singleton(String name, SingletonTask task) {
+    Objects.requireNonNull(task, "task");
+    return shards(name, 1).whileOwner((shard, term) -> task.run(term));
   }
 
   /**

@@ -113,10 +113,14 @@ public interface Topology {
    *   <li>The task runs on a thread of its own, which is interrupted when the term ends. The
    *       resources given to {@link CommanderTerm#closeAtEnd} are closed at the same time.
    *   <li>In this process, the task does not start again before it has returned. If it has not
-   *       returned 10 s after the end of its term, the log shows where it is.
+   *       returned 10 s after the end of its term, it is stuck, and the log shows where.
    *   <li>If the task throws an exception while this node commands, the exception is logged, and
    *       the task starts again after 1 s. The pause doubles with each failure, up to 60 s.
+   *   <li>If the task is stuck or has failed five times, this node reports a problem, and passes
+   *       the command on if another node can take it.
    *   <li>If the task returns, it starts again with the next term.
+   *   <li>If the commander does not have the task, it runs nowhere, and this node reports a
+   *       problem. Use {@link Swarm#singleton} in a swarm of different programs.
    * </ul>
    *
    * @return ends the task when closed, without waiting for it. {@link Swarm#close} ends it, too,

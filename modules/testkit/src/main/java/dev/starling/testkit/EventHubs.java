@@ -67,6 +67,7 @@ final class EventHubs {
           new CommanderTasks(
               () -> process.core().topology().snapshot(process.now()),
               () -> now().nanos(),
+              new ProcessAccess(process, hubs)::input,
               // Not at once, because the caller holds a lock that the task may need.
               task -> due.add(() -> TaskThread.begin(task, process, taskThreads)),
               Runnable::run,
@@ -136,8 +137,8 @@ final class EventHubs {
     public void afterInput() {
       shared.afterInput(process.core(), process.now());
       calls.checkConnections();
-      if (tasks.failed() > 0) {
-        updateTasks(); // Nothing else marks the end of the pause after a failure.
+      if (tasks.isTimed()) {
+        updateTasks(); // Nothing else marks the end of a pause, or that a task is stuck.
       }
       while (!due.isEmpty()) {
         due.remove().run();

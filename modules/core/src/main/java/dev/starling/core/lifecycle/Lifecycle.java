@@ -54,6 +54,8 @@ public final class Lifecycle implements Protocol {
 
   private static final Problems.Cause HOLDER_UNREACHABLE =
       new Problems.Cause(Problem.Kind.QUORUM, "commander-unreachable");
+  private static final Problems.Cause JOB_LACKED =
+      new Problems.Cause(Problem.Kind.QUORUM, "commander-lacks-job");
 
   private final Sessions sessions;
   private final SessionManager manager;
@@ -97,6 +99,7 @@ public final class Lifecycle implements Protocol {
   private @Nullable String reportedDifference;
   private @Nullable String reportedHolder;
   private @Nullable String dialedHolder;
+  private @Nullable String reportedJobs;
 
   public Lifecycle(
       Sessions sessions,
@@ -176,6 +179,7 @@ public final class Lifecycle implements Protocol {
     }
     dialedHolder = holder;
     reportedHolder = report(now, HOLDER_UNREACHABLE, subject, reportedHolder, own.holderProblem());
+    reportedJobs = report(now, JOB_LACKED, "jobs", reportedJobs, topology.jobProblem(now));
   }
 
   private @Nullable String report(

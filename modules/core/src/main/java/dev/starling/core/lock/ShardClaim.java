@@ -37,6 +37,9 @@ public final class ShardClaim {
   /** The last request, an even number. A ping that follows it has the next odd one. */
   long number;
 
+  /** The shards that this request has named. */
+  ShardSet named;
+
   /** When that request was sent; null once it is answered. */
   @Nullable Now sent;
 
@@ -52,11 +55,15 @@ public final class ShardClaim {
   /** Whether the last request has given back all shards for good. */
   boolean finished;
 
+  /** Whether the tasks of this node keep failing, so that others should get its shards. */
+  boolean failing;
+
   ShardClaim(long id, String name, int count, Consumer<Ownership> holder) {
     this.id = id;
     this.name = name;
     this.count = count;
     this.holder = holder;
+    this.named = ShardSet.of(count, List.of());
   }
 
   /** Returns the shards that no other node may get. */
@@ -113,6 +120,17 @@ public final class ShardClaim {
 
   void stopAll() {
     stopAllBut(Set.of());
+    publish();
+  }
+
+  /** Ends the terms that have these tokens. */
+  void stop(Map<Integer, Token> shards) {
+    shards.forEach(
+        (shard, token) -> {
+          if (end != null && owned.remove(shard, token)) {
+            stopping.put(shard, new Stopping(token, end));
+          }
+        });
     publish();
   }
 

@@ -79,6 +79,19 @@ public final class ShardClient {
     }
   }
 
+  /**
+   * Gives back shards whose tasks cannot go on with these tokens, once they are {@link #stopped}.
+   * They return with new tokens, or go to other nodes.
+   *
+   * @param failing whether other nodes should get this node's share
+   */
+  public void decline(Now now, ShardClaim claim, Map<Integer, Token> shards, boolean failing) {
+    claim.urgent |= claim.failing != failing;
+    claim.failing = failing;
+    claim.stop(shards);
+    advance(now, claim);
+  }
+
   /** Ends the terms of all shards, and hands each over once it is {@link #stopped}. */
   public void leave(Now now, ShardClaim claim) {
     if (claim.leaveEnd == null) {
@@ -136,6 +149,8 @@ public final class ShardClient {
               .formatted(claim.count, entry.token().node(), shards.count()));
     } else {
       Deadline end = Deadline.after(sent, answer.validMillis());
+      // What this node has let go since the request must not return with its answer.
+      shards = shards.minus(claim.named.minus(claim.held()));
       Token token = entry.token();
       if (end.leftNanos(now) > 0
           && claim.hold(shards, token, end)
@@ -216,6 +231,7 @@ public final class ShardClient {
       ShardSet held = claim.held();
       boolean leaves = claim.leaveEnd != null;
       claim.number += 2;
+      claim.named = held;
       claim.sent = now;
       claim.urgent = false;
       claim.finished = leaves && held.size() == 0;
@@ -231,10 +247,11 @@ public final class ShardClient {
       Action action,
       @Nullable ShardSet held) {
     long term = commander.token().term();
+    String state = claim.failing ? LockEntry.FAILING : "";
     link.send(
         now,
         commander,
-        new Request(term, claim.id, number, action, claim.name, "", leaseMillis(), 0, 0, held));
+        new Request(term, claim.id, number, action, claim.name, state, leaseMillis(), 0, 0, held));
   }
 
   private long leaseMillis() {

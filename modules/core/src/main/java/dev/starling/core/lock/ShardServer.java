@@ -1,6 +1,7 @@
 package dev.starling.core.lock;
 
 import static dev.starling.core.lock.LockServer.answer;
+import static dev.starling.core.message.LockEntry.FAILING;
 import static dev.starling.core.message.LockEntry.LEAVING;
 
 import dev.starling.core.api.Token;
@@ -59,7 +60,7 @@ final class ShardServer {
     Token token = new Token(term, table.version() + 1, from);
     long lease = request.leaseMillis();
     boolean leaves = request.action() == Action.LEAVE;
-    String state = leaves ? LEAVING : "";
+    String state = leaves ? LEAVING : request.owner().equals(FAILING) ? FAILING : "";
     LockEntry asked =
         new LockEntry(
             request.name(), state, token, request.claim(), request.number(), 0, lease, 0, held);
@@ -90,7 +91,11 @@ final class ShardServer {
       after = after.withTimes(0, 0);
     }
     write.accept(now, after);
-    if (returned || leaves || before == null || !shards(before).equals(shards(after))) {
+    if (returned
+        || leaves
+        || before == null
+        || !before.owner().equals(state)
+        || !shards(before).equals(shards(after))) {
       call(now, request.name(), entry -> entry.claim() != request.claim());
     }
     LockEntry owned = after.withShards(shards(after).first(quota));
@@ -99,7 +104,8 @@ final class ShardServer {
 
   /**
    * Returns how many shards each claim should have. Those that already have more than the even
-   * share get the remainder, so that as few shards as possible move.
+   * share get the remainder, so that as few shards as possible move. A participant whose tasks fail
+   * keeps what it does not give back, and gains shards only if the tasks of all fail.
    */
   private Map<Long, Integer> quotas(List<LockEntry> group) {
     List<LockEntry> present = new ArrayList<>(group);
@@ -107,6 +113,13 @@ final class ShardServer {
     Map<Long, Integer> quotas = new HashMap<>();
     if (!present.isEmpty()) {
       int count = shards(present.get(0)).count();
+      if (!present.stream().allMatch(ShardServer::fails)) {
+        for (LockEntry entry : present.stream().filter(ShardServer::fails).toList()) {
+          quotas.put(entry.claim(), shards(entry).size());
+          count -= shards(entry).size();
+        }
+        present.removeIf(ShardServer::fails);
+      }
       int share = count / present.size();
       present.sort(
           Comparator.comparing((LockEntry entry) -> shards(entry).size() <= share)
@@ -116,6 +129,10 @@ final class ShardServer {
       }
     }
     return quotas;
+  }
+
+  private static boolean fails(LockEntry participant) {
+    return participant.owner().equals(FAILING);
   }
 
   private static ShardSet free(List<LockEntry> group) {

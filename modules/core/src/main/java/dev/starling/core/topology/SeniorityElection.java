@@ -293,7 +293,7 @@ final class SeniorityElection implements Election {
     Token highest = electorate.highest();
     // Otherwise two nodes that have just met would outbid each other until both know which one is
     // older.
-    boolean decided = electorate.joinOrder.isSettled();
+    boolean decided = electorate.joinOrder.isSettled() || live.isEmpty();
     if (decided && highest != null && highest.compareTo(token()) > 0) {
       term = electorate.nextTerm(now, term);
     }

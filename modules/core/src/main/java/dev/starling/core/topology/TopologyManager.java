@@ -103,6 +103,7 @@ public final class TopologyManager implements Protocol {
     final Participation participation;
     final VoterAdmin admin;
     final Mandate mandate;
+    final Jobs jobs;
     LeaderView view = LeaderView.NOBODY;
 
     /** Whether there was an input since the last decision. */
@@ -135,6 +136,7 @@ public final class TopologyManager implements Protocol {
       participation = new Participation(now, electorate, election, this::changed);
       admin = new VoterAdmin(electorate, election, participation, shown, effects);
       mandate = new Mandate(electorate, election, shown, participation, () -> urgent = true);
+      jobs = new Jobs(electorate, shown, news -> spread(news, ""));
       electorate.locks = effects.locks();
     }
 
@@ -323,6 +325,31 @@ public final class TopologyManager implements Protocol {
     Running run = running(now);
     ((LeaseElection) run.election).handleFailure(now, why);
     run.urgent = true;
+  }
+
+  /**
+   * The tasks that the program runs as the commander have changed.
+   *
+   * @param names one for each, which is the same in all processes of a program
+   * @param cannotRun whether one of them is stuck or keeps failing
+   */
+  public void handleJobs(Now now, List<String> names, boolean cannotRun) {
+    Running run = running(now);
+    run.jobs.set(names, cannotRun);
+    run.urgent = true;
+  }
+
+  /** Returns which tasks wait for a commander that lacks them, once that lasts; otherwise null. */
+  public @Nullable String jobProblem(Now now) {
+    return running(now).jobs.problem();
+  }
+
+  /** A task has seen the term of a token end. If it goes on nevertheless, a new one must begin. */
+  public void handleTokenSpent(Now now, Token token) {
+    Commander commander = commander();
+    if (commander != null && commander.token().equals(token)) {
+      running(now).mandate.outbid(token.term() + 1);
+    }
   }
 
   /** Returns the requests with which an operator changes the voters. Call it within an input. */
@@ -521,9 +548,11 @@ public final class TopologyManager implements Protocol {
     run.snapshots.nodesChanged();
     run.joinOrder.advance(now);
     stepAside(now, run);
+    run.jobs.updateRole(now);
     run.view = run.election.advance(now);
     run.shown.update(now, run.view.commanding());
     run.participation.update(now, run.shown.commander() != null);
+    run.jobs.updateProblem(now);
     run.urgent |= run.admin.advance(now);
     run.mandate.handleDecided();
     long untilNanos = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));

@@ -123,7 +123,7 @@ final class NodeParts {
             System::nanoTime);
     this.commanderWatch =
         new CommanderWatch(
-            node.name(), loop::topology, System::nanoTime, executor::executeInternal);
+            node.name(), loop::topology, System::nanoTime, loop::input, executor::executeInternal);
     this.views =
         views(executor.listeners(), executor.subscribers(), executor.batchedOn(node.eventLoop()));
     this.beamViews = views(executor.beam(), executor.beam(), Runnable::run);

@@ -1,18 +1,26 @@
 package dev.starling.swarm.internal.leader;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.FailureLog;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,6 +46,8 @@ public final class CommanderTasks {
   final Executor threads;
   final Executor closing;
   final FailureLog failures;
+  final Consumer<BiConsumer<SwarmCore, Now>> inputs;
+  private final TaskReports reports;
   private final Supplier<TopologySnapshot> topology;
   private final LongSupplier nanoClock;
   private final Runnable changed;
@@ -48,11 +58,13 @@ public final class CommanderTasks {
   private final AtomicLong dataTerm = new AtomicLong(ANY_TERM);
 
   private volatile boolean ended;
+  private volatile boolean timed;
 
   /**
    * Creates an empty set of tasks.
    *
    * @param nanoClock the clock of the core
+   * @param inputs passes an input to the core
    * @param threads starts a thread for each task
    * @param closing runs the code that closes resources of tasks
    * @param changed arranges that {@link #update} is called soon; never called by {@code update}
@@ -60,11 +72,14 @@ public final class CommanderTasks {
   public CommanderTasks(
       Supplier<TopologySnapshot> topology,
       LongSupplier nanoClock,
+      Consumer<BiConsumer<SwarmCore, Now>> inputs,
       Executor threads,
       Executor closing,
       Runnable changed) {
     this.topology = topology;
     this.nanoClock = nanoClock;
+    this.inputs = inputs;
+    this.reports = new TaskReports(inputs);
     this.threads = threads;
     this.closing = closing;
     this.changed = changed;
@@ -114,6 +129,11 @@ public final class CommanderTasks {
     return ended;
   }
 
+  /** Returns whether {@link #update} may have work although nothing but the time has changed. */
+  public boolean isTimed() {
+    return timed;
+  }
+
   /** Returns how often a task threw an exception within its term. */
   public long failed() {
     return failures.count();
@@ -133,12 +153,32 @@ public final class CommanderTasks {
         leftNanos > 0 && commander != null && !ended && hasData(commander)
             ? commander.token()
             : null;
-    registrations.forEach(registration -> registration.update(nowNanos, token));
+    for (Registration registration : registrations) {
+      if (registration.update(nowNanos, token) && token != null) {
+        inputs.accept((core, now) -> core.topology().handleTokenSpent(now, token));
+      }
+    }
     for (Duty duty : duties) {
       long left = duty.update(nowNanos);
       leftNanos = left > 0 && (leftNanos == 0 || left < leftNanos) ? left : leftNanos;
     }
+    report(nowNanos);
     return leftNanos;
+  }
+
+  private void report(long nowNanos) {
+    Map<TaskReports.Key, String> problems = new HashMap<>();
+    Set<String> jobs = new TreeSet<>();
+    boolean cannotRun = false;
+    for (Registration registration : registrations) {
+      if (!registration.closed) {
+        jobs.add(registration.name);
+        cannotRun |= registration.slot.cannotRun(nowNanos);
+      }
+    }
+    slots().forEach(slot -> slot.addProblems(nowNanos, problems));
+    timed = slots().anyMatch(slot -> slot.isTimed(nowNanos));
+    reports.update(new TaskReports.State(List.copyOf(jobs), cannotRun, problems));
   }
 
   /** Ends all tasks, and starts no more. */
@@ -149,8 +189,11 @@ public final class CommanderTasks {
 
   /** Returns whether a task runs on another thread than this one. */
   boolean runsElsewhere() {
-    return Stream.concat(registrations.stream().map(each -> each.slot), slotsOfDuties())
-        .anyMatch(TaskSlot::runsElsewhere);
+    return slots().anyMatch(TaskSlot::runsElsewhere);
+  }
+
+  private Stream<TaskSlot> slots() {
+    return Stream.concat(registrations.stream().map(each -> each.slot), slotsOfDuties());
   }
 
   /** This thread makes the node leave, which ends the tasks of shards first. */
@@ -172,20 +215,31 @@ public final class CommanderTasks {
   }
 
   private final class Registration implements Subscription {
+    /** The top-level class that contains the task. The names of lambdas differ between runs. */
+    private final String name;
+
     private final TaskSlot slot;
     private volatile boolean closed;
 
     Registration(CommanderTask task) {
+      name = task.getClass().getName().split("\\$", 2)[0];
       slot =
           new TaskSlot(
-              CommanderTasks.this, "a commander's task", true, task, token -> leftNanos(token));
+              CommanderTasks.this,
+              name,
+              "a commander's task",
+              true,
+              task,
+              token -> leftNanos(token));
     }
 
-    synchronized void update(long nowNanos, @Nullable Token token) {
+    /** Returns whether the task needs another token. */
+    synchronized boolean update(long nowNanos, @Nullable Token token) {
       slot.update(nowNanos, closed ? null : token);
       if (closed && slot.isEmpty()) {
         registrations.remove(this);
       }
+      return !closed && token != null && slot.takeUnusable(nowNanos, token, false);
     }
 
     @Override

@@ -1,12 +1,16 @@
 package dev.starling.swarm.internal.leader;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.BackgroundLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +32,24 @@ public final class CommanderWatch {
   /**
    * Creates a watch without a thread.
    *
+   * @param inputs passes an input to the core
    * @param closing runs the code that closes resources of tasks
    */
   public CommanderWatch(
-      String node, Supplier<TopologySnapshot> topology, LongSupplier nanoClock, Executor closing) {
+      String node,
+      Supplier<TopologySnapshot> topology,
+      LongSupplier nanoClock,
+      Consumer<BiConsumer<SwarmCore, Now>> inputs,
+      Executor closing) {
     this.node = node;
     this.tasks =
         new CommanderTasks(
-            topology, nanoClock, task -> thread(task, "task").start(), closing, this::changed);
+            topology,
+            nanoClock,
+            inputs,
+            task -> thread(task, "task").start(),
+            closing,
+            this::changed);
   }
 
   private Thread thread(Runnable work, String purpose) {

@@ -9,7 +9,6 @@ import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Voters;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.CommanderTask;
-import dev.starling.swarm.StaleTokenException;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.events.EventHub;
@@ -27,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Topology}: passes changes to the core, and reads its latest snapshot. */
 public final class TopologyView implements Topology {
-  private static final int MAX_CAUSES = 10;
-
   private final String self;
   private final CoreAccess loop;
   private final LongSupplier nanoClock;
@@ -161,26 +158,7 @@ public final class TopologyView implements Topology {
               core.locks()
                   .inheritCommands(now, term -> loop.afterInput(() -> tasks.handleData(term))));
     }
-    return tasks.add(
-        term -> {
-          try {
-            task.run(term);
-          } catch (Throwable failure) {
-            reportStaleToken(failure);
-            throw failure;
-          }
-        });
-  }
-
-  private void reportStaleToken(Throwable failure) {
-    Throwable cause = failure;
-    for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
-      if (cause instanceof StaleTokenException stale) {
-        loop.input((core, now) -> core.topology().handleTokenRefused(now, stale.highest()));
-        return;
-      }
-      cause = cause.getCause();
-    }
+    return tasks.add(task);
   }
 
   @Override

@@ -25,8 +25,16 @@ final class OwnedShards implements CommanderTasks.Duty {
     private final Map<Integer, TaskSlot> slots = new TreeMap<>();
     private boolean closed;
 
+    /** Whether the task keeps failing for all shards, so that the cause may lie in this node. */
+    private boolean failing;
+
     private Registration(ShardTask task) {
       this.task = task;
+    }
+
+    private boolean runs(int shard) {
+      TaskSlot slot = slots.get(shard);
+      return slot != null && !slot.isEmpty();
     }
   }
 
@@ -39,6 +47,8 @@ final class OwnedShards implements CommanderTasks.Duty {
 
   /** Whether the core will give these tasks no more shards. */
   private volatile boolean left;
+
+  private volatile boolean failing;
 
   /** Belongs to the event loop. */
   private @Nullable ShardClaim claim;
@@ -106,6 +116,8 @@ final class OwnedShards implements CommanderTasks.Duty {
   @Override
   public long update(long nowNanos) {
     Map<Integer, Token> stopped;
+    Map<Integer, Token> declined = new TreeMap<>();
+    boolean turned;
     long leftNanos;
     synchronized (this) {
       Ownership latest = ownership;
@@ -113,13 +125,23 @@ final class OwnedShards implements CommanderTasks.Duty {
       stopped = new TreeMap<>(latest.stopping());
       for (Registration registration : registrations) {
         boolean runs = leftNanos > 0 && !registration.closed;
-        update(nowNanos, registration, runs ? latest.owned() : Map.of());
-        stopped.keySet().removeAll(registration.slots.keySet());
+        update(nowNanos, registration, runs ? latest.owned() : Map.of(), declined);
+        stopped.keySet().removeIf(registration::runs);
       }
-      registrations.removeIf(registration -> registration.closed && registration.slots.isEmpty());
+      registrations.removeIf(
+          each -> each.closed && each.slots.values().stream().allMatch(TaskSlot::isEmpty));
+      turned = failing != registrations.stream().anyMatch(each -> each.failing && !each.closed);
+      failing ^= turned;
       if (registrations.isEmpty() && left && ownership.stopping().isEmpty()) {
         tasks.remove(this);
       }
+    }
+    if (turned || !declined.isEmpty()) {
+      locks.core.input(
+          (core, now) ->
+              core.locks()
+                  .shards(now)
+                  .decline(now, Objects.requireNonNull(claim), declined, failing));
     }
     if (!stopped.isEmpty()) {
       locks.core.input(
@@ -129,19 +151,45 @@ final class OwnedShards implements CommanderTasks.Duty {
     return leftNanos;
   }
 
-  private void update(long nowNanos, Registration registration, Map<Integer, Token> owned) {
+  /**
+   * Starts and ends the runs of one task, and adds the terms that it cannot use to {@code
+   * declined}.
+   */
+  private void update(
+      long nowNanos,
+      Registration registration,
+      Map<Integer, Token> owned,
+      Map<Integer, Token> declined) {
     Map<Integer, TaskSlot> slots = registration.slots;
     owned.keySet().forEach(shard -> slots.computeIfAbsent(shard, s -> slot(registration.task, s)));
     slots.forEach((shard, slot) -> slot.update(nowNanos, owned.get(shard)));
     slots
         .entrySet()
-        .removeIf(slot -> !owned.containsKey(slot.getKey()) && slot.getValue().isEmpty());
+        .removeIf(slot -> !owned.containsKey(slot.getKey()) && slot.getValue().isBlank(nowNanos));
+    // Once it fails, shards that are new to this node do not count before they have worked.
+    registration.failing =
+        registration.failing
+            ? slots.values().stream().anyMatch(slot -> slot.rests(nowNanos))
+                && slots.values().stream().noneMatch(slot -> slot.works(nowNanos))
+            : !owned.isEmpty()
+                && slots.entrySet().stream()
+                    .allMatch(
+                        slot ->
+                            !owned.containsKey(slot.getKey()) || slot.getValue().rests(nowNanos));
+    slots.forEach(
+        (shard, slot) -> {
+          Token token = owned.get(shard);
+          if (token != null && slot.takeUnusable(nowNanos, token, registration.failing)) {
+            declined.put(shard, token);
+          }
+        });
   }
 
   private TaskSlot slot(ShardTask task, int shard) {
     return new TaskSlot(
         tasks,
-        "the task of shard " + shard + " of \"" + name + "\"",
+        name,
+        "the task of " + (count == 1 ? "" : "shard " + shard + " of ") + "\"" + name + "\"",
         false,
         term -> task.run(shard, term),
         token -> tasks.hasEnded() ? 0 : ownership.leftNanos(locks.clock.get(), shard, token));

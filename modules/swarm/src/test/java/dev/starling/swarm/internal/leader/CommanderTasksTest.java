@@ -33,7 +33,8 @@ class CommanderTasksTest {
 
   /** Runs tasks immediately on this thread. */
   private final CommanderTasks tasks =
-      new CommanderTasks(() -> topology, () -> nowNanos, Runnable::run, Runnable::run, () -> {});
+      new CommanderTasks(
+          () -> topology, () -> nowNanos, input -> {}, Runnable::run, Runnable::run, () -> {});
 
   private void command(long term, Quorum quorum, long... votesUntilNanos) {
     topology =
@@ -118,6 +119,20 @@ class CommanderTasksTest {
   }
 
   @Test
+  void aTaskThatHasSeenItsTermEndDoesNotStartAgainWithThatToken() {
+    tasks.add(term -> log.add("run " + term.token().term()));
+    command(5, Quorum.majorityOf(3), nowNanos + SECOND);
+    advance(SECOND);
+
+    // The core has counted a renewal just in time, but publishes it only now.
+    command(5, Quorum.majorityOf(3), nowNanos + SECOND);
+    assertEquals(List.of("run 5"), log);
+
+    command(6, Quorum.majorityOf(3), nowNanos + SECOND);
+    assertEquals(List.of("run 5", "run 6"), log);
+  }
+
+  @Test
   void aTaskThatFailsStartsAgainAfterAPause() {
     tasks.add(
         term -> {
@@ -158,6 +173,7 @@ class CommanderTasksTest {
         new CommanderTasks(
             () -> topology,
             () -> nowNanos,
+            input -> {},
             run -> {
               Thread thread = new Thread(run);
               thread.setDaemon(true);

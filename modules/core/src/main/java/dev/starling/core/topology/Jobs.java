@@ -1,0 +1,89 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.Role;
+import dev.starling.core.api.RoleAssignment;
+import dev.starling.core.port.Now;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the tasks that a program runs as the commander mean for the election. A node that cannot run
+ * one takes the last place in the order, and a task that the commander lacks is reported.
+ */
+final class Jobs {
+  /** A program may add its tasks a little after its node has been elected. */
+  private static final long PATIENCE_NANOS = 15_000_000_000L;
+
+  private final Electorate electorate;
+  private final ShownTopology shown;
+  private final Consumer<List<RoleAssignment>> spread;
+  private List<String> names = List.of();
+  private boolean unfit;
+
+  /** The assignment by which this node has stepped back, and the role that returns afterwards. */
+  private @Nullable RoleAssignment steppedBack;
+
+  private Role earlier = Role.AUTO;
+  private @Nullable Long lackedSinceNanos;
+  private @Nullable String problem;
+
+  Jobs(Electorate electorate, ShownTopology shown, Consumer<List<RoleAssignment>> spread) {
+    this.electorate = electorate;
+    this.shown = shown;
+    this.spread = spread;
+  }
+
+  void set(List<String> jobs, boolean cannotRun) {
+    names = jobs;
+    unfit = cannotRun;
+    electorate.notes.setJobs(jobs.stream().map(String::hashCode).toList());
+  }
+
+  /** Assigns this node's role. A later assignment by an operator stays. */
+  void updateRole(Now now) {
+    RoleTable roles = electorate.roles;
+    long incarnation = electorate.incarnation();
+    if (steppedBack != null && (!unfit || steppedBack.incarnation() != incarnation)) {
+      if (steppedBack.equals(roles.assignment(electorate.self, incarnation))) {
+        spread.accept(roles.assign(now, electorate.self, incarnation, earlier));
+      }
+      steppedBack = null;
+    }
+    Role assigned = roles.assigned(electorate.self, incarnation);
+    if (unfit && steppedBack == null && assigned != Role.WINGMATE && electorate.selfVotes()) {
+      // A promotion does not return, since it would bring the command back to a task that fails.
+      earlier = assigned == Role.COMMANDER ? Role.AUTO : assigned;
+      spread.accept(roles.assign(now, electorate.self, incarnation, Role.WINGMATE));
+      steppedBack = roles.assignment(electorate.self, incarnation);
+    }
+  }
+
+  /** Compares the tasks of this node with those of the commander. */
+  void updateProblem(Now now) {
+    Commander commander = shown.commander();
+    PeerState peer = commander == null ? null : electorate.peers.get(commander.node());
+    List<Integer> theirs = peer == null || peer.isLeaving() ? null : peer.notes().jobs();
+    List<String> lacked =
+        theirs == null
+            ? List.of()
+            : names.stream().filter(name -> !theirs.contains(name.hashCode())).toList();
+    problem = null;
+    if (peer == null || lacked.isEmpty()) {
+      lackedSinceNanos = null;
+    } else if (lackedSinceNanos == null) {
+      lackedSinceNanos = now.nanos();
+    } else if (now.nanos() - lackedSinceNanos >= PATIENCE_NANOS) {
+      problem =
+          ("the commander %s does not have the job of %s, so it runs nowhere. Start it with"
+                  + " swarm.singleton, or give nodes without it the role observer")
+              .formatted(peer.node, String.join(", ", lacked));
+    }
+  }
+
+  /** Returns which tasks wait for a commander that lacks them, once that lasts; otherwise null. */
+  @Nullable String problem() {
+    return problem;
+  }
+}

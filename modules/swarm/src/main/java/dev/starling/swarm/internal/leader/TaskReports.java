@@ -1,0 +1,61 @@
+package dev.starling.swarm.internal.leader;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Problem;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Tells the core which tasks this node has, and what is wrong with them. Thread-safe. */
+final class TaskReports {
+  static final Problems.Cause STUCK = new Problems.Cause(Problem.Kind.PROCESS, "task-stuck");
+  static final Problems.Cause FAILING = new Problems.Cause(Problem.Kind.PROCESS, "task-failing");
+
+  /** Identifies a problem. The shards of a group have one subject. */
+  record Key(Problems.Cause cause, String subject) {}
+
+  /**
+   * All that is reported.
+   *
+   * @param jobs the names of the commander's tasks
+   * @param cannotRun whether one of those would run better on another node
+   */
+  record State(List<String> jobs, boolean cannotRun, Map<Key, String> problems) {
+    static final State NONE = new State(List.of(), false, Map.of());
+  }
+
+  private final Consumer<BiConsumer<SwarmCore, Now>> inputs;
+  private final AtomicReference<State> latest = new AtomicReference<>(State.NONE);
+
+  /** Belongs to the event loop. */
+  private State reported = State.NONE;
+
+  TaskReports(Consumer<BiConsumer<SwarmCore, Now>> inputs) {
+    this.inputs = inputs;
+  }
+
+  void update(State next) {
+    if (!next.equals(latest.getAndSet(next))) {
+      inputs.accept(this::report);
+    }
+  }
+
+  private void report(SwarmCore core, Now now) {
+    State next = latest.get();
+    for (Key key : reported.problems().keySet()) {
+      if (!next.problems().containsKey(key)) {
+        core.problems().solved(key.cause(), key.subject());
+      }
+    }
+    next.problems()
+        .forEach(
+            (key, text) ->
+                core.problems().report(now.epochMillis(), key.cause(), key.subject(), text));
+    core.topology().handleJobs(now, next.jobs(), next.cannotRun());
+    reported = next;
+  }
+}
