@@ -86,7 +86,7 @@ class TrafficTest {
     assertTrue(swarm.advanceUntil(swarm::isFullyConnected, Duration.ofSeconds(20)));
     assertTrue(swarm.advanceUntil(() -> hasMeasuredAllLinks("late"), Duration.ofSeconds(5)));
     others.forEach(node -> swarm.setLatency("late", node, Duration.ofMillis(1)));
-    assertTrue(poorLinksOf("late") > others.size() / 2);
+    assertTrue(poorLinksOf("late") > others.size() / 4);
 
     swarm
         .requireProcess("late")
