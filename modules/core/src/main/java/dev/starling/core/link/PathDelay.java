@@ -8,6 +8,9 @@ package dev.starling.core.link;
  * round trip, it does not contain the queue of the opposite direction.
  */
 final class PathDelay {
+  /** Fewer marks may all have met a queue, on a link that sends hardly any. */
+  private static final int SAMPLES_OF_A_RISE = 4;
+
   private final Lowest roundTripNanos = new Lowest();
   private final Lowest thereMillis = new Lowest();
   private final Lowest backMillis = new Lowest();
@@ -15,6 +18,7 @@ final class PathDelay {
   private long recentQueueNanos;
   private long smoothedNanos;
   private long certainNanos;
+  private int risenSamples;
 
   /** The lowest sample of the last two periods that had any; 0 before the first. */
   private static final class Lowest {
@@ -38,6 +42,7 @@ final class PathDelay {
 
   /** Takes the times of a mark of this node, in a {@linkplain Tides#period period}. */
   void sample(long period, long roundTrip, long there, long back) {
+    boolean isFirst = !isMeasured();
     sampleReturn(period, back);
     roundTripNanos.add(period, roundTrip);
     thereMillis.add(period, there);
@@ -47,7 +52,8 @@ final class PathDelay {
     recentQueueNanos = Math.max(queueNanos, recentQueueNanos - (recentQueueNanos - queueNanos) / 8);
     smoothedNanos = smoothedNanos == 0 ? roundTrip : (3 * smoothedNanos + roundTrip) / 4;
     long riseNanos = baseNanos() - certainNanos;
-    if (riseNanos < 0 || riseNanos >= smoothedNanos - baseNanos()) {
+    risenSamples = riseNanos > Math.max(0, smoothedNanos - baseNanos()) ? risenSamples + 1 : 0;
+    if (isFirst || riseNanos < 0 || risenSamples >= SAMPLES_OF_A_RISE) {
       certainNanos = baseNanos();
     }
   }
