@@ -42,21 +42,22 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <!-- 3.3 takes half a surrogate pair in a key for bad syntax, which would change the HTTP status from 422 to 400. -->
     <jackson.version>3.2.2</jackson.version>
-    <jline.version>3.30.16</jline.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jline.version>3.30.17</jline.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <micrometer.version>1.17.1</micrometer.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.13.8</nullaway.version>
     <playwright.version>1.61.0</playwright.version>
     <picocli.version>4.7.7</picocli.version>
-    <shedlock.version>7.5.0</shedlock.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <spring-boot.version>4.1.3</spring-boot.version>
+    <shedlock.version>7.10.1</shedlock.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
 
     <!-- The module lint runs Error Prone for most others. The rest set compiler.checks to errorprone.checks. -->
     <errorprone.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.starling -Xep:NullAway:ERROR</errorprone.checks>
@@ -431,6 +432,8 @@
               <forkCount>${test.forks}</forkCount>
               <jvm>${maven.multiModuleProjectDirectory}/scripts/isolated/bin/java</jvm>
               <environmentVariables>
+                <!-- Surefire would take the folder of the script for a JDK. -->
+                <JAVA_HOME>${java.home}</JAVA_HOME>
                 <TEST_JAVA>${java.home}/bin/java</TEST_JAVA>
                 <TEST_NICENESS>${test.niceness}</TEST_NICENESS>
               </environmentVariables>

@@ -30,7 +30,7 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava-testlib</artifactId>
-      <version>33.5.0-jre</version>
+      <version>33.8.0-jre</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -18,7 +18,7 @@ public final class NettyVersion {
       } catch (ClassNotFoundException e) {
         throw new IllegalStateException(
             "Starling needs Netty 4.2, but this program has an older one: import"
-                + " io.netty:netty-bom:4.2.17.Final or later in your build, or with Spring Boot 3"
+                + " io.netty:netty-bom:4.2.22.Final or later in your build, or with Spring Boot 3"
                 + " set the build property netty.version to that version");
       }
     }
