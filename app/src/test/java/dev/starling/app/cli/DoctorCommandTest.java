@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the same time.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class DoctorCommandTest {
   private static String gossipPort;
   private static Swarm node;

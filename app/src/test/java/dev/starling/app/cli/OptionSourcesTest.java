@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -77,6 +78,7 @@ class OptionSourcesTest {
 
   /** Picocli receives {@code --option=VALUE} for every source. */
   @Test
+  @Tag("slow")
   void everyOptionTakesTheSameValueFromEverySource() throws Exception {
     OptionReader reader = new OptionReader(environment);
     Path file = directory.resolve("options");

@@ -8,10 +8,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs each target without Jazzer, with the same inputs each time. */
+@Tag("slow")
 class FuzzTest {
   private static final int INPUTS = Boolean.getBoolean("starling.long") ? 20_000 : 2_000;
 

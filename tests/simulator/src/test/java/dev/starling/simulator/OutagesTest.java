@@ -19,12 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links that fall silent and return, with the pauses of TCP. */
+@Tag("slow")
 class OutagesTest {
   private static final int SEEDS = Integer.getInteger("starling.seeds", 2);
   private static final String BASE = "base";

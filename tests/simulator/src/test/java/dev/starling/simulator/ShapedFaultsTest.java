@@ -24,12 +24,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the random scenarios of all protocols on links with a rate, a delay, a buffer and loss. Each
  * host has a link of its own, which changes now and then.
  */
+@Tag("slow")
 class ShapedFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 1);

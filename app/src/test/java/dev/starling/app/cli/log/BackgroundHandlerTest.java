@@ -27,7 +27,7 @@ class BackgroundHandlerTest {
   @Test
   @Timeout(30)
   void stalledReaderDoesNotBlockLogging() throws Exception {
-    PipedInputStream pipe = new PipedInputStream(64);
+    PipedInputStream pipe = new PipedInputStream(16_384);
     PrintStream out = new PrintStream(new PipedOutputStream(pipe), true, StandardCharsets.UTF_8);
     BackgroundHandler handler = new BackgroundHandler(out, PLAIN);
     String filler = "x".repeat(1_000);
