@@ -70,7 +70,9 @@ final class PathDelay {
   /** Returns the round trip without queues, even if both directions were never empty at once. */
   long baseNanos() {
     return (long)
-        Math.max(0, Math.min(roundTripNanos.get(), (thereMillis.get() + backMillis.get()) * 1e6));
+        Math.max(
+            0,
+            Math.min((double) roundTripNanos.get(), (thereMillis.get() + backMillis.get()) * 1e6));
   }
 
   /**
