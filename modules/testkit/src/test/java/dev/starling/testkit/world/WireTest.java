@@ -68,7 +68,7 @@ class WireTest {
     "1000, 600, 0.02, 125000, 38805"
   })
   void carriesAboutAsMuchAsARealSocket(
-      long kbit, long millis, double loss, long buffer, long real) {
+      long kbit, long millis, double loss, long buffer, double real) {
     long bytes = 0;
     for (int seed = 0; seed < 5; seed++) {
       world = world(seed);

@@ -2,6 +2,7 @@ package dev.starling.simulator.links;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Topic;
@@ -271,17 +272,20 @@ final class Traffic {
         () -> {
           double began = timeline.now();
           double bound = 3 * checker.worstBound();
-          swarm
-              .node(node)
-              .lock(node + began)
-              .acquireAsync(Timeline.duration(30))
-              .whenComplete(
-                  (lease, failure) -> {
-                    checker.sample("lock delay", began, bound, node + " at " + (long) began + " s");
-                    if (lease != null) {
-                      lease.closeAsync();
-                    }
-                  });
+          CompletionStage<Lease> request =
+              swarm.node(node).lock(node + began).acquireAsync(Timeline.duration(30));
+          request.whenComplete(
+              (lease, failure) -> {
+                // A request that fails is late, however soon it fails.
+                checker.sample(
+                    "lock delay",
+                    began,
+                    lease == null ? 0 : bound,
+                    node + " at " + (long) began + " s");
+                if (lease != null) {
+                  lease.closeAsync();
+                }
+              });
         });
   }
 
