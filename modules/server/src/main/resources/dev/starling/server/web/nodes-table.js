@@ -167,6 +167,6 @@ function updateLoad(parts, link) {
   const rate = connection?.rateBitsPerSecond ? `of ${bitRate(connection.rateBitsPerSecond)}, ` : "";
   setText(parts.sentRate, connection ? marked(bitRate(connection.sentBitsPerSecond)) : "–");
   setText(parts.delay, connection ? marked(`${rate}+${millis(connection.queueDelayMs)}`) : "");
-  setText(parts.overloaded, connection?.overloaded ? marked("overloaded") : "");
+  setText(parts.overloaded, connection?.overloaded && !link.via ? "overloaded" : "");
   setAttribute(parts.sending, "title", connection && link.via ? `connection to the relay ${link.via}` : null);
 }
