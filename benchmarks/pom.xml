@@ -24,6 +24,7 @@
     <module>scalecube</module>
     <module>hazelcast</module>
     <module>leader</module>
+    <module>links</module>
   </modules>
 
   <properties>

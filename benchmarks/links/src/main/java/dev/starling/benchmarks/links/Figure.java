@@ -1,0 +1,40 @@
+package dev.starling.benchmarks.links;
+
+import java.util.function.ToDoubleFunction;
+
+/** A line of the table, and the limit that the link or a setting sets for it; NaN if none does. */
+enum Figure {
+  CRITICAL_IDLE("critical message on an idle link, p90, ms", Figure::messageMillis),
+  CRITICAL_LOADED("critical message beside twice the link's rate, p90, ms", Figure::messageMillis),
+  BULK("bulk data, kbit/s", link -> link.bytesPerSecond / 125.0),
+  AGE_1("age of 1 position, ms", link -> ageMillis(link, 1)),
+  AGE_30("age of 30 positions, ms", link -> ageMillis(link, 30)),
+  AGE_100("age of 100 positions, ms", link -> ageMillis(link, 100)),
+  POSITION_BYTES("one position on the wire, bytes", link -> 150),
+  IDLE_BYTES("idle link, bytes/s", link -> Double.NaN),
+  CATCH_UP_BYTES("catching up with 10 changes, bytes", link -> 10 * StarlingNode.ENTRY_BYTES),
+  RELAY("a relay takes over, ms", link -> Figure.SUSPECT_AFTER_MILLIS),
+  SHORT_OUTAGE("data flow after a short outage, ms", link -> link.roundTripMillis / 2.0),
+  LONG_OUTAGE("data flow after a long outage, ms", link -> link.roundTripMillis / 2.0);
+
+  private static final int SUSPECT_AFTER_MILLIS = 5_000;
+  private static final int SYNC_INTERVAL_MILLIS = 500;
+
+  final String title;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
+  final ToDoubleFunction<Profile> limit;
+
+  Figure(String title, ToDoubleFunction<Profile> limit) {
+    this.title = title;
+    this.limit = limit;
+  }
+
+  private static double messageMillis(Profile link) {
+    return link.limitMillis(Node.CRITICAL_BYTES + Profile.PACKET_BYTES);
+  }
+
+  private static double ageMillis(Profile link, int units) {
+    return link.limitMillis(units * StarlingNode.POSITION_BYTES) + SYNC_INTERVAL_MILLIS;
+  }
+}

@@ -1,0 +1,160 @@
+package dev.starling.benchmarks.links;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Three hosts, each in a network namespace, with a shaped link between each two. */
+final class Network implements AutoCloseable {
+  enum Host {
+    BASE(1),
+    TRUCK(2),
+    RELAY(3);
+
+    private final int number;
+
+    Host(int number) {
+      this.number = number;
+    }
+
+    String address() {
+      return "10.0.0." + number;
+    }
+
+    String node() {
+      return Main.word(this) + "@" + address();
+    }
+  }
+
+  private static final int LAST_BYTE_OF_DESTINATION = 19;
+  private static final AtomicInteger DEVICES = new AtomicInteger();
+
+  private record Namespace(Process holder, Tun device) {}
+
+  final Lateness lateness = new Lateness();
+  private final Map<Host, Namespace> namespaces = new ConcurrentHashMap<>();
+  private final Map<Host, Map<Host, Pipe>> pipes = new EnumMap<>(Host.class);
+  private final List<Process> processes = new ArrayList<>();
+  private final ScheduledThreadPoolExecutor deliveries =
+      new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
+  private volatile boolean shaped = true;
+
+  Network(Profile profile) {
+    for (Host from : Host.values()) {
+      Map<Host, Pipe> outgoing = new EnumMap<>(Host.class);
+      for (Host to : Host.values()) {
+        outgoing.put(to, new Pipe(profile, new Random(), System.nanoTime()));
+      }
+      pipes.put(from, outgoing);
+    }
+  }
+
+  /** Starts a process on a host. It has the normal priority, and ends with this network. */
+  Process start(Host host, File log, List<String> command)
+      throws IOException, InterruptedException {
+    if (!namespaces.containsKey(host)) {
+      create(host);
+    }
+    long holder = Objects.requireNonNull(namespaces.get(host)).holder().pid();
+    List<String> inside = new ArrayList<>(List.of("nsenter", "--net", "--target", "" + holder));
+    // Linux shares the processor among sessions, so a busy node does not hold up the others.
+    inside.addAll(List.of("chrt", "--other", "0", "setsid"));
+    inside.addAll(command);
+    Process process =
+        new ProcessBuilder(inside).redirectError(ProcessBuilder.Redirect.appendTo(log)).start();
+    processes.add(process);
+    return process;
+  }
+
+  private void create(Host host) throws IOException, InterruptedException {
+    Process holder = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat").start();
+    processes.add(holder);
+    if (holder.getInputStream().read() < 0) {
+      throw new IOException("cannot create a network namespace");
+    }
+    String name = "link" + DEVICES.incrementAndGet();
+    Tun device = new Tun(name);
+    String script =
+        """
+        ip link set $0 netns $1
+        nsenter --net --target $1 ip -batch - <<END
+        link set lo up
+        link set $0 txqueuelen 10000 up
+        address add $2/32 dev $0
+        route add 10.0.0.0/30 dev $0 congctl cubic
+        END
+        """;
+    ProcessBuilder setUp =
+        new ProcessBuilder("sh", "-ec", script, name, "" + holder.pid(), host.address());
+    if (setUp.inheritIO().start().waitFor() != 0) {
+      throw new IOException("cannot set up the device " + name);
+    }
+    namespaces.put(host, new Namespace(holder, device));
+    new Thread(() -> device.readAll(packet -> carry(host, packet)), name).start();
+  }
+
+  private void carry(Host from, byte[] packet) {
+    if (packet[0] >> 4 != 4) {
+      return; // IPv6, in which the kernel looks for routers.
+    }
+    for (Host to : Host.values()) {
+      Namespace target = namespaces.get(to);
+      if (target == null || packet[LAST_BYTE_OF_DESTINATION] != to.number) {
+        continue;
+      }
+      if (shaped) {
+        pipe(from, to)
+            .arrivalNanos(System.nanoTime(), packet.length)
+            .ifPresent(dueNanos -> deliver(target.device(), packet, dueNanos));
+      } else {
+        target.device().write(packet);
+      }
+    }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // A delivery throws nothing.
+  private void deliver(Tun device, byte[] packet, long dueNanos) {
+    Runnable delivery =
+        () -> {
+          lateness.add(System.nanoTime() - dueNanos);
+          device.write(packet);
+        };
+    deliveries.schedule(delivery, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  private Pipe pipe(Host from, Host to) {
+    return Objects.requireNonNull(Objects.requireNonNull(pipes.get(from)).get(to));
+  }
+
+  /** Without shaping, packets arrive at once and are not counted. */
+  void setShaped(boolean shaped) {
+    this.shaped = shaped;
+  }
+
+  /** Cuts or restores both directions between the base and the truck. */
+  void setCut(boolean cut) {
+    pipe(Host.BASE, Host.TRUCK).setCut(cut);
+    pipe(Host.TRUCK, Host.BASE).setCut(cut);
+  }
+
+  /** Returns the bytes so far in both directions between the base and the truck. */
+  long bytes() {
+    return pipe(Host.BASE, Host.TRUCK).bytes() + pipe(Host.TRUCK, Host.BASE).bytes();
+  }
+
+  @Override
+  public void close() {
+    deliveries.shutdownNow();
+    processes.forEach(Process::destroyForcibly);
+  }
+}

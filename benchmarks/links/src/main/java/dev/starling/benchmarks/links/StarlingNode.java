@@ -1,0 +1,172 @@
+package dev.starling.benchmarks.links;
+
+import dev.starling.benchmarks.links.Network.Host;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.Value;
+import dev.starling.discovery.epmd.Epmd;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** A node with default settings. Its blocks of data are entries of a shared map. */
+final class StarlingNode implements Node {
+  static final int ENTRY_BYTES = 100;
+  static final int POSITION_BYTES = 40;
+
+  public record Position(double lat, double lon, double alt, double heading, long at) {}
+
+  private final Host host;
+  private final Map<String, Long> positionMillis = new ConcurrentHashMap<>();
+  private final AtomicLong positions = new AtomicLong();
+  private final AtomicLong blocks = new AtomicLong();
+  private volatile @Nullable Swarm swarm;
+  private volatile String peer = "";
+
+  StarlingNode(Host host) {
+    this.host = host;
+  }
+
+  @Override
+  public void open(List<String> arguments) throws InterruptedException {
+    start(arguments);
+    while (swarm().monitor().healthy().isEmpty()) {
+      Thread.sleep(50);
+    }
+  }
+
+  /** The arguments are the other node and, if there is one, the data directory. */
+  private long start(List<String> arguments) {
+    peer = arguments.get(0);
+    positionMillis.clear();
+    SwarmBuilder builder = Swarm.builder().name(host.node()).cookie("links-benchmark");
+    if (host != Host.BASE) {
+      builder.discovery(Epmd.hosts(peer));
+    }
+    if (arguments.size() > 1) {
+      builder.dataDirectory(Path.of(arguments.get(1)));
+    }
+    swarm = builder.start();
+    swarm().comms().onMessage(message -> {});
+    map("blocks").subscribe(change -> Node.say("received", 0));
+    if (host == Host.BASE) {
+      swarm().overlay().subscribe(change -> moved(change.id(), change.after()));
+    }
+    return 0;
+  }
+
+  private void moved(String unit, @Nullable Value position) {
+    positionMillis.put(unit, Objects.requireNonNull(position).as(Position.class).at());
+    positions.incrementAndGet();
+  }
+
+  @Override
+  public void critical(int id) {
+    swarm()
+        .comms()
+        .send(peer, Value.from(Node.random(CRITICAL_BYTES)), Priority.CRITICAL)
+        .completion()
+        .thenAccept(
+            outcome -> {
+              if (outcome.kind() == SendOutcome.Kind.DELIVERED) {
+                Node.say("confirmed-" + id, 0);
+              }
+            });
+  }
+
+  @Override
+  public void data() {
+    map("blocks").put("block-" + blocks.incrementAndGet(), Node.random(DATA_BYTES));
+  }
+
+  @Override
+  public long other(String command, List<String> arguments) {
+    return switch (command) {
+      case "start" -> start(arguments);
+      case "close" -> close();
+      case "send" -> send(Priority.valueOf(arguments.get(0)));
+      case "healthy" -> swarm().monitor().healthy().size();
+      case "move" -> move(Integer.parseInt(arguments.get(0)), Long.parseLong(arguments.get(1)));
+      case "age" -> meanAgeMillis(Integer.parseInt(arguments.get(0)));
+      case "positions" -> positions.get();
+      case "fill" -> fill(Integer.parseInt(arguments.get(0)), Integer.parseInt(arguments.get(1)));
+      case "sum" -> sum(Integer.parseInt(arguments.get(0)), Integer.parseInt(arguments.get(1)));
+      case "size" -> map("entries").size();
+      default -> throw new IllegalArgumentException(command);
+    };
+  }
+
+  private long close() {
+    if (swarm != null) {
+      swarm().close();
+      swarm = null;
+    }
+    return 0;
+  }
+
+  private long send(Priority priority) {
+    swarm().comms().send(peer, Value.from(Node.random(DATA_BYTES)), priority);
+    return 0;
+  }
+
+  private long move(int units, long atMillis) {
+    RandomGenerator random = ThreadLocalRandom.current();
+    for (int unit = 0; unit < units; unit++) {
+      Position position =
+          new Position(
+              random.nextDouble(48, 49),
+              random.nextDouble(11, 12),
+              random.nextDouble(500),
+              random.nextDouble(360),
+              atMillis);
+      swarm().overlay().updateEntity("unit-" + unit, Value.from(position));
+    }
+    return 0;
+  }
+
+  /** A unit of which nothing has arrived is as old as the epoch. */
+  private long meanAgeMillis(int units) {
+    long sum = positionMillis.values().stream().mapToLong(Long::longValue).sum();
+    return System.currentTimeMillis() - sum / units;
+  }
+
+  /** Writes so many entries, whose numbers are a step apart. */
+  private long fill(int count, int step) {
+    SharedMap<String, byte[]> entries = map("entries");
+    CompletionStage<Void> last = CompletableFuture.completedFuture(null);
+    for (int i = 0; i < count; i++) {
+      last = entries.put("entry-" + i * step, Node.random(ENTRY_BYTES));
+    }
+    last.toCompletableFuture().join();
+    return 0;
+  }
+
+  /** Returns a checksum of the entries that {@link #fill} writes. */
+  private long sum(int count, int step) {
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += map("entries").get("entry-" + i * step).map(Arrays::hashCode).orElse(0);
+    }
+    return sum;
+  }
+
+  private SharedMap<String, byte[]> map(String name) {
+    return swarm().map(name, String.class, byte[].class);
+  }
+
+  private Swarm swarm() {
+    return Objects.requireNonNull(swarm);
+  }
+}
