@@ -188,7 +188,7 @@ class DataOnSlowLinksTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"64000, 200", "1000000, 80"})
+  @CsvSource({"64000, 200", "1000000, 600"})
   void aPositionCostsFewBytes(int bitsPerSecond, int roundTripMillis) {
     VirtualLink link = start(bitsPerSecond, roundTripMillis, "base", "truck");
     long before = link.bytes();

@@ -1,6 +1,7 @@
 package dev.starling.core.overlay;
 
 import dev.starling.core.port.Now;
+import java.util.Set;
 
 /** Decides how long changes wait for others with which they can share a delta. */
 final class MergePause {
@@ -30,9 +31,11 @@ final class MergePause {
 
   private final RecentCount rate = new RecentCount(BUSY_WINDOW_NANOS);
   private final TacticalOverlay.Effects effects;
+  private final Set<String> members;
   private final long syncNanos;
 
-  MergePause(TacticalOverlay.Effects effects, long syncNanos) {
+  MergePause(TacticalOverlay.Effects effects, Set<String> members, long syncNanos) {
+    this.members = members;
     this.effects = effects;
     this.syncNanos = syncNanos;
   }
@@ -48,8 +51,10 @@ final class MergePause {
       return 0;
     }
     boolean merges = isBusy(now) && peer.singleChanges < MAX_FAILED_MERGES;
-    // On a long path, half a round trip adds little to the age of a value, and saves many packets.
-    long farNanos = Math.min(effects.roundTripNanos(peer.node), syncNanos) / 2;
+    // A part of a long round trip adds little to the age of a value. The more members share the
+    // link of this node, the more packets it saves.
+    long partNanos = effects.roundTripNanos(peer.node) / 8 * Math.min(members.size(), 4);
+    long farNanos = Math.min(partNanos, syncNanos / 2);
     long gapNanos = Math.max(merges ? BUSY_GAP_NANOS : MIN_GAP_NANOS, farNanos);
     return gapNanos - (now.nanos() - peer.sentNanos);
   }

@@ -79,7 +79,8 @@ final class Synchronizer {
             (now, peer) -> poll(now, peer.node, DeltaSender.MAX_BATCH_BYTES),
             peer -> peer.number - peer.acknowledged + snapshots.unanswered(peer));
     this.deltas =
-        new DeltaSender(replica, peers, fanout, outlet, new MergePause(effects, syncNanos));
+        new DeltaSender(
+            replica, peers, fanout, outlet, new MergePause(effects, peers.keySet(), syncNanos));
     this.feed = new Feed(replica.expiry, deltas, snapshots, effects);
     this.acks = new AckSender(effects, syncNanos);
     this.vectors = new VectorSender(config, replica, peers, deltas, fanout, effects);
