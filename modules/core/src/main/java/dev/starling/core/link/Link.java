@@ -220,7 +220,9 @@ final class Link {
     long bytes = writer.writtenBytes() - flight.last().bytes();
     if (bytes >= window.pieceBytes() - MIN_PART_BYTES) {
       mark(now);
-      pause(now, window.gapNanos(bytes));
+      if (usage.wasFullSince(now.nanos() - delay.smoothedNanos())) {
+        pause(now, window.gapNanos(bytes));
+      }
     }
   }
 
