@@ -45,6 +45,9 @@ final class OwnedShards implements CommanderTasks.Duty {
   private final List<Registration> registrations = new ArrayList<>();
   private volatile Ownership ownership = Ownership.NONE;
 
+  /** What the core has said last. Belongs to the event loop. */
+  private Ownership announced = Ownership.NONE;
+
   /** Whether the core will give these tasks no more shards. */
   private volatile boolean left;
 
@@ -84,9 +87,17 @@ final class OwnedShards implements CommanderTasks.Duty {
         });
   }
 
+  /** A new shard counts only after the input, because only then can its task read the data. */
   private void handleChanged(Ownership next) {
-    ownership = next;
-    locks.core.afterInput(tasks::changed);
+    Map<Integer, Token> kept = new TreeMap<>(next.owned());
+    kept.entrySet().retainAll(ownership.owned().entrySet());
+    ownership = new Ownership(kept, next.stopping(), next.end());
+    announced = next;
+    locks.core.afterInput(
+        () -> {
+          ownership = announced;
+          tasks.changed();
+        });
   }
 
   synchronized Registration add(ShardTask task) {
