@@ -12,8 +12,11 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.CommsMessage;
+import dev.starling.core.message.Message;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Topic;
+import dev.starling.testkit.world.CoreInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -348,6 +352,44 @@ class FullLinkTest {
         });
 
     assertCriticalNearLimit(RADIO, 200);
+  }
+
+  @Test
+  void aSenderWithManyCriticalMessagesDoesNotBlockAnotherAtARelay() {
+    swarm.add("a", "b", "busy", "relay");
+    swarm.link("relay", "b").rate(RADIO).roundTrip(ofMillis(200));
+    swarm.cut("busy", "b");
+    start("a", "b", "busy", "relay");
+    swarm.cut("a", "b");
+    run(
+        60,
+        tick -> {
+          if (tick % 2 == 0) {
+            send("busy", "b", Priority.CRITICAL, 1_000);
+          }
+          if (tick % 40 == 0) {
+            send("a", "b", Priority.CRITICAL, 8);
+          }
+        });
+
+    List<Arrival> orders = arrivals.stream().filter(arrival -> arrival.bytes() == 8).toList();
+    assertEquals(30, orders.size());
+    assertTrue(orders.get(29).tookMillis() < 1_000, orders.toString());
+  }
+
+  @Test
+  void aLongAcknowledgementDoesNotBlockItsLink() {
+    startPair(RADIO, 200);
+    Set<Long> refused = random.longs(1_000, 1, 1L << 40).boxed().collect(Collectors.toSet());
+    Message ack = new CommsMessage.CriticalAck(1, 1, 1, 1, refused, 0);
+    swarm
+        .world()
+        .requireProcess("a")
+        .input(CoreInput.of(CoreInput.Kind.SEND, "b"), (core, now) -> core.links().send("b", ack));
+    send("a", "b", Priority.HIGH, 8);
+    swarm.advance(ofSeconds(3));
+
+    assertEquals(1, arrivals.size());
   }
 
   @ParameterizedTest(name = "{1} of {2} bytes, through a relay: {0}")

@@ -108,8 +108,9 @@ final class CriticalReceiver {
     return true;
   }
 
+  /** A probe without a number has come from an earlier release, or through one. */
   void probed(long number) {
-    probe = number;
+    probe = number == 0 ? CommsMessage.CriticalAck.UNNUMBERED : number;
   }
 
   CommsMessage.CriticalAck ack() {

@@ -53,12 +53,17 @@ final class CriticalSender {
 
   private boolean probeDue;
 
-  /** The number of the last probe, and whether its answer is awaited. */
+  /** The number of the last probe. */
   private long probes;
 
+  /**
+   * Whether probes await an answer. Any will do, since they may wait longer than their interval.
+   */
   private boolean asked;
 
-  /** The last message that was sent before that probe. */
+  /** The first of those, and the last message that was sent before it. */
+  private long firstAsked;
+
   private long askedUpTo;
 
   /**
@@ -160,8 +165,11 @@ final class CriticalSender {
     }
     if (probeDue) {
       probeDue = false;
-      asked = true;
-      askedUpTo = cursor - 1;
+      if (!asked) {
+        asked = true;
+        firstAsked = probes + 1;
+        askedUpTo = cursor - 1;
+      }
       askNanos = nowNanos + pauseNanos;
       pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
       return new CommsMessage.CriticalProbe(session, receiver, floor(), ++probes);
@@ -252,7 +260,7 @@ final class CriticalSender {
     accepted = Math.max(accepted, ack.accepted());
     // An earlier release does not say what it answers. Nothing else makes it repeat itself.
     boolean unnumbered = ack.probe() == CommsMessage.CriticalAck.UNNUMBERED;
-    if (asked && (unnumbered ? !verified || !progress : ack.probe() == probes)) {
+    if (asked && (unnumbered ? !verified || !progress : ack.probe() >= firstAsked)) {
       asked = false;
       if (!verified || accepted < askedUpTo) {
         cursor = accepted + 1;

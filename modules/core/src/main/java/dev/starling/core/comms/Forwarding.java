@@ -9,13 +9,18 @@ import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of other nodes that wait at this relay, for each next hop and lane. */
+/**
+ * The messages of other nodes that wait at this relay, for each next hop and lane. Their origins
+ * take turns, so that a flood of one does not delay the others.
+ */
 final class Forwarding {
-  /** While a lane holds more, further messages are dropped. */
+  /** While a lane holds more, it drops the messages of origins that have more than their part. */
   static final long MAX_BYTES = 1 << 20;
 
   /** Counts for each message beside its bodies. */
@@ -30,9 +35,25 @@ final class Forwarding {
     }
   }
 
-  private static final class Waiting {
+  /** The messages of one origin. */
+  private static final class Backlog {
     final Queue<Entry> entries = new ArrayDeque<>();
     long bytes;
+  }
+
+  /** The messages of one lane. */
+  private static final class Waiting {
+    /** In the order of their turns. */
+    final Map<String, Backlog> origins = new LinkedHashMap<>();
+
+    long bytes;
+
+    Entry remove(Backlog backlog) {
+      Entry entry = backlog.entries.remove();
+      backlog.bytes -= entry.bytes();
+      bytes -= entry.bytes();
+      return entry;
+    }
   }
 
   private final Links links;
@@ -49,13 +70,19 @@ final class Forwarding {
     Waiting waiting =
         hops.computeIfAbsent(hop, none -> new EnumMap<>(Lane.class))
             .computeIfAbsent(message.lane(), none -> new Waiting());
-    dropExpired(now, waiting);
-    if (waiting.bytes > MAX_BYTES) {
+    Backlog before = waiting.origins.get(message.origin());
+    if (before != null) {
+      dropExpired(now, waiting, before);
+    }
+    boolean isGreedy = before != null && before.bytes >= MAX_BYTES / waiting.origins.size();
+    if (waiting.bytes > (isGreedy ? MAX_BYTES : 2 * MAX_BYTES)) {
       drops++;
       return;
     }
     long bytes = MESSAGE_BYTES + bodyBytes(message.payload());
-    waiting.entries.add(new Entry(message, bytes, now.nanos()));
+    Backlog backlog = waiting.origins.computeIfAbsent(message.origin(), none -> new Backlog());
+    backlog.entries.add(new Entry(message, bytes, now.nanos()));
+    backlog.bytes += bytes;
     waiting.bytes += bytes;
     links.wake(hop, message.lane());
   }
@@ -69,9 +96,9 @@ final class Forwarding {
     return payload instanceof CommsMessage.Ordinary one ? OverlayLimits.size(one.body()) : 0;
   }
 
-  private void dropExpired(Now now, Waiting waiting) {
-    while (!waiting.entries.isEmpty() && waiting.entries.element().leftMillis(now) <= 0) {
-      waiting.bytes -= waiting.entries.remove().bytes();
+  private void dropExpired(Now now, Waiting waiting, Backlog backlog) {
+    while (!backlog.entries.isEmpty() && backlog.entries.element().leftMillis(now) <= 0) {
+      waiting.remove(backlog);
       expired++;
     }
   }
@@ -80,23 +107,29 @@ final class Forwarding {
   @Nullable Relayed poll(Now now, String hop, Lane lane) {
     Map<Lane, Waiting> lanes = hops.get(hop);
     Waiting waiting = lanes == null ? null : lanes.get(lane);
-    if (waiting == null) {
-      return null;
+    while (waiting != null && !waiting.origins.isEmpty()) {
+      String origin = waiting.origins.keySet().iterator().next();
+      Backlog backlog = Objects.requireNonNull(waiting.origins.remove(origin));
+      dropExpired(now, waiting, backlog);
+      if (!backlog.entries.isEmpty()) {
+        Entry next = waiting.remove(backlog);
+        if (!backlog.entries.isEmpty()) {
+          waiting.origins.put(origin, backlog);
+        }
+        long leftMillis = next.leftMillis(now);
+        return next.message()
+            .forwarded(leftMillis == Long.MAX_VALUE ? Relayed.FOREVER : leftMillis);
+      }
     }
-    dropExpired(now, waiting);
-    Entry next = waiting.entries.poll();
-    if (next == null) {
-      return null;
-    }
-    waiting.bytes -= next.bytes();
-    long leftMillis = next.leftMillis(now);
-    return next.message().forwarded(leftMillis == Long.MAX_VALUE ? Relayed.FOREVER : leftMillis);
+    return null;
   }
 
   void handleDisconnected(String hop) {
     Map<Lane, Waiting> lanes = hops.remove(hop);
     if (lanes != null) {
-      lanes.values().forEach(waiting -> drops += waiting.entries.size());
+      for (Waiting waiting : lanes.values()) {
+        waiting.origins.values().forEach(backlog -> drops += backlog.entries.size());
+      }
     }
   }
 

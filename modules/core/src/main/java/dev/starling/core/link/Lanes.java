@@ -119,7 +119,10 @@ final class Lanes {
 
   private void write(Lane lane, Message message, int partBytes) {
     Message readable = peer.readable(message);
-    int maxBytes = Math.max(partBytes, lane.isControl() ? CONTROL_BYTES : 0);
+    // Marks must not wait behind the rest of a signal, for the room that their receipts would make.
+    int atOnceBytes =
+        lane == Lane.SIGNAL ? Integer.MAX_VALUE : lane.isControl() ? CONTROL_BYTES : 0;
+    int maxBytes = Math.max(partBytes, atOnceBytes);
     if (readable != null && !writer.write(readable, maxBytes)) {
       unfinished.add(lane);
       turns.add(lane);

@@ -23,7 +23,7 @@ final class Turns {
   private long owedToLower;
 
   private static int bit(Lane lane) {
-    return 1 << lane.ordinal();
+    return 1 << lane.number();
   }
 
   void add(Lane lane) {

@@ -30,6 +30,12 @@ public enum Lane {
     };
   }
 
+  /** Returns the position in this list, from 0. */
+  @SuppressWarnings("EnumOrdinal") // The order is part of the protocol.
+  public int number() {
+    return ordinal();
+  }
+
   /** Returns whether this lane steers the swarm. Its messages are few, and wait for no other. */
   public boolean isControl() {
     return compareTo(CRITICAL) < 0;

@@ -47,6 +47,10 @@ final class Dial implements HandshakeHandler.Listener {
   private final boolean isProbe;
   private final BooleanSupplier isNeeded;
   private final boolean wasOutOfReach;
+
+  /** A peer whose connection has TLS is not dialed without it, just because its link has faded. */
+  private final boolean mayBePlain;
+
   private final CompletableFuture<Connection> result = new CompletableFuture<>();
   private final Future<?> deadline;
 
@@ -87,6 +91,8 @@ final class Dial implements HandshakeHandler.Listener {
       BooleanSupplier isNeeded) {
     this.isNeeded = isNeeded;
     this.wasOutOfReach = !isProbe && table.stalls().isOutOfReach(node);
+    Connection old = table.connection(node);
+    this.mayBePlain = settings.plainAllowed() && (old == null || !old.peer().encrypted());
     this.isProbe = isProbe;
     this.mayGuess = !isProbe;
     this.node = node;
@@ -306,13 +312,13 @@ final class Dial implements HandshakeHandler.Listener {
     if (channel != context.channel()) {
       return;
     }
-    boolean isTlsStalled = message.equals(TlsFailures.NO_ANSWER) && !settings.plainAllowed();
+    boolean isTlsStalled = message.equals(TlsFailures.NO_ANSWER) && !mayBePlain;
     if (failure == ConnectFailure.TIMEOUT || isTlsStalled) {
       table.stalls().handleStalled(node);
     }
     if (failure == ConnectFailure.ALREADY_CONNECTED) {
       yieldToPeer();
-    } else if (failure == ConnectFailure.TLS && settings.plainAllowed() && !plain && !guessed) {
+    } else if (failure == ConnectFailure.TLS && mayBePlain && !plain && !guessed) {
       table.tlsFailed(node, message);
       plain = true;
       connectAgain();

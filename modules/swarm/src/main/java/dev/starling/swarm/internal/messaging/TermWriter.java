@@ -65,7 +65,7 @@ final class TermWriter implements LinkWriter {
     }
 
     LocalProcess of(Lane lane) {
-      return byLane.get(lane.ordinal());
+      return byLane.get(lane.number());
     }
 
     private boolean isForeign(Pid sender) {

@@ -60,6 +60,10 @@ public final class BundleReader {
    * @throws DataFormatException if it is damaged. Later bundles cannot be read either
    */
   public void read(byte[] bundle, Messages messages) throws DataFormatException {
+    if (bundle.length > BundleWriter.MAX_BUNDLE_BYTES) {
+      throw new DataFormatException(
+          bundle.length + " bytes, more than " + BundleWriter.MAX_BUNDLE_BYTES);
+    }
     int at = 0;
     while (at < bundle.length && !closed) {
       int start = at + BundleWriter.HEAD_BYTES;

@@ -136,7 +136,7 @@ public final class BundleWriter {
       message.readBytes(bundle, start, bytes);
     }
     int flags = (message.isReadable() ? MORE : 0) | (deflated ? DEFLATED : 0);
-    bundle[length] = (byte) (lane.ordinal() | flags);
+    bundle[length] = (byte) (lane.number() | flags);
     bundle[length + 1] = (byte) (size >> 8);
     bundle[length + 2] = (byte) size;
     writtenBytes += (length == 0 ? ENVELOPE_BYTES : 0) + HEAD_BYTES + size;

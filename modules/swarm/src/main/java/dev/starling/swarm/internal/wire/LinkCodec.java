@@ -7,6 +7,8 @@ import java.util.List;
 
 /** The format of marks and receipts, which {@code docs/protocols/links.md} describes. */
 final class LinkCodec {
+  private static final List<Load> LEVELS = List.of(Load.NONE, Load.NEARBY, Load.HERE);
+
   static final List<MessageType<?>> TYPES =
       List.of(
           MessageType.of(
@@ -15,7 +17,7 @@ final class LinkCodec {
               (mark, out) -> {
                 out.put("seq", mark.number());
                 out.put("at", mark.atMillis());
-                out.put("load", mark.load().ordinal());
+                out.put("load", LEVELS.indexOf(mark.load()));
               },
               in -> new Mark(in.integer("seq"), in.integer("at"), load(in.integer("load")))),
           MessageType.of(
@@ -30,6 +32,6 @@ final class LinkCodec {
   private LinkCodec() {}
 
   private static Load load(long level) {
-    return level <= 0 ? Load.NONE : level == 1 ? Load.NEARBY : Load.HERE;
+    return LEVELS.get((int) Math.max(0, Math.min(level, LEVELS.size() - 1)));
   }
 }

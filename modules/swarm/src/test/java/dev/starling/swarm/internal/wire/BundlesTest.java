@@ -145,6 +145,13 @@ class BundlesTest {
   }
 
   @Test
+  void aBundleHasALimit() {
+    byte[] bundle = HexFormat.of().parseHex("00000101".repeat(4_001));
+    assertThrows(DataFormatException.class, () -> reader.read(bundle, messages));
+    assertEquals(List.of(), read);
+  }
+
+  @Test
   void aPieceCannotInflateBeyondABundle() {
     Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
     deflater.setInput(new byte[100_000]);
