@@ -6,6 +6,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -45,7 +46,7 @@ final class TaskReports {
   }
 
   private void report(SwarmCore core, Now now) {
-    State next = latest.get();
+    State next = Objects.requireNonNull(latest.get());
     for (Key key : reported.problems().keySet()) {
       if (!next.problems().containsKey(key)) {
         core.problems().solved(key.cause(), key.subject());

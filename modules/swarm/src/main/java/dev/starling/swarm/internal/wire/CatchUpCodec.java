@@ -4,6 +4,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.Checksum;
 import dev.starling.core.message.OverlayMessage.Detail;
 import dev.starling.crdt.Replica;
+import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
@@ -129,7 +130,7 @@ final class CatchUpCodec {
 
   private static Detail readDetail(FieldReader in) throws FieldException {
     for (Detail detail : Detail.values()) {
-      if (FieldWriter.atom(detail).equals(in.get("detail"))) {
+      if (in.get("detail") instanceof Atom name && name.equals(FieldWriter.atom(detail))) {
         return detail;
       }
     }
