@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,10 @@ class ElixirExampleTest {
     }
   }
 
-  private static List<String> story(String text) {
-    return text.lines().filter(line -> line.matches("(java|elixir): .*")).toList();
+  /** Returns the lines of each program. The output of two processes has no common order. */
+  private static List<List<String>> story(String text) {
+    return Stream.of("java: ", "elixir: ")
+        .map(program -> text.lines().filter(line -> line.startsWith(program)).toList())
+        .toList();
   }
 }
