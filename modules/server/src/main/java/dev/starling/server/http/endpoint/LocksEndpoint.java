@@ -65,7 +65,7 @@ final class LocksEndpoint {
     @Override
     public List<String> parameters() {
       return switch (method) {
-        case POST -> List.of("waitMs", "ttlMs", "atLeastMs", "owner");
+        case POST -> List.of("waitMs", "ttlMs", "atLeastMs", "owner", "data");
         case PUT -> List.of("ttlMs");
         case GET, DELETE -> List.of();
       };
