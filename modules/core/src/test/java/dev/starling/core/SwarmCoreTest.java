@@ -80,7 +80,8 @@ class SwarmCoreTest {
                     "topology",
                     "locks",
                     "labels",
-                    "bundles"))),
+                    "bundles",
+                    "surveys"))),
         bench.sentTo(B));
   }
 

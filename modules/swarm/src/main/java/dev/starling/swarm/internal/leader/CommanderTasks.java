@@ -176,6 +176,8 @@ public final class CommanderTasks {
         cannotRun |= registration.slot.cannotRun(nowNanos);
       }
     }
+    // The starter has this task in every application, also in one without any job.
+    jobs.remove("dev.starling.spring.CommanderJobs");
     slots().forEach(slot -> slot.addProblems(nowNanos, problems));
     timed = slots().anyMatch(slot -> slot.isTimed(nowNanos));
     reports.update(new TaskReports.State(List.copyOf(jobs), cannotRun, problems));
