@@ -68,6 +68,12 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   }
 
   @Override
+  public boolean lacksForcedRelease(String node) {
+    return core.peers.supports(node, Feature.LOCKS)
+        && !core.peers.supports(node, Feature.FORCED_RELEASE);
+  }
+
+  @Override
   public void connect(Now now, String node) {
     core.view().connect(now, node);
     if (!core.peers.contains(node) && !core.view().isActive()) {

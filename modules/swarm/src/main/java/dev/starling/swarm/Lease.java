@@ -66,7 +66,7 @@ public interface Lease extends AutoCloseable {
   /**
    * Ends this lease, and frees the lock once its minimum holding time has passed. Waits for the
    * commander as {@link NamedLock#tryAcquire} does, but never throws: without an answer the node
-   * keeps trying until the lease would have run out. Closing twice has no effect.
+   * keeps trying, also after an outage. Closing twice has no effect.
    */
   @Override
   void close();

@@ -1,5 +1,8 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.Token;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
 import dev.starling.core.api.LockException;
 import java.time.Duration;
 import java.util.Optional;
@@ -7,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A lock that one {@link Lease} in the whole swarm holds at a time. It is not reentrant: a second
- * request waits or fails also if it comes from the same node or thread. Requests that wait are
+ * request waits or fails also if it comes from the same node or thread; see {@link #asLock}. Requests that wait are
  * served in the order in which they reach the commander.
  *
  * <pre>{@code
@@ -91,9 +94,37 @@ public interface NamedLock {
   Lease acquire(Duration wait) throws InterruptedException;
 
   /**
-   * Same as {@link #acquire} without blocking. Cancelling the future withdraws the request.
+   * Same as {@link #acquire} without blocking. Cancelling the future withdraws the request. So
+   * does a timeout or cancellation of all stages that are attached directly to it, unless one of
+   * their functions has begun, or a thread has asked the future for its result.
    *
    * @return the lease; fails with a {@link LockException}
    */
   CompletableFuture<Lease> acquireAsync(Duration wait);
+
+  /**
+   * Returns this lock as one that belongs to a thread, and is reentrant. All such views of one name
+   * on one node are the same lock; the holding times of the outermost call apply. It has no
+   * conditions and no fencing token.
+   *
+   * <p>Its methods throw a {@link LockException} where {@link #acquire} does, except that {@code
+   * tryLock} returns false if the lock is taken. If the lease was lost while the thread held it,
+   * {@code unlock} counts as usual and then throws one, and locking again before the last {@code
+   * unlock} fails.
+   */
+  default Lock asLock() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no view as a Lock");
+  }
+
+  /**
+   * Frees the lock of a holder that is gone, whatever its holding times. <b>A holder that still
+   * runs overlaps with the next one</b>, and only fencing tokens keep them apart.
+   *
+   * @param token of that holder, as {@link Swarm#locks} lists it
+   * @return false if the lock is not taken with that token, or not any more; fails with a {@link
+   *     LockException} as {@link #tryAcquire} does
+   */
+  default CompletionStage<Boolean> forceRelease(Token token) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot free a lock");
+  }
 }

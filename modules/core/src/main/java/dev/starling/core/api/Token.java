@@ -1,5 +1,7 @@
 package dev.starling.core.api;
 
+import java.util.Locale;
+
 /**
  * A fencing token. Each new commander has a higher token than the ones before it. A resource that
  * only the commander may use must refuse requests whose token is lower than one that it has seen.
@@ -15,6 +17,20 @@ public record Token(long term, long birth, String node) implements Comparable<To
     int order = Long.compare(term, other.term);
     order = order != 0 ? order : Long.compare(birth, other.birth);
     return order != 0 ? order : node.compareTo(other.node);
+  }
+
+  /**
+   * Returns the term and the birth as 38 digits, 19 for each, for a column of a database. They sort
+   * like the tokens, as text in any collation or as a number. The node is left out: with voters or
+   * a lease store, no two holders have the same term and birth.
+   *
+   * @throws IllegalArgumentException if the term or the birth is negative, which no node issues
+   */
+  public String sortable() {
+    if (term < 0 || birth < 0) {
+      throw new IllegalArgumentException("token: \"" + this + "\" has a negative number");
+    }
+    return String.format(Locale.ROOT, "%019d%019d", term, birth);
   }
 
   /**

@@ -79,6 +79,9 @@ public final class Claim {
    */
   boolean lapsed;
 
+  /** Whether the claim is only kept until a commander has heard that it is over. */
+  boolean overdue;
+
   /** The longest maximum that was asked for, which the table may still have. */
   long longestMillis;
 

@@ -32,6 +32,9 @@ public final class LockClient {
   static final int MAX_CLAIMS = 4_096;
   private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
+  /** How long a release is repeated after its lease would have run out. */
+  private static final long OVERDUE_MILLIS = 86_400_000;
+
   private final CommanderLink link;
   private final Mandate mandate;
   private final GrantData data;
@@ -61,14 +64,31 @@ public final class LockClient {
     if (leaving) {
       caller.failed(leavingFailure());
     } else if (!link.effects.mayLock()) {
-      caller.failed(
-          new LockException(
-              Reason.NOT_ALLOWED, "this node may not take locks: it lacks the right \"write\""));
+      caller.failed(notAllowed());
     } else if (add(now, claim, caller) && waitNanos > 0) {
       claim.patienceNanos = now.nanos() + Math.max(waitNanos, MIN_PATIENCE_NANOS);
       alarm.setWithin(now, claim.untilNextNanos(now));
     }
     return claim;
+  }
+
+  private static LockException notAllowed() {
+    return new LockException(
+        Reason.NOT_ALLOWED, "this node may not take locks: it lacks the right \"write\"");
+  }
+
+  /**
+   * Frees the lock of another holder.
+   *
+   * @param token the {@link Token#sortable} of that holder
+   */
+  public void force(Now now, String name, String token, Claim.Caller caller) {
+    if (link.effects.mayLock()) {
+      LockTerms terms = new LockTerms(name, token, 0, 0);
+      add(now, new Claim(now, ids.getAsLong(), Action.FORCE, terms, null), caller);
+    } else {
+      caller.failed(notAllowed());
+    }
   }
 
   /** Asks for all locks. */
@@ -86,6 +106,9 @@ public final class LockClient {
   }
 
   private boolean add(Now now, Claim claim, Claim.Caller caller) {
+    if (claims.size() >= MAX_CLAIMS) {
+      claims.values().removeIf(other -> other.overdue && other.callers.isEmpty());
+    }
     if (claims.size() >= MAX_CLAIMS) {
       caller.failed(
           new LockException(
@@ -351,6 +374,15 @@ public final class LockClient {
     if (unsupported != null) {
       return new LockException(Reason.UNSUPPORTED, unsupported);
     }
+    Commander commander = mandate.commander();
+    if (claim.action == Action.FORCE
+        && commander != null
+        && link.effects.lacksForcedRelease(commander.node())) {
+      return new LockException(
+          Reason.UNSUPPORTED,
+          "the commander %s runs a release that cannot free the lock of another holder; upgrade it"
+              .formatted(commander.node()));
+    }
     if (now.nanos() - claim.patienceNanos < 0 && !mandate.isHopeless()) {
       return null;
     }
@@ -372,6 +404,14 @@ public final class LockClient {
   /** Ends a claim whose time is over. Returns whether it has. */
   private boolean expire(Now now, Claim claim) {
     if (claim.end == null || claim.end.leftNanos(now) > 0 || !claims.containsKey(claim.id)) {
+      return false;
+    }
+    if (!claim.isHeld() && !claim.overdue) {
+      // The table stands still without a commander, and the next one renews its leases.
+      claim.overdue = true;
+      claim.lapsed = true;
+      claim.end = Deadline.after(now, OVERDUE_MILLIS);
+      claim.answerCallers(null);
       return false;
     }
     lose(claim, whyOver(claim));
@@ -442,7 +482,10 @@ public final class LockClient {
   }
 
   private static LockException leavingFailure() {
-    return new LockException(Reason.UNAVAILABLE, "this node is leaving the swarm");
+    return new LockException(
+        Reason.UNAVAILABLE,
+        "this node is leaving the swarm; a program that needs locks while it stops must set"
+            + " handOverOnShutdown(false), and close the swarm last");
   }
 
   /** Returns whether the program holds no lock, and waits for no answer. */

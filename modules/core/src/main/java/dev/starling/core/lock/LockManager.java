@@ -41,6 +41,9 @@ public final class LockManager implements Protocol, LockKeeper {
     /** Returns whether a connected member runs a release without locks. */
     boolean lacksLocks(String node);
 
+    /** Returns whether a connected member lacks {@link Feature#FORCED_RELEASE}. */
+    boolean lacksForcedRelease(String node);
+
     /** Opens a connection to the commander, or keeps it open. */
     void connect(Now now, String node);
 

@@ -136,6 +136,7 @@ final class LockServer {
           case RENEW -> own == null || own.holdMillis() == 0 ? Result.GONE : renew(now, own);
           case EXTEND ->
               own == null || own.holdMillis() == 0 ? Result.GONE : hold(now, own, request);
+          case FORCE -> force(now, entry, request);
           default -> release(now, own, request);
         };
     LockEntry after = table.get(now, request.name());
@@ -188,6 +189,16 @@ final class LockServer {
       long min = request.action() == Action.RELEASE ? entry.minMillis() : 0;
       write(now, entry.changedBy(request.number(), 0, 0, min));
     }
+    return Result.DONE;
+  }
+
+  /** The next grant counts the lease as failed, since nobody has named its writes. */
+  private Result force(Now now, @Nullable LockEntry entry, Request request) {
+    if (entry == null || isFree(entry) || !entry.token().sortable().equals(request.owner())) {
+      return Result.GONE;
+    }
+    write(now, entry.changedBy(entry.number(), 0, 0, 0));
+    legacies.handleEnded(entry.name());
     return Result.DONE;
   }
 

@@ -47,6 +47,8 @@ public enum Feature {
   VIEWS,
   /** Grants, stores and takes named locks. */
   LOCKS,
+  /** Frees the lock of a holder at the request of another member. */
+  FORCED_RELEASE,
   /** Announces and forwards the labels of processes. */
   LABELS,
   /** Reads bundles of messages, and confirms their bytes. */

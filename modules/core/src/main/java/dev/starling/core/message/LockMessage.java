@@ -62,7 +62,9 @@ public sealed interface LockMessage extends Message {
     /** Only an answer, after those to all earlier requests. */
     PING,
     /** The participants of a group of shards; with an empty name, those of all groups. */
-    GROUPS;
+    GROUPS,
+    /** The end of another holder's lease and minimum. The owner is the sortable of its token. */
+    FORCE;
 
     private boolean onlyReads() {
       return this == LIST || this == GROUPS;
@@ -159,6 +161,11 @@ public sealed interface LockMessage extends Message {
         long minMillis,
         long maxMillis) {
       this(term, claim, number, action, name, owner, leaseMillis, minMillis, maxMillis, null);
+    }
+
+    @Override
+    public Feature feature() {
+      return action == Action.FORCE ? Feature.FORCED_RELEASE : Feature.LOCKS;
     }
 
     @Override

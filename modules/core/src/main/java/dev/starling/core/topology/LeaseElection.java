@@ -1,5 +1,6 @@
 package dev.starling.core.topology;
 
+import java.nio.charset.StandardCharsets;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.StoredLease;
@@ -27,6 +28,15 @@ import org.jspecify.annotations.Nullable;
  * it commands.
  */
 final class LeaseElection implements Election {
+  /** Changes of locks cause at most 250 kB of writes each second. A store keeps each version. */
+  private static final long NANOS_PER_BYTE = 4_000;
+
+  /** What was not used of that rate in this time can be used at once. */
+  private static final long BURST_NANOS = 2_000_000_000;
+
+  /** What a record takes besides its locks. */
+  private static final int RECORD_BYTES = 1_000;
+
   private final Electorate electorate;
   private final LeasePort store;
   private final ProtocolEffects effects;
@@ -50,6 +60,9 @@ final class LeaseElection implements Election {
   private @Nullable StoredLease writing;
   private long sentNanos;
   private long nextNanos;
+
+  /** When the writes so far no longer exceed the rate. */
+  private long paidNanos;
 
   /** The term that this node holds or is taking; null if there is none. */
   private @Nullable Token held;
@@ -82,6 +95,7 @@ final class LeaseElection implements Election {
     this.contact = new HolderContact(electorate);
     this.longestNanos = electorate.leaseNanos;
     this.nextNanos = now.nanos();
+    this.paidNanos = now.nanos() - BURST_NANOS;
   }
 
   /**
@@ -132,7 +146,10 @@ final class LeaseElection implements Election {
 
   /** The locks have changed, and cannot wait for the next renewal. */
   void writeSoon(Now now) {
-    nextNanos = failure == null ? now.nanos() : nextNanos;
+    if (failure == null) {
+      long waitNanos = Math.min(paidNanos - now.nanos(), nextNanos - now.nanos());
+      nextNanos = now.nanos() + Math.max(0, waitNanos);
+    }
   }
 
   /** The store could not be reached, or has refused. A write may have happened nevertheless. */
@@ -236,13 +253,17 @@ final class LeaseElection implements Election {
     busy = true;
     sentNanos = now.nanos();
     nextNanos = now.nanos() + electorate.renewNanos;
+    String locks = electorate.locks.toRecord(now);
+    long debtNanos = Math.max(-BURST_NANOS, Math.min(BURST_NANOS, paidNanos - now.nanos()));
+    int bytes = RECORD_BYTES + locks.getBytes(StandardCharsets.UTF_8).length;
+    paidNanos = now.nanos() + debtNanos + bytes * NANOS_PER_BYTE;
     writing =
         new StoredLease(
             before.version(),
             holder,
             term,
             Duration.ofNanos(electorate.leaseNanos),
-            electorate.locks.toRecord(now));
+            locks);
     store.write(writing);
   }
 

@@ -131,6 +131,11 @@ final class LockBench implements LockManager.Effects {
   }
 
   @Override
+  public boolean lacksForcedRelease(String node) {
+    return false;
+  }
+
+  @Override
   public boolean lacksLocks(String node) {
     return false;
   }

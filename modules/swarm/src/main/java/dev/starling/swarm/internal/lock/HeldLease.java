@@ -43,10 +43,11 @@ final class HeldLease implements Lease, Claim.Holder {
   }
 
   CompletableFuture<Lease> acquire(long waitMillis) {
-    CompletableFuture<Lease> granted = locks.calls.open();
+    CompletableFuture<Lease> granted = locks.openInternal();
     locks.core.input(
         (core, now) -> {
-          if (granted.isDone()) {
+          if (granted.isDone() || hasEnded()) {
+            locks.core.afterInput(() -> granted.cancel(false));
             return;
           }
           String warning = core.locks().takeWarning(now);
@@ -102,8 +103,17 @@ final class HeldLease implements Lease, Claim.Holder {
     return first;
   }
 
+  /** Returns the cause of a loss. */
+  String whyLost() {
+    return lost.getNow("its lease has run out");
+  }
+
+  boolean isAcquiredByThisThread() {
+    return Thread.currentThread().equals(thread);
+  }
+
   void giveUpIfOwn() {
-    if (Thread.currentThread().equals(thread)) {
+    if (isAcquiredByThisThread()) {
       end("this node is leaving the swarm");
       locks.input((client, now) -> client.abandon(now, Objects.requireNonNull(claim)));
     }
@@ -181,7 +191,7 @@ final class HeldLease implements Lease, Claim.Holder {
 
   @Override
   public CompletionStage<Void> closeAsync() {
-    return release(true).handle((done, failure) -> null);
+    return locks.publish(release(true).<Void>handle((done, failure) -> null));
   }
 
   @Override
@@ -203,7 +213,7 @@ final class HeldLease implements Lease, Claim.Holder {
         return closed;
       }
       stop();
-      released = locks.calls.open();
+      released = locks.openInternal();
       closed = released;
     }
     Claim.Caller caller = locks.caller(released, answer -> null);

@@ -1,5 +1,11 @@
 package dev.starling.swarm.internal.lock;
 
+import dev.starling.core.api.Token;
+import dev.starling.core.lock.Claim;
+import dev.starling.core.message.LockMessage;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 import dev.starling.core.api.LockException;
 import dev.starling.core.lock.LockTerms;
 import dev.starling.core.message.LockEntry;
@@ -67,15 +73,27 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
 
   @Override
   public Optional<Lease> tryAcquire() {
-    HeldLease lease = new HeldLease(locks, terms, Thread.currentThread());
-    CompletableFuture<Lease> granted = lease.acquire(0);
+    return Optional.ofNullable(takeIfFree());
+  }
+
+  @Nullable HeldLease takeIfFree() {
     try {
-      return Optional.of(locks.join(granted));
+      return acquireUninterruptibly(0);
     } catch (LockException e) {
       if (e.reason() != LockException.Reason.TAKEN) {
         throw e;
       }
-      return Optional.empty();
+      return null;
+    }
+  }
+
+  HeldLease acquireUninterruptibly(long waitMillis) {
+    HeldLease lease = new HeldLease(locks, terms, Thread.currentThread());
+    try {
+      locks.join(lease.acquire(waitMillis));
+      return lease;
+    } catch (LockException e) {
+      throw e;
     } catch (RuntimeException e) {
       lease.withdraw();
       throw e;
@@ -83,17 +101,25 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
   }
 
   @Override
-  public Lease acquire(Duration wait) throws InterruptedException {
+  public HeldLease acquire(Duration wait) throws InterruptedException {
     long waitMillis = millis("wait", wait, 0);
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
     HeldLease lease = new HeldLease(locks, terms, Thread.currentThread());
     try {
-      return locks.get(lease.acquire(waitMillis));
+      locks.get(lease.acquire(waitMillis));
+      return lease;
     } catch (InterruptedException | IllegalStateException e) {
       lease.withdraw();
       throw e;
+    } catch (LockException e) {
+      if (e.reason() != LockException.Reason.TAKEN || !locks.isAcquiredByThisThread(name())) {
+        throw e;
+      }
+      throw new LockException(
+          e.reason(),
+          e.getMessage() + "; this thread has acquired it itself, and only asLock() is reentrant");
     }
   }
 
@@ -101,14 +127,24 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
   public CompletableFuture<Lease> acquireAsync(Duration wait) {
     HeldLease lease = new HeldLease(locks, terms, null);
     CompletableFuture<Lease> granted = lease.acquire(millis("wait", wait, 0));
-    var unused =
-        granted.whenComplete(
-            (result, failure) -> {
-              if (!lease.equals(result) && !(failure instanceof LockException)) {
-                lease.withdraw();
-              }
-            });
-    return granted;
+    GrantFuture result = new GrantFuture(locks.calls.callbacks(), lease::withdraw);
+    var unused = granted.whenComplete(result::answer);
+    return result;
+  }
+
+  @Override
+  public Lock asLock() {
+    return new ThreadLock(this);
+  }
+
+  @Override
+  public CompletionStage<Boolean> forceRelease(Token token) {
+    String sortable = token.sortable();
+    CompletableFuture<Boolean> freed = locks.calls.open();
+    Claim.Caller caller =
+        locks.caller(freed, answer -> answer != null && answer.result() == LockMessage.Result.DONE);
+    locks.input((client, now) -> client.force(now, name(), sortable, caller));
+    return freed;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal.lock;
 
+import java.util.concurrent.ConcurrentHashMap;
+import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.core.lock.Claim;
@@ -51,6 +53,9 @@ public final class Locks {
 
   /** The leases that are granted, and neither closed nor lost. */
   final Set<HeldLease> open = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  /** What threads hold through {@link NamedLock#asLock}. Each changes only its own entries. */
+  final Map<ThreadLock.Key, ThreadLock.Hold> holds = new ConcurrentHashMap<>();
 
   final LongAdder grants = new LongAdder();
   final LongAdder losses = new LongAdder();
@@ -115,6 +120,24 @@ public final class Locks {
   /** The node has ended. */
   public void end() {
     List.copyOf(open).forEach(lease -> lease.end("its node has ended"));
+  }
+
+  boolean isAcquiredByThisThread(String name) {
+    return List.copyOf(open).stream()
+        .anyMatch(lease -> lease.isAcquiredByThisThread() && lease.name().equals(name));
+  }
+
+  /**
+   * Returns a call whose stages run at once, since the program may occupy all threads for
+   * callbacks. The program must get it only through {@link #publish}.
+   */
+  <T extends @Nullable Object> CompletableFuture<T> openInternal() {
+    return calls.open(Runnable::run);
+  }
+
+  /** Returns a stage to which the program may attach its functions. */
+  <T extends @Nullable Object> CompletionStage<T> publish(CompletionStage<T> internal) {
+    return OffloadedFuture.of(internal, calls.callbacks());
   }
 
   void input(BiConsumer<LockClient, Now> input) {

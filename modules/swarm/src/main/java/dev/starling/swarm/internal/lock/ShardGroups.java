@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.lock;
 
+import java.util.Optional;
 import dev.starling.core.api.ShardGroup;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage.Answer;
@@ -44,11 +45,11 @@ public final class ShardGroups {
 
   /** Implements {@link dev.starling.swarm.Swarm#shardGroups}. */
   public CompletionStage<List<ShardGroup>> list() {
-    return ask("");
+    return locks.publish(ask(""));
   }
 
   private CompletableFuture<List<ShardGroup>> ask(String name) {
-    CompletableFuture<List<ShardGroup>> all = locks.calls.open();
+    CompletableFuture<List<ShardGroup>> all = locks.openInternal();
     locks.input((client, now) -> client.listGroups(now, name, locks.caller(all, ShardGroups::of)));
     return all;
   }
@@ -134,6 +135,16 @@ public final class ShardGroups {
 
     @Override
     public CompletionStage<ShardGroup> owners() {
+      return groups.locks.publish(ask());
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> ownerOf(String key) {
+      int shard = shardOf(key);
+      return groups.locks.publish(ask().thenApply(group -> group.ownerOfShard(shard)));
+    }
+
+    private CompletableFuture<ShardGroup> ask() {
       return groups
           .ask(name)
           .thenApply(

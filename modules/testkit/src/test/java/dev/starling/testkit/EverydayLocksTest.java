@@ -1,0 +1,180 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Token;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.NamedLock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The programs that users write first. */
+class EverydayLocksTest {
+  private final VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.majorityOf(3));
+  private final List<Lease> received = new ArrayList<>();
+
+  @BeforeEach
+  void start() {
+    swarm.add("a", "b", "c");
+    swarm.start("a", "b", "c");
+    swarm.advance(ofSeconds(20));
+  }
+
+  private NamedLock on(String node) {
+    return swarm.node(node).lock("job");
+  }
+
+  private boolean isFree() {
+    swarm.advance(ofSeconds(1));
+    return await(swarm.node("c").locks()).isEmpty();
+  }
+
+  private <T> T await(CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    assertTrue(swarm.advanceUntil(future::isDone, ofSeconds(30)));
+    return future.join();
+  }
+
+  @Test
+  void aWaitWhoseStagesAreAllGivenUpIsWithdrawn() {
+    Lease first = on("a").tryAcquire().orElseThrow();
+    on("b").acquireAsync(ofMinutes(1)).thenAccept(received::add).cancel(true);
+    on("b")
+        .acquireAsync(ofMinutes(1))
+        .thenApply(received::add)
+        .completeExceptionally(new TimeoutException());
+    on("c").acquireAsync(ofMinutes(1)).thenApplyAsync(received::add).complete(false);
+    swarm.advance(ofSeconds(1));
+    first.close();
+    assertTrue(isFree());
+    assertEquals(List.of(), received);
+  }
+
+  @Test
+  void aGrantWhoseFunctionStillWaitsForAThreadIsReleasedWhenThatIsGivenUp() {
+    List<Runnable> queued = new ArrayList<>();
+    CompletableFuture<Lease> grant = on("b").acquireAsync(ofMinutes(1));
+    CompletableFuture<?> work = grant.thenAcceptAsync(received::add, queued::add);
+    assertFalse(isFree());
+    work.cancel(false);
+    queued.forEach(Runnable::run);
+    assertTrue(isFree());
+    assertTrue(grant.isCancelled());
+    assertEquals(List.of(), received);
+  }
+
+  @Test
+  void aLeaseThatAnotherStageWantsOrAFunctionHasSeenIsKept() {
+    Lease first = on("a").tryAcquire().orElseThrow();
+    CompletableFuture<Lease> grant = on("b").acquireAsync(ofMinutes(1));
+    CompletableFuture<Boolean> work =
+        grant.thenCompose(
+            lease -> {
+              received.add(lease);
+              return new CompletableFuture<Boolean>();
+            });
+    grant.thenAccept(received::add).cancel(false);
+    first.close();
+    assertFalse(isFree());
+    work.cancel(false);
+    assertFalse(isFree());
+    assertEquals(List.of(true), received.stream().map(Lease::isCurrent).toList());
+  }
+
+  @Test
+  void aLeaseThatIsClosedDuringAnOutageIsFreeOnceTheCommanderIsBack() {
+    Lease lease = on("b").tryAcquire().orElseThrow();
+    swarm.cut("a", "b");
+    swarm.cut("a", "c");
+    swarm.cut("b", "c");
+    swarm.advance(ofSeconds(1));
+    lease.close();
+    swarm.advance(ofMinutes(2));
+    swarm.healAll();
+    assertTrue(
+        swarm.advanceUntil(
+            () ->
+                swarm.nodes().stream()
+                    .allMatch(node -> swarm.node(node).topology().commander().isPresent()),
+            ofMinutes(2)));
+    swarm.advance(ofSeconds(2));
+    assertTrue(isFree());
+  }
+
+  @Test
+  void theViewAsALockIsReentrantAndExcludesOthers() throws InterruptedException {
+    Lock lock = on("b").asLock();
+    lock.lock();
+    assertTrue(on("b").asLock().tryLock());
+    assertFalse(on("c").asLock().tryLock(2, TimeUnit.SECONDS));
+    CompletableFuture<?> otherThread = CompletableFuture.runAsync(lock::unlock);
+    Exception refused = assertThrows(RuntimeException.class, otherThread::join);
+    assertTrue(refused.getCause() instanceof IllegalMonitorStateException, refused::toString);
+    lock.unlock();
+    assertFalse(isFree());
+    lock.unlock();
+    assertTrue(isFree());
+    assertThrows(IllegalMonitorStateException.class, lock::unlock);
+  }
+
+  @Test
+  void unlockReportsALostLease() {
+    Lock lock = on("b").atMost(ofSeconds(5)).asLock();
+    lock.lock();
+    swarm.advance(ofSeconds(6));
+    assertThrows(LockException.class, lock::tryLock);
+    LockException lost = assertThrows(LockException.class, lock::unlock);
+    assertTrue(lost.toString().contains("maximum holding time"), lost::toString);
+    assertTrue(lock.tryLock());
+  }
+
+  @Test
+  void aThreadThatWaitsForItsOwnLeaseIsTold() {
+    assertTrue(on("b").tryAcquire().isPresent());
+    LockException taken = assertThrows(LockException.class, () -> on("b").acquire(ofSeconds(2)));
+    assertTrue(taken.toString().contains("acquired it itself"), taken::toString);
+  }
+
+  @Test
+  void aForcedReleaseFreesOnlyTheHolderOfThatToken() {
+    Token gone = on("b").atLeast(ofHours(1)).atMost(ofHours(12)).tryAcquire().orElseThrow().token();
+    swarm.cut("a", "b");
+    swarm.cut("b", "c");
+    swarm.advance(ofSeconds(30));
+    CompletableFuture<Lease> waiter = on("a").acquireAsync(ofMinutes(1));
+    assertTrue(await(on("c").forceRelease(gone)));
+    Lease next = await(waiter);
+    assertFalse(await(on("c").forceRelease(gone)));
+    assertFalse(isFree());
+    assertTrue(next.token().sortable().compareTo(gone.sortable()) > 0);
+
+    assertTrue(await(on("c").forceRelease(next.token())));
+    swarm.advance(ofSeconds(3));
+    assertFalse(next.isCurrent());
+  }
+
+  @Test
+  void sortableTokensSortLikeTokens() {
+    List<String> ascending =
+        List.of("9.9.b", "9.10.a", "9." + Long.MAX_VALUE + ".a", "10.0.a").stream()
+            .map(text -> Token.parse(text).sortable())
+            .toList();
+    assertEquals(ascending, ascending.stream().distinct().sorted().toList());
+    assertEquals("00000000000000000090000000000000000010", ascending.get(1));
+  }
+}
