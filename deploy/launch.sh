@@ -4,14 +4,20 @@
 # launch JAVA JAR ARCHIVE ARGUMENT...: replaces this shell by the command line. ARCHIVE is what class-archive.sh wrote; it
 # may be missing. JAVA_OPTS holds further JVM options, separated by blanks or line breaks.
 launch() {
-  local java=$1 jar=$2 archive=$3 flags options
+  local java=$1 jar=$2 archive=$3 flags options caller=()
   shift 3
+  # The command that runs under a lock gets the locale and the folder of the caller.
+  if [ "${1:-}" = lock ]; then
+    caller=("-Dstarling.caller.locale=${LC_ALL+LC_ALL=$LC_ALL}")
+    [ . -ef "$PWD" ] || [ -n "$(env pwd -P 2>/dev/null)" ] ||
+      { echo "starling lock: the current folder was deleted, so the command cannot run in it" >&2; exit 1; }
+  fi
   # The JVM uses the character set of the locale for its arguments and output. That is ASCII if no locale is set, or if it
   # is not installed, which happens after ssh and in services and containers.
   [ "$(locale charmap 2>/dev/null || true)" = UTF-8 ] || { export LC_ALL=C.UTF-8; } 2>/dev/null
 
   # A JVM does not start in a folder that was deleted.
-  [ . -ef "$PWD" ] || cd "$PWD" 2>/dev/null || cd /
+  [ "${1:-}" = lock ] || [ . -ef "$PWD" ] || cd "$PWD" 2>/dev/null || cd /
 
   case "${1:-}" in
     node | sim) flags=("@${BASH_SOURCE[0]%/*}/node.jvmopts") ;;
@@ -30,5 +36,5 @@ launch() {
   read -rd '' -a options <<<"${JAVA_OPTS:-}" || true
   # The demo starts its nodes with the same options.
   exec "$java" "${flags[@]}" ${options[@]+"${options[@]}"} "-Dstarling.jvm.flags=$(printf '%s\n' "${flags[@]}")" \
-    -jar "$jar" "$@"
+    ${caller[@]+"${caller[@]}"} -jar "$jar" "$@"
 }

@@ -7,7 +7,11 @@ part_lint() {
   mvn -B -q -Plint spotless:check test-compile && lint/run --built tests "${lint[@]+"${lint[@]}"}" || status=1
 }
 
-part_modules() { run_tests -pl '!lint,!tests/simulator,!tests/beam,!tests/deployment' -Dspotless.check.skip=true; }
+part_modules() {
+  # Without it, the test of the recipe for databases reports that it is skipped.
+  compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || install_packages postgresql || true
+  run_tests -pl '!lint,!tests/simulator,!tests/beam,!tests/deployment' -Dspotless.check.skip=true
+}
 
 part_simulator() { run_module tests/simulator; }
 

@@ -1,5 +1,6 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.lock.LocksCommand;
 import dev.starling.app.cli.admin.DoctorCommand;
 import dev.starling.app.cli.log.JsonLine;
 import dev.starling.app.cli.log.LogOptions;
@@ -89,6 +90,7 @@ final class OptionReader {
         given.add(new Setting(option, following(command, accepting, option, arguments, ++i), ""));
       }
     }
+    separateFencingToken(command);
     addAbsent(given, fromFiles(command, accepting, files));
     if (!accepting.equals(command)) {
       CommandLine called = command;
@@ -105,6 +107,19 @@ final class OptionReader {
     path.addAll(tokens(command, given));
     path.addAll(others);
     return path.toArray(String[]::new);
+  }
+
+  /** Where a command takes a fencing token, the form tells it from the secret of the node. */
+  private void separateFencingToken(CommandLine command) {
+    OptionSpec fencing = find(command, LocksCommand.FENCING_TOKEN);
+    if (fencing != null) {
+      given.replaceAll(
+          setting ->
+              setting.option().longestName().equals("--token")
+                      && setting.value().matches("\\d+\\.\\d+\\..+")
+                  ? new Setting(fencing, setting.value(), setting.origin())
+                  : setting);
+    }
   }
 
   /** Passes options that precede a subcommand on to it, as in {@code voters --url URL reset}. */

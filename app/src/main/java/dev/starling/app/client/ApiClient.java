@@ -1,5 +1,6 @@
 package dev.starling.app.client;
 
+import java.time.Duration;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +41,7 @@ public final class ApiClient {
   private final NodeUrl url;
   private final @Nullable String token;
   private final @Nullable SSLSocketFactory tls;
+  private final Duration patience;
 
   /** Whether the server is known to be a node of the first release, whose answers have no mark. */
   private volatile boolean isFirstRelease;
@@ -55,9 +57,20 @@ public final class ApiClient {
    * @param tls defines the trusted certificate authorities; null for the defaults of this JVM
    */
   public ApiClient(NodeUrl url, @Nullable String token, @Nullable SSLSocketFactory tls) {
+    this(url, token, tls, Duration.ZERO);
+  }
+
+  private ApiClient(
+      NodeUrl url, @Nullable String token, @Nullable SSLSocketFactory tls, Duration patience) {
     this.url = url;
     this.token = token;
     this.tls = tls;
+    this.patience = patience;
+  }
+
+  /** Returns a client for requests that ask the node to wait this long, at most 24 days. */
+  public ApiClient waiting(Duration wait) {
+    return new ApiClient(url, token, tls, wait);
   }
 
   /**
@@ -321,7 +334,7 @@ public final class ApiClient {
               .getBytes(StandardCharsets.UTF_8);
       headers.put("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
     }
-    return new HttpCall(url, tls, method, path, headers, body);
+    return new HttpCall(url, tls, method, path, headers, body, patience);
   }
 
   private NotReachableException notReachable(IOException cause) {

@@ -44,6 +44,7 @@ final class HttpCall implements AutoCloseable {
    * Sends a request and waits for the head of the response.
    *
    * @param tls null for the defaults of this JVM
+   * @param patience is added to the time for the answer
    * @throws IOException if there is no response, or it is not HTTP
    */
   HttpCall(
@@ -52,11 +53,12 @@ final class HttpCall implements AutoCloseable {
       String method,
       String path,
       Map<String, String> requestHeaders,
-      Content body)
+      Content body,
+      Duration patience)
       throws IOException {
     socket = connect(url, tls);
     try {
-      socket.setSoTimeout((int) ANSWER_TIMEOUT.toMillis());
+      socket.setSoTimeout((int) ANSWER_TIMEOUT.plus(patience).toMillis());
       StringBuilder head = new StringBuilder();
       head.append(method).append(' ').append(url.prefix()).append(path).append(" HTTP/1.1\r\n");
       head.append("Host: ").append(url.authority()).append("\r\nConnection: close\r\n");

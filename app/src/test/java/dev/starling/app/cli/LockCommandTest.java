@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import dev.starling.app.Main;
 import dev.starling.core.api.Token;
 import dev.starling.server.SwarmServer;
@@ -153,6 +154,67 @@ class LockCommandTest {
     } finally {
       program.destroyForcibly();
     }
+  }
+
+  @Test
+  void theLockOfAHolderThatIsGoneIsReleasedByItsToken() throws Exception {
+    String url = server.url().toString();
+    String token = swarm.lock("a/b").atMost(Duration.ofHours(12)).acquire(PATIENCE).token() + "";
+    assertTrue(Run.of("locks", "--url", url).out().contains(token));
+    Run other = Run.of("locks", "release", "a/b", "--token", "1.1.x@h", "--url", url);
+    assertTrue(other.exitCode() == 1 && other.err().contains("not taken with"), other.err());
+    assertEquals(2, Run.of("locks", "release", "a/b", "--url", url).exitCode());
+
+    Map<String, String> secret = Map.of("STARLING_TOKEN", "secret");
+    Run freed = Run.with(secret, "locks", "release", "a/b", "--token", token, "--url", url);
+    assertTrue(freed.exitCode() == 0 && freed.err().startsWith("warning: "), freed.err());
+    swarm.lock("a/b").tryAcquire().orElseThrow().close();
+  }
+
+  @Test
+  @Tag("long")
+  void aLongWaitKeepsItsPlaceInTheQueue() throws Exception {
+    CompletableFuture<Run> earlier;
+    CompletableFuture<Lease> later;
+    try (Lease ignored = swarm.lock("queue").acquire(PATIENCE)) {
+      earlier = CompletableFuture.supplyAsync(() -> lock("queue --wait 5m", "touch first"));
+      Thread.sleep(8_000);
+      later = swarm.lock("queue").acquireAsync(Duration.ofMinutes(5));
+      Thread.sleep(62_000);
+    }
+    try (Lease ignored = later.join()) {
+      assertTrue(Files.exists(folder.resolve("first")));
+    }
+    assertEquals(0, earlier.join().exitCode());
+  }
+
+  @Test
+  void theCommandHasTheLocaleAndTheFolderOfItsCaller() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    Path starter = folder.resolve("java");
+    Files.writeString(
+        starter,
+        """
+        #!/bin/bash
+        options=()
+        while [ "$1" != -jar ]; do options+=("$1"); shift; done
+        exec '%s' "${options[@]}" -cp '%s' %s "${@:3}"
+        """
+            .formatted(java, System.getProperty("java.class.path"), Main.class.getName()));
+    assertTrue(starter.toFile().setExecutable(true));
+    assertEquals("unset", launch(starter, "unset LC_ALL LC_CTYPE LANG"));
+    assertEquals("C", launch(starter, "export LC_ALL=C"));
+    String refused = launch(starter, "cd \"$(mktemp -d)\" && rmdir \"$PWD\"");
+    assertTrue(refused.contains("the current folder was deleted"), refused);
+  }
+
+  private String launch(Path java, String first) throws Exception {
+    String script = ". ../deploy/launch.sh && " + first + " && launch \"$@\"";
+    List<String> command =
+        new ArrayList<>(List.of("bash", "-c", script, "test", java.toString(), "jar", "archive"));
+    command.addAll(List.of(arguments(server.url().toString(), "place", "echo ${LC_ALL-unset}")));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 
   @Test

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class LockEffects extends NodeEffects implements LockManager.Effects {
   private static final Problems.Cause DATA =
       new Problems.Cause(Problem.Kind.STATE, "grant-waits-for-data");
+  private static final Problems.Cause ROOM =
+      new Problems.Cause(Problem.Kind.STATE, "lock-table-nearly-full");
 
   LockEffects(SwarmCore core) {
     super(core);
@@ -39,6 +41,15 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
       core.problems().solved(DATA, "grants");
     } else {
       core.problems().report(now.epochMillis(), DATA, "grants", problem);
+    }
+  }
+
+  @Override
+  public void reportRoom(Now now, @Nullable String problem) {
+    if (problem == null) {
+      core.problems().solved(ROOM, "locks");
+    } else {
+      core.problems().report(now.epochMillis(), ROOM, "locks", problem);
     }
   }
 

@@ -169,6 +169,20 @@ class EverydayLocksTest {
   }
 
   @Test
+  void theCommanderReportsATableThatIsNearlyFull() {
+    String commander = swarm.node("a").topology().commander().orElseThrow().node();
+    int taken = 0;
+    while (!swarm.node(commander).problems().toString().contains("nearly full")) {
+      String text = String.valueOf(1_000 + taken++).repeat(32);
+      NamedLock lock = swarm.node(commander).lock(text).ownedBy(text).atMost(ofMinutes(1));
+      assertTrue(lock.tryAcquire().isPresent());
+    }
+    assertEquals(425, taken);
+    swarm.advance(ofMinutes(2));
+    assertEquals(List.of(), swarm.node(commander).problems());
+  }
+
+  @Test
   void sortableTokensSortLikeTokens() {
     List<String> ascending =
         List.of("9.9.b", "9.10.a", "9." + Long.MAX_VALUE + ".a", "10.0.a").stream()

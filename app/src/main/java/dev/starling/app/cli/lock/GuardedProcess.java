@@ -45,6 +45,7 @@ final class GuardedProcess {
             .redirectError(Redirect.DISCARD);
     shell.environment().keySet().retainAll(List.of("PATH"));
     ProcessBuilder builder = inSession(arguments).inheritIO();
+    restoreLocale(builder.environment());
     builder.environment().putAll(variables);
     this.deadline = uptimeAt(deadlineNanos);
     this.guard = shell.start();
@@ -55,6 +56,19 @@ final class GuardedProcess {
       throw e;
     }
     tell(Long.toString(command.pid()));
+  }
+
+  /** The launcher may have replaced LC_ALL for this JVM, and passes {@code LC_ALL=…} or nothing. */
+  private static void restoreLocale(Map<String, String> environment) {
+    String original = System.getProperty("starling.caller.locale");
+    if (original == null) {
+      return;
+    }
+    if (original.isEmpty()) {
+      environment.remove("LC_ALL");
+    } else {
+      environment.put("LC_ALL", original.substring(original.indexOf('=') + 1));
+    }
   }
 
   private static ProcessBuilder inSession(List<String> arguments) {

@@ -125,6 +125,8 @@ public final class LockCommand extends AppCommand {
     String fault = null;
     if (name.isEmpty()) {
       fault = "NAME is empty";
+    } else if (!command.stream().allMatch(Printable::isDecoded)) {
+      fault = "COMMAND has bytes that are not UTF-8, and would be changed; put it into a script";
     } else if (ttl.compareTo(SHORTEST_TTL) < 0 || ttl.compareTo(LONGEST) > 0) {
       fault = "ttl must be 1s to 168h";
     } else if (atLeast.compareTo(LONGEST) > 0) {

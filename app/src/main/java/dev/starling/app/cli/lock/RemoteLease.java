@@ -15,8 +15,13 @@ final class RemoteLease {
   static final int NOT_FOUND = 404;
   static final int TAKEN = 409;
 
-  /** Leaves the node time to answer before the client gives up. */
-  private static final long LONGEST_WAIT_MILLIS = 12_000;
+  private static final int BAD_REQUEST = 400;
+
+  /** One request waits as long as it can, since the next one joins the end of the queue. */
+  private static final long LONGEST_WAIT_MILLIS = Duration.ofDays(7).toMillis();
+
+  /** Earlier releases refuse to wait for longer. */
+  private static final long SHORT_WAIT_MILLIS = 15_000;
 
   /**
    * The longest life of a lease before its first renewal. A proxy may keep waiting for a process
@@ -58,16 +63,24 @@ final class RemoteLease {
             + "&atLeastMs="
             + terms.atLeast.toMillis();
     long begin = System.nanoTime();
+    long longest = LONGEST_WAIT_MILLIS;
     for (long left = wait.toMillis(); ; ) {
+      long millis = Math.min(left, longest);
       try {
-        String waiting = "&waitMs=" + Math.min(left, LONGEST_WAIT_MILLIS);
-        JsonNode lease = client.send("POST", lock + query + waiting, NO_BODY);
+        JsonNode lease =
+            client
+                .waiting(Duration.ofMillis(millis))
+                .send("POST", lock + query + "&waitMs=" + millis, NO_BODY);
         return new RemoteLease(
             client,
             lock + "/" + PathId.encode(lease.path("lease").asString()),
             lease.path("token").asString(),
             terms.ttl);
       } catch (ApiException e) {
+        if (e.status() == BAD_REQUEST && millis > SHORT_WAIT_MILLIS) {
+          longest = SHORT_WAIT_MILLIS;
+          continue;
+        }
         if (e.isTemporary() && left > 0) {
           Thread.sleep(PAUSE_MILLIS);
         }

@@ -64,7 +64,15 @@ public final class LockManager implements Protocol, LockKeeper {
 
     /** Reports why a grant or a release waits for shared data; with null, that none does. */
     void reportData(Now now, @Nullable String problem);
+
+    /** Reports that the table is nearly full; with null, that it is not. */
+    void reportRoom(Now now, @Nullable String problem);
   }
+
+  /** The table is reported from the first share of its room, until it is below the second. */
+  private static final int CROWDED_PERCENT = 80;
+
+  private static final int ROOMY_PERCENT = 70;
 
   private record Clients(
       CommanderLink link, GrantData data, LockClient locks, ShardClient shards) {}
@@ -88,6 +96,7 @@ public final class LockManager implements Protocol, LockKeeper {
   private @Nullable LockServer server;
   private @Nullable LongConsumer heir;
   private boolean warned;
+  private boolean crowded;
 
   /**
    * Creates the locks of a node that starts.
@@ -339,6 +348,20 @@ public final class LockManager implements Protocol, LockKeeper {
       }
       clients(now).data().update(now);
     } while (!local.isEmpty());
+    if (crowded != (usedPercent() >= (crowded ? ROOMY_PERCENT : CROWDED_PERCENT))) {
+      crowded = !crowded;
+      effects.reportRoom(
+          now,
+          crowded
+              ? "the table of locks is nearly full, and then refuses new locks; take fewer at once,"
+                  + " or shorten their minimum holding times"
+              : null);
+    }
+  }
+
+  /** Returns how much of the room for locks is taken; 0 unless this node commands. */
+  public int usedPercent() {
+    return server == null ? 0 : table.usedPercent();
   }
 
   /** Returns the nanoseconds until {@link #settle} is due. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** This node's copy of the locks. The times of each entry run from when it was applied here. */
 final class LockTable {
   static final long NANOS_PER_MILLI = 1_000_000;
+  private static final int MAX_LOCK_BYTES = LockChanges.MAX_BYTES - LockChanges.MAX_SHARD_BYTES;
 
   private record Slot(LockEntry entry, long sinceNanos) {
     /** Rounds the times that are left up. */
@@ -49,8 +50,13 @@ final class LockTable {
   /** Locks and shards each have their own room, so that neither can crowd out the other. */
   boolean hasRoomFor(LockEntry entry) {
     return entry.shards() == null
-        ? lockBytes + entry.bytes() <= LockChanges.MAX_BYTES - LockChanges.MAX_SHARD_BYTES
+        ? lockBytes + entry.bytes() <= MAX_LOCK_BYTES
         : shardBytes + entry.bytes() <= LockChanges.MAX_SHARD_BYTES;
+  }
+
+  /** Returns how much of their room the locks take. */
+  int usedPercent() {
+    return 100 * lockBytes / MAX_LOCK_BYTES;
   }
 
   /** Returns the entries of all locks. */

@@ -136,6 +136,9 @@ final class LockBench implements LockManager.Effects {
   }
 
   @Override
+  public void reportRoom(Now now, @Nullable String problem) {}
+
+  @Override
   public boolean lacksLocks(String node) {
     return false;
   }

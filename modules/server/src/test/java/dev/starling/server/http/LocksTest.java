@@ -180,7 +180,7 @@ class LocksTest {
     for (String path :
         List.of(
             "/a%0Ab",
-            "/%FF", "/" + "x".repeat(129), "/a?waitMs=15001", "/a?ttlMs=0", "/a?owner=%00")) {
+            "/%FF", "/" + "x".repeat(129), "/a?waitMs=604800001", "/a?ttlMs=0", "/a?owner=%00")) {
       call(422, "POST", path);
     }
     String[] reader = {"Authorization", "Bearer " + Api.READ_TOKEN};

@@ -18,6 +18,7 @@ public final class LeaseServer {
   private final Set<String> cutOff = new HashSet<>();
   private StoredLease lease = StoredLease.ABSENT;
   private long versions;
+  private long lockCharacters;
   private double lostAnswers;
 
   /** Creates a store without a lease. */
@@ -52,7 +53,13 @@ public final class LeaseServer {
     }
   }
 
+  /** Returns the length of the locks in all versions so far. */
+  public long lockCharacters() {
+    return lockCharacters;
+  }
+
   private StoredLease store(StoredLease next) {
+    lockCharacters += next.locks().length();
     lease = next.withVersion("v" + ++versions);
     return lease;
   }

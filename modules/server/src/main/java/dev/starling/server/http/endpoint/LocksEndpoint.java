@@ -1,5 +1,6 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.core.api.Token;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.server.http.transport.ApiError;
@@ -67,7 +68,8 @@ final class LocksEndpoint {
       return switch (method) {
         case POST -> List.of("waitMs", "ttlMs", "atLeastMs", "owner", "data");
         case PUT -> List.of("ttlMs");
-        case GET, DELETE -> List.of();
+        case DELETE -> path.endsWith("{name}") ? List.of("token") : List.of();
+        case GET -> List.of();
       };
     }
 
@@ -92,6 +94,7 @@ final class LocksEndpoint {
     return List.of(
         new Call(HttpMethod.GET, PATH, locks::list),
         new Call(HttpMethod.POST, PATH + "/{name}", locks::acquire),
+        new Call(HttpMethod.DELETE, PATH + "/{name}", locks::force),
         new Call(HttpMethod.PUT, PATH + "/{name}/{lease}", locks::renew),
         new Call(HttpMethod.DELETE, PATH + "/{name}/{lease}", locks::release));
   }
@@ -112,7 +115,7 @@ final class LocksEndpoint {
 
   private void acquire(Exchange exchange) throws InterruptedException {
     Query query = new Query(exchange);
-    Duration wait = Duration.ofMillis(query.number("waitMs", 0, MAX_WAIT_MILLIS, 0));
+    Duration wait = Duration.ofMillis(query.number("waitMs", 0, MAX_MILLIS, 0));
     Duration ttl = Duration.ofMillis(query.number("ttlMs", MAX_MILLIS, DEFAULT_TTL_MILLIS));
     Duration minimum = Duration.ofMillis(query.number("atLeastMs", 0, MAX_MILLIS, 0));
     NamedLock lock =
@@ -158,6 +161,17 @@ final class LocksEndpoint {
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
+  private void force(Exchange exchange) throws InterruptedException {
+    String name = segment(exchange, 0);
+    String token = new Query(exchange).text("token");
+    if (!read(
+        WriteRequests.checked(() -> node.swarm().lock(name).forceRelease(Token.parse(token))))) {
+      throw new ApiError(
+          HttpStatus.CONFLICT, "This lock is not taken with that token, or not any more.");
+    }
+    exchange.status(HttpStatus.NO_CONTENT);
+  }
+
   private Held held(Exchange exchange) {
     Held held = byId.get(segment(exchange, 1));
     if (held == null
@@ -188,7 +202,7 @@ final class LocksEndpoint {
     return one.compareTo(other) > 0 ? one : other;
   }
 
-  /** Waits for a list from the commander. The node would wait for a lease, which can be longer. */
+  /** Waits for an answer of the commander. The node would wait for a lease, which can be longer. */
   static <T> T read(CompletionStage<T> list) throws InterruptedException {
     return await(list.toCompletableFuture().orTimeout(MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS));
   }

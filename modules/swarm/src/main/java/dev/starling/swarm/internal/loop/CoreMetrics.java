@@ -36,6 +36,7 @@ final class CoreMetrics {
   private final long[] counts = new long[COUNTERS.length];
   private final long candidates;
   private final long unsettledMembers;
+  private final long lockTablePercent;
   private final StoreMemory memory;
   private final Voters voters;
   private final boolean ready;
@@ -45,6 +46,7 @@ final class CoreMetrics {
     ready = readiness.isReady();
     candidates = core.connector().candidates();
     unsettledMembers = core.overlay().unsettledMembers();
+    lockTablePercent = core.locks().usedPercent();
     memory = core.overlay().memory();
     for (int i = 0; i < counts.length; i++) {
       counts[i] = read(core, COUNTERS[i]);
@@ -87,6 +89,8 @@ final class CoreMetrics {
         candidates,
         "overlay_unsettled_members",
         unsettledMembers,
+        "lock_table_used_percent",
+        lockTablePercent,
         "store_bytes",
         memory.usedBytes(),
         "store_limit_bytes",
