@@ -1,7 +1,7 @@
 package dev.starling.app.cli;
 
-import dev.starling.app.cli.lock.LocksCommand;
 import dev.starling.app.cli.admin.DoctorCommand;
+import dev.starling.app.cli.lock.LocksCommand;
 import dev.starling.app.cli.log.JsonLine;
 import dev.starling.app.cli.log.LogOptions;
 import dev.starling.app.cli.options.Secret;

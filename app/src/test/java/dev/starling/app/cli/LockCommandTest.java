@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
 import dev.starling.app.Main;
 import dev.starling.core.api.Token;
 import dev.starling.server.SwarmServer;
@@ -13,6 +12,7 @@ import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.Await;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,17 +1,17 @@
 package dev.starling.swarm;
 
-import dev.starling.core.api.Token;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.Lock;
 import dev.starling.core.api.LockException;
+import dev.starling.core.api.Token;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
 
 /**
  * A lock that one {@link Lease} in the whole swarm holds at a time. It is not reentrant: a second
- * request waits or fails also if it comes from the same node or thread; see {@link #asLock}. Requests that wait are
- * served in the order in which they reach the commander.
+ * request waits or fails also if it comes from the same node or thread; see {@link #asLock}.
+ * Requests that wait are served in the order in which they reach the commander.
  *
  * <pre>{@code
  * try (Lease lease = swarm.lock("invoice-42").acquire(Duration.ofSeconds(5))) {
@@ -94,9 +94,9 @@ public interface NamedLock {
   Lease acquire(Duration wait) throws InterruptedException;
 
   /**
-   * Same as {@link #acquire} without blocking. Cancelling the future withdraws the request. So
-   * does a timeout or cancellation of all stages that are attached directly to it, unless one of
-   * their functions has begun, or a thread has asked the future for its result.
+   * Same as {@link #acquire} without blocking. Cancelling the future withdraws the request. So does
+   * a timeout or cancellation of all stages that are attached directly to it, unless one of their
+   * functions has begun, or a thread has asked the future for its result.
    *
    * @return the lease; fails with a {@link LockException}
    */

@@ -441,7 +441,9 @@ public final class SwarmBuilder {
 
   /**
    * Whether a shutdown hook hands over the command, the vote and the data when the JVM ends, for
-   * example after SIGTERM. Other hooks can still read, write and send, but get no locks. A program that needs locks while it stops turns this off, and calls {@link Swarm#close} at the end of its own hook. Default: true.
+   * example after SIGTERM. Other hooks can still read, write and send, but get no locks. A program
+   * that needs locks while it stops turns this off, and calls {@link Swarm#close} at the end of its
+   * own hook. Default: true.
    */
   public SwarmBuilder handOverOnShutdown(boolean handOver) {
     this.handOverOnShutdown = handOver;

@@ -93,7 +93,8 @@ class DatabaseFenceTest {
       List<String> command = new ArrayList<>();
       if ("root".equals(System.getProperty("user.name"))) {
         // The server refuses to run as root.
-        command.addAll(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"));
+        command.addAll(
+            List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"));
       }
       command.add(programs.resolve(program).toString());
       command.addAll(List.of(arguments));

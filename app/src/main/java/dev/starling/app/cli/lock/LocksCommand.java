@@ -1,8 +1,5 @@
 package dev.starling.app.cli.lock;
 
-import dev.starling.server.json.PathId;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.ExitCode;
@@ -10,8 +7,11 @@ import dev.starling.app.cli.options.JsonOption;
 import dev.starling.app.cli.text.TextTable;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
+import dev.starling.server.json.PathId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(
@@ -90,8 +90,7 @@ public final class LocksCommand extends AppCommand {
     public Integer call() throws NotReachableException, ApiException {
       err().println("warning: " + WARNING);
       err().flush();
-      String path =
-          RemoteLease.PATH + "/" + PathId.encode(name) + "?token=" + PathId.encode(token);
+      String path = RemoteLease.PATH + "/" + PathId.encode(name) + "?token=" + PathId.encode(token);
       try {
         client.client().send("DELETE", path, new byte[0]);
       } catch (ApiException e) {

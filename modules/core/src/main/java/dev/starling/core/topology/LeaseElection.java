@@ -1,6 +1,5 @@
 package dev.starling.core.topology;
 
-import java.nio.charset.StandardCharsets;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.StoredLease;
@@ -12,6 +11,7 @@ import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -259,11 +259,7 @@ final class LeaseElection implements Election {
     paidNanos = now.nanos() + debtNanos + bytes * NANOS_PER_BYTE;
     writing =
         new StoredLease(
-            before.version(),
-            holder,
-            term,
-            Duration.ofNanos(electorate.leaseNanos),
-            locks);
+            before.version(), holder, term, Duration.ofNanos(electorate.leaseNanos), locks);
     store.write(writing);
   }
 

@@ -25,7 +25,8 @@ final class MetricHelp {
       case "locks_acquired" -> "Number of locks that were granted to this node";
       case "locks_failed" ->
           "Number of requests about locks that failed, unless the lock was taken";
-      case "lock_table_used_percent" -> "Share of the room for locks that is taken; 0 except on the leader";
+      case "lock_table_used_percent" ->
+          "Share of the room for locks that is taken; 0 except on the leader";
       case "locks_held" -> "Number of locks that this node holds, also for HTTP and BEAM clients";
       case "locks_lost" -> "Number of locks of this node that ended before they were released";
       case "loop_overrun_millis" ->

@@ -1,8 +1,8 @@
 package dev.starling.server.http.endpoint;
 
-import dev.starling.core.api.Token;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
+import dev.starling.core.api.Token;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;

@@ -1,19 +1,19 @@
 package dev.starling.swarm.internal.lock;
 
+import dev.starling.core.api.LockException;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.Claim;
-import dev.starling.core.message.LockMessage;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.Lock;
-import org.jspecify.annotations.Nullable;
-import dev.starling.core.api.LockException;
 import dev.starling.core.lock.LockTerms;
 import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link NamedLock}. */
 record LockRequest(Locks locks, LockTerms terms) implements NamedLock {

@@ -1,7 +1,5 @@
 package dev.starling.swarm.internal.lock;
 
-import java.util.concurrent.ConcurrentHashMap;
-import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.core.lock.Claim;
@@ -11,6 +9,7 @@ import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.loop.CoreAccess;
@@ -25,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;

@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal.lock;
 
-import java.util.Optional;
 import dev.starling.core.api.ShardGroup;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage.Answer;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
