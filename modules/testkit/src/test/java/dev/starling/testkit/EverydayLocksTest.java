@@ -1,6 +1,7 @@
 package dev.starling.testkit;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -176,6 +177,7 @@ class EverydayLocksTest {
       String text = String.valueOf(1_000 + taken++).repeat(32);
       NamedLock lock = swarm.node(commander).lock(text).ownedBy(text).atMost(ofMinutes(1));
       assertTrue(lock.tryAcquire().isPresent());
+      swarm.advance(ofMillis(20));
     }
     assertEquals(425, taken);
     swarm.advance(ofMinutes(2));

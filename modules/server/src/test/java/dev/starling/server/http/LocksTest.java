@@ -84,7 +84,7 @@ class LocksTest {
       call(204, "DELETE", pathOf(first));
       call(404, "PUT", pathOf(first));
 
-      JsonNode second = call(201, "POST", path + "?waitMs=0&ttlMs=600000");
+      JsonNode second = call(201, "POST", path + "?waitMs=0&ttlMs=600000&data=none");
       assertTrue(token(second).compareTo(token(first)) > 0);
       call(204, "DELETE", pathOf(second));
     }
