@@ -214,7 +214,8 @@ class LockCommandTest {
         new ArrayList<>(List.of("bash", "-c", script, "test", java.toString(), "jar", "archive"));
     command.addAll(List.of(arguments(server.url().toString(), "place", "echo ${LC_ALL-unset}")));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return output.lines().reduce("", (earlier, last) -> last);
   }
 
   @Test

@@ -185,6 +185,15 @@ class EverydayLocksTest {
   }
 
   @Test
+  void aNodeThatLeavesSaysHowToDrainUnderLocks() {
+    assertTrue(on("a").tryAcquire().isPresent());
+    CompletableFuture<Lease> waiter = on("b").acquireAsync(ofMinutes(1));
+    swarm.leave("b");
+    Exception refused = assertThrows(RuntimeException.class, waiter::join);
+    assertTrue(refused.toString().contains("handOverOnShutdown(false)"), refused::toString);
+  }
+
+  @Test
   void sortableTokensSortLikeTokens() {
     List<String> ascending =
         List.of("9.9.b", "9.10.a", "9." + Long.MAX_VALUE + ".a", "10.0.a").stream()
