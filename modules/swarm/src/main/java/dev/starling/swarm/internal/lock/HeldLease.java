@@ -191,7 +191,8 @@ final class HeldLease implements Lease, Claim.Holder {
 
   @Override
   public CompletionStage<Void> closeAsync() {
-    return locks.publish(release(true).<Void>handle((done, failure) -> null));
+    CompletionStage<Void> over = release(true).handle((done, failure) -> null);
+    return locks.publish(over);
   }
 
   @Override
