@@ -265,6 +265,25 @@ class FullLinkTest {
   }
 
   @Test
+  void aFadeDoesNotCountAsALowRate() {
+    startPair(RADIO, 200);
+    List<Long> rates = new ArrayList<>();
+    for (int fade = 0; fade < 6; fade++) {
+      IntConsumer flood =
+          tick -> {
+            send("a", "b", Priority.HIGH, twice(RADIO));
+            comms("a").traffic().forEach(link -> link.rateBitsPerSecond().ifPresent(rates::add));
+          };
+      run(12, flood);
+      swarm.cut("a", "b");
+      run(2 + fade, flood);
+      swarm.heal("a", "b");
+    }
+
+    assertTrue(rates.stream().allMatch(rate -> rate > RADIO / 5), Set.copyOf(rates).toString());
+  }
+
+  @Test
   void aMessageThatCannotLeaveInItsLifetimeExpiresAtItsEnd() {
     startPair(RADIO, 200);
     send("a", "b", Priority.HIGH, 100_000);

@@ -31,6 +31,9 @@ final class Link {
   /** While it matters, a mark follows the last one after this time, with other traffic. */
   private static final long MARK_AGAIN_NANOS = 2_000_000_000;
 
+  /** No queue that the window allows, and no single lost packet, delays a mark by so much more. */
+  private static final long INTERRUPTION_NANOS = 1_000_000_000;
+
   /** Timers are too coarse for a shorter pause. */
   private static final long MIN_PAUSE_NANOS = 5_000_000;
 
@@ -327,6 +330,7 @@ final class Link {
    *     for a peer that does not tell, the whole round trip counts as the way there
    */
   void handleReceipt(Now now, long number, long aheadMillis) {
+    noteInterruption(now);
     long before = flight.confirmed().bytes();
     Flight.Mark mark = flight.confirm(number);
     if (mark != null) {
@@ -334,7 +338,7 @@ final class Link {
       long period = shared.tides().period(now);
       delay.sample(period, roundTripNanos, aheadMillis + roundTripNanos / 1_000_000, -aheadMillis);
       confirmedNanos = now.nanos();
-      usage.confirmed(mark.bytes() - before);
+      usage.confirmed(mark.bytes() - before, 2 * delay.queueNanos() >= window.targetNanos());
       boolean full = usage.wasFullSince(mark.sentNanos());
       window.confirmed(now.nanos(), mark.bytes() - before, delay, full, usage.bytesPerSecond());
       double rate = Math.max(usage.bytesPerSecond(), usage.capacityBytesPerSecond());
@@ -347,13 +351,26 @@ final class Link {
 
   /** Ends the interval of measurement if that is due, and returns whether it was. */
   boolean measure(Now now) {
+    noteInterruption(now);
     if (!usage.isOver(now.nanos(), delay.baseNanos() + window.targetNanos())) {
       return false;
     }
-    if (!usage.next(now.nanos())) {
+    if (!usage.next(now.nanos(), overdueNanos(now) < 3 * window.targetNanos())) {
       window.unused(usage.bytesPerSecond());
     }
     return true;
+  }
+
+  private void noteInterruption(Now now) {
+    if (overdueNanos(now) > INTERRUPTION_NANOS + 4 * window.targetNanos()) {
+      usage.interrupted();
+    }
+  }
+
+  /** Returns by how much the oldest mark has exceeded the round trip. */
+  private long overdueNanos(Now now) {
+    Flight.Mark oldest = flight.oldest();
+    return oldest == null ? 0 : now.nanos() - oldest.sentNanos() - delay.baseNanos();
   }
 
   boolean isWriting(Lane lane) {
@@ -365,14 +382,12 @@ final class Link {
   }
 
   LinkTraffic traffic(Now now) {
-    Flight.Mark oldest = flight.oldest();
-    long overdueNanos = oldest == null ? 0 : now.nanos() - oldest.sentNanos() - delay.baseNanos();
     double capacity = usage.capacityBytesPerSecond();
     return new LinkTraffic(
         node,
         Math.round(8 * usage.bytesPerSecond()),
         capacity == 0 ? OptionalLong.empty() : OptionalLong.of(Math.round(8 * capacity)),
-        Math.max(queueNanos(now), overdueNanos),
+        Math.max(queueNanos(now), overdueNanos(now)),
         usage.isOverloaded());
   }
 }

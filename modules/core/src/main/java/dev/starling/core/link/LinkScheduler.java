@@ -269,7 +269,7 @@ public final class LinkScheduler implements Protocol, Links {
               "more is offered than the link to this node carries, about %,.0f kbit/s, so messages"
                   + " and shared data below the priority critical arrive late; unless this is a"
                   + " transfer that will end, send less, or give messages a lifetime",
-              link.usage.capacityBytesPerSecond() / 125);
+              link.usage.bytesPerSecond() / 125);
       problems.report(now.epochMillis(), OVERLOADED, link.node, text);
     }
     link.isOverloadReported = link.usage.isOverloaded();

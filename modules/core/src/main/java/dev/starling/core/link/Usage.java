@@ -12,6 +12,8 @@ final class Usage {
 
   private long startNanos;
   private long confirmedBytes;
+  private long queuedBytes;
+  private boolean interrupted;
 
   private boolean full;
   private long changedNanos;
@@ -45,7 +47,13 @@ final class Usage {
     return full || changedNanos - nanos >= 0;
   }
 
-  void confirmed(long bytes) {
+  /** Nothing got through for a while, so this interval says nothing about the rate. */
+  void interrupted() {
+    interrupted = true;
+  }
+
+  void confirmed(long bytes, boolean metQueue) {
+    queuedBytes += metQueue ? bytes : 0;
     confirmedBytes += bytes;
   }
 
@@ -54,17 +62,24 @@ final class Usage {
     return nowNanos - startNanos >= Math.max(MIN_INTERVAL_NANOS, 4 * roundTripNanos);
   }
 
-  /** Begins the next interval. Returns whether the link was full at any time in the last one. */
-  boolean next(long nowNanos) {
+  /**
+   * Begins the next interval. Returns whether the link was full at any time in the last one.
+   *
+   * @param flowing false if an interruption may have just begun
+   */
+  boolean next(long nowNanos, boolean flowing) {
     long nanos = nowNanos - startNanos;
     boolean wasFull = wasFullSince(startNanos);
     bytesPerSecond = confirmedBytes * 1e9 / nanos;
     // A link that confirms nothing is silent, not slow.
-    mostlyFull = fullNanos(nowNanos) >= FULL_SHARE * nanos && confirmedBytes > 0;
+    mostlyFull = fullNanos(nowNanos) >= FULL_SHARE * nanos && confirmedBytes > 0 && !interrupted;
     if (mostlyFull) {
-      boolean similar = Math.abs(bytesPerSecond - capacityBytesPerSecond) < bytesPerSecond / 2;
-      capacityBytesPerSecond =
-          similar ? (3 * capacityBytesPerSecond + bytesPerSecond) / 4 : bytesPerSecond;
+      // Without a queue, the window was the limit and not the path, as after an interruption.
+      if (flowing && 2 * queuedBytes >= confirmedBytes) {
+        boolean similar = Math.abs(bytesPerSecond - capacityBytesPerSecond) < bytesPerSecond / 2;
+        capacityBytesPerSecond =
+            similar ? (3 * capacityBytesPerSecond + bytesPerSecond) / 4 : bytesPerSecond;
+      }
       overloadNanos = Math.min(overloadNanos + nanos, OVERLOAD_NANOS);
     } else {
       if (capacityBytesPerSecond > 0 && bytesPerSecond > 2 * capacityBytesPerSecond) {
@@ -75,6 +90,8 @@ final class Usage {
     overloaded = overloadNanos == OVERLOAD_NANOS || (overloaded && overloadNanos > 0);
     startNanos = nowNanos;
     confirmedBytes = 0;
+    queuedBytes = 0;
+    interrupted = false;
     fullNanos = 0;
     return wasFull;
   }
