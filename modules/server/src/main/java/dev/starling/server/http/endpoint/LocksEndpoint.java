@@ -130,6 +130,7 @@ final class LocksEndpoint {
     CompletableFuture<Lease> granted = (alone ? lock.withoutSharedData() : lock).acquireAsync(wait);
     Lease lease;
     try {
+      exchange.keepOpenFor(granted);
       lease = await(exchange.cancelledIfClientLeaves(granted));
     } catch (CancellationException e) {
       throw new ApiError(HttpStatus.BAD_REQUEST, "The client has closed its connection.");

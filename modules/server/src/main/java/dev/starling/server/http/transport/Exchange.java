@@ -110,6 +110,11 @@ public final class Exchange {
     return future;
   }
 
+  /** Lets the client wait for a future that ends by itself, also beyond the idle timeout. */
+  public void keepOpenFor(CompletableFuture<?> future) {
+    connection.keepOpenFor(future);
+  }
+
   /**
    * Lets an endpoint handle this request, and tells the client about input without effect.
    *

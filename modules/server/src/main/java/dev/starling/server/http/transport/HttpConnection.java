@@ -45,6 +45,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** How long a client can read the response to a malformed request before the connection ends. */
   private static final int LINGER_SECONDS = 2;
 
+  /** What the client silently waits for. Belongs to the event loop. */
+  private @Nullable CompletableFuture<?> awaited;
+
   private final SocketChannel channel;
   private final Consumer<Exchange> workers;
 
@@ -104,6 +107,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Runs {@code action} on the event loop when this connection has ended. */
   void whenClosed(Runnable action) {
     var unused = channel.closeFuture().addListener(closed -> action.run());
+  }
+
+  /** Silence does not end this connection until a future is complete. */
+  void keepOpenFor(CompletableFuture<?> future) {
+    channel.eventLoop().execute(() -> awaited = future);
   }
 
   /** Cancels a future if this connection ends first. */
@@ -279,7 +287,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof IdleStateEvent) {
-      disconnect();
+      CompletableFuture<?> answer = awaited;
+      if (answer == null) {
+        disconnect();
+      } else if (answer.isDone()) {
+        // Its response may be about to leave, and gets one more period.
+        awaited = null;
+      }
     }
   }
 
