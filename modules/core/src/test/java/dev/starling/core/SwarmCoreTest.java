@@ -79,6 +79,7 @@ class SwarmCoreTest {
                     "topics",
                     "topology",
                     "locks",
+                    "forced_release",
                     "labels",
                     "bundles",
                     "surveys"))),
