@@ -19,7 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -183,5 +188,62 @@ class GrantDataTest {
 
     assertTrue(swarm.advanceUntil(() -> !seen.isEmpty(), Duration.ofMinutes(5)));
     assertEquals(List.of(leader), seen);
+  }
+
+  @Test
+  void aGrantAtTheEndOfTheWaitHasTimeToGetItsData() throws Exception {
+    swarm.link(leader, near).roundTrip(Duration.ofMillis(10));
+    swarm.link(leader, far).roundTrip(Duration.ofMillis(10));
+    swarm.link(near, far).roundTrip(Duration.ofMillis(80));
+    Set<String> outcomes = new TreeSet<>();
+    for (int waitMillis = 100; waitMillis < 220; waitMillis += 8) {
+      Lease first = lock(near).acquire(WAIT);
+      var second = lock(far).acquireAsync(Duration.ofMillis(waitMillis)).toCompletableFuture();
+      swarm.advance(Duration.ofMillis(100));
+      var unusedWrite = map(near).put("last", "v" + waitMillis);
+      var unusedClose = first.closeAsync();
+      swarm.advance(ofSeconds(2));
+      try {
+        second.join().close();
+        outcomes.add("granted");
+      } catch (CompletionException e) {
+        outcomes.add(((LockException) e.getCause()).reason().name());
+      }
+    }
+
+    assertEquals(Set.of("TAKEN", "granted"), outcomes);
+  }
+
+  @Test
+  void aNodeThatCannotCatchUpLeavesItsShardsToTheOthersUntilItCan() {
+    swarm.add("d");
+    swarm.start("d");
+    swarm.advance(ofSeconds(15));
+    swarm.cut("d", near);
+    swarm.cut("d", far);
+    swarm.advance(ofSeconds(30));
+    Map<Integer, String> running = new ConcurrentHashMap<>();
+    for (String node : swarm.nodes()) {
+      var unused =
+          swarm
+              .node(node)
+              .shards("g", 8)
+              .whileOwner(
+                  (shard, term) -> {
+                    running.put(shard, node);
+                    try {
+                      term.sleep(Duration.ofDays(1));
+                    } finally {
+                      running.remove(shard, node);
+                    }
+                  });
+    }
+    swarm.advance(ofSeconds(90));
+    assertEquals(8, running.size(), running.toString());
+
+    swarm.healAll();
+    swarm.advance(ofSeconds(60));
+    assertEquals(Set.of("a", "b", "c", "d"), Set.copyOf(running.values()));
+    swarm.nodes().forEach(swarm::kill);
   }
 }

@@ -240,6 +240,9 @@ public final class LockClient {
       claim.answerCallers(answer);
     } else if (granted && !awaitsData(now, claim, answer)) {
       begin(claim, answer);
+    } else if (granted && claim.patienceNanos - now.nanos() < MIN_PATIENCE_NANOS) {
+      // The lock came in time, so a healthy swarm must not fail for the moment that the data need.
+      claim.patienceNanos = now.nanos() + MIN_PATIENCE_NANOS;
     }
   }
 

@@ -28,6 +28,15 @@ public final class ShardClaim {
   /** Shards that are granted, and wait for the data of their earlier owners. */
   private final Map<Integer, Token> arriving = new TreeMap<>();
 
+  /** Since when any shard has been arriving. */
+  long arrivingNanos;
+
+  /**
+   * Whether this node has given up shards for which it could not get the data, and still lacks
+   * them.
+   */
+  boolean behind;
+
   /** Shards whose tasks have stopped, and that move once the writes of this node are safe. */
   private final Map<Integer, Token> securing = new TreeMap<>();
 
@@ -100,6 +109,14 @@ public final class ShardClaim {
     }
     publish();
     return awaitsData(token);
+  }
+
+  boolean isArriving() {
+    return !arriving.isEmpty();
+  }
+
+  void dropArriving() {
+    arriving.clear();
   }
 
   boolean awaitsData(Token token) {

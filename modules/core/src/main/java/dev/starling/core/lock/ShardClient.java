@@ -152,6 +152,9 @@ public final class ShardClient {
       // What this node has let go since the request must not return with its answer.
       shards = shards.minus(claim.named.minus(claim.held()));
       Token token = entry.token();
+      if (!claim.isArriving()) {
+        claim.arrivingNanos = now.nanos();
+      }
       if (end.leftNanos(now) > 0
           && claim.hold(shards, token, end)
           && !data.inherit(
@@ -228,6 +231,7 @@ public final class ShardClient {
       }
       ask(now, commander, claim, claim.number + 1, Action.PING, null);
     } else if (commander != null) {
+      giveUpIfBehind(now, claim);
       ShardSet held = claim.held();
       boolean leaves = claim.leaveEnd != null;
       claim.number += 2;
@@ -239,6 +243,19 @@ public final class ShardClient {
     }
   }
 
+  /** Shards that wait too long for their data go to other nodes, until this one has caught up. */
+  private void giveUpIfBehind(Now now, ShardClaim claim) {
+    long patienceNanos = GrantData.RELEASE_LEASES * link.mandate.leaseNanos();
+    if (claim.isArriving() && now.nanos() - claim.arrivingNanos > patienceNanos) {
+      claim.dropArriving();
+      if (!claim.behind) {
+        claim.behind =
+            data.inherit(
+                now, 0, null, () -> claims.containsKey(claim.id), then -> claim.behind = false);
+      }
+    }
+  }
+
   private void ask(
       Now now,
       Commander commander,
@@ -247,7 +264,7 @@ public final class ShardClient {
       Action action,
       @Nullable ShardSet held) {
     long term = commander.token().term();
-    String state = claim.failing ? LockEntry.FAILING : "";
+    String state = claim.failing || claim.behind ? LockEntry.FAILING : "";
     link.send(
         now,
         commander,
