@@ -403,7 +403,8 @@ final class Synchronizer {
       if (merged) {
         outOfMemory = false;
         peer.pullDue = false;
-        asking.remove(peer);
+        // The member may have announced more than its snapshot had.
+        peer.askNanos = now.nanos() + ASK_AFTER_NANOS;
         deltas.handleMerged(now);
         changed(now);
       }

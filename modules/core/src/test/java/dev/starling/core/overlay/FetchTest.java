@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that fetches a store receives what differs, and keeps what has arrived. */
 class FetchTest {
@@ -238,5 +240,29 @@ class FetchTest {
       assertEquals(all, store("a"), "seed " + seed);
       bench.overlays.values().forEach(overlay -> assertEquals(0, overlay.contradictions()));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 300, 600, 900})
+  void whatAThirdNodeWritesDuringATransferFollowsIt(int delayMillis) {
+    bench = new OverlayBench(1, 100);
+    bench.start("a");
+    fill("a", 0, 3_000, "old");
+    bench.start("c", store("a"));
+    bench.connect("a", "c");
+    bench.advance(SOON);
+    bench.start("b");
+    bench.sent.clear();
+    bench.connect("a", "b");
+    for (int step = 0; step < 1_000 && ranges().findAny().isEmpty(); step++) {
+      bench.step(1);
+    }
+    bench.setStopped("b", true);
+    bench.put("c", "late", "new");
+    bench.advance(Duration.ofMillis(delayMillis));
+    bench.setStopped("b", false);
+    bench.advance(SOON);
+
+    assertEquals("new", bench.text("b", "late"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.simulator.links;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Lease;
@@ -270,6 +271,9 @@ final class Traffic {
     timeline.every(
         period,
         () -> {
+          if (isCutFromCommander(node)) {
+            return; // Locks are not relayed.
+          }
           double began = timeline.now();
           double bound = 3 * checker.worstBound();
           CompletionStage<Lease> request =
@@ -287,6 +291,12 @@ final class Traffic {
                 }
               });
         });
+  }
+
+  private boolean isCutFromCommander(String node) {
+    String commander = swarm.node(node).topology().commander().map(Commander::node).orElse(node);
+    return swarm.node(node).comms().links().stream()
+        .anyMatch(link -> link.node().equals(commander) && link.via() != null);
   }
 
   private double shareOfData() {
