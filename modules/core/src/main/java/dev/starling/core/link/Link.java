@@ -34,6 +34,9 @@ final class Link {
   /** No queue that the window allows, and no single lost packet, delays a mark by so much more. */
   private static final long INTERRUPTION_NANOS = 1_000_000_000;
 
+  /** A longer pause would cost more than a wrong measurement. */
+  private static final long MAX_DOUBTED_NANOS = 1_500_000_000;
+
   /** Timers are too coarse for a shorter pause. */
   private static final long MIN_PAUSE_NANOS = 5_000_000;
 
@@ -245,14 +248,17 @@ final class Link {
 
   /** Returns how long the queue of the path needs to drain; 0 if there is none. */
   long drainNanos(Now now) {
-    long nanos = Math.min(delay.recentQueueNanos() * 5 / 4, 4 * window.targetNanos());
+    long nanos =
+        Math.min(delay.recentQueueNanos() * 5 / 4, 4 * window.targetNanos())
+            + Math.min(delay.doubtedNanos(), MAX_DOUBTED_NANOS);
     return now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS && nanos >= MIN_PAUSE_NANOS
         ? nanos
         : 0;
   }
 
   /**
-   * Measures the path once its queue is empty. A full link sends nothing that can wait until then.
+   * Measures the path once its queue is empty. A link that is part of the queue sends nothing that
+   * can wait until then.
    *
    * @param ofFullLinksNanos the longest pause of the full links, whose queue this one may share. It
    *     takes that pause, unless its own queue is clearly another one
@@ -260,7 +266,8 @@ final class Link {
   void letPathDrain(Now now, long ofFullLinksNanos) {
     long nanos = drainNanos(now);
     if (nanos > 0) {
-      boolean full = usage.isMostlyFull();
+      boolean full = isPartOfQueue();
+      delay.probed();
       wakeIn(
           now,
           (full && nanos < ofFullLinksNanos / 3) || ofFullLinksNanos == 0
@@ -269,6 +276,16 @@ final class Link {
       draining = true;
       paused = full;
     }
+  }
+
+  /**
+   * Links that are not full can fill a shared radio together. On a LAN, a delay is a busy process.
+   */
+  boolean isPartOfQueue() {
+    return usage.isMostlyFull()
+        || (delay.baseNanos() >= SLOW_NANOS
+            && usage.bytesPerSecond() > IDLE_BYTES_PER_SECOND
+            && delay.smoothedNanos() - delay.baseNanos() >= window.targetNanos() / 3);
   }
 
   long untilResumeNanos(Now now) {

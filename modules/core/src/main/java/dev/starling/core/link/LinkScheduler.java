@@ -291,7 +291,7 @@ public final class LinkScheduler implements Protocol, Links {
       pausedPeriod = tides.period(now);
       long longestNanos =
           links.values().stream()
-              .filter(link -> link.usage.isMostlyFull())
+              .filter(Link::isPartOfQueue)
               .mapToLong(link -> link.drainNanos(now))
               .max()
               .orElse(0);

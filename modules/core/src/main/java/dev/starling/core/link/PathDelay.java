@@ -20,6 +20,9 @@ final class PathDelay {
   private long certainNanos;
   private int risenSamples;
 
+  /** The delay of the path that the pauses so far have confirmed. */
+  private long probedNanos;
+
   /** The lowest sample of the last two periods that had any; 0 before the first. */
   private static final class Lowest {
     private long period = -1;
@@ -51,6 +54,7 @@ final class PathDelay {
     queueNanos = (long) Math.min(oneWayNanos, (double) roundTrip - baseNanos());
     recentQueueNanos = Math.max(queueNanos, recentQueueNanos - (recentQueueNanos - queueNanos) / 8);
     smoothedNanos = smoothedNanos == 0 ? roundTrip : (3 * smoothedNanos + roundTrip) / 4;
+    probedNanos = isFirst ? baseNanos() : Math.min(probedNanos, baseNanos());
     long riseNanos = baseNanos() - certainNanos;
     risenSamples = riseNanos > Math.max(0, smoothedNanos - baseNanos()) ? risenSamples + 1 : 0;
     if (isFirst || riseNanos < 0 || risenSamples >= SAMPLES_OF_A_RISE) {
@@ -81,6 +85,19 @@ final class PathDelay {
    */
   long certainNanos() {
     return certainNanos;
+  }
+
+  /**
+   * Returns by how much the path seems longer than before. That may be a queue that has not
+   * drained.
+   */
+  long doubtedNanos() {
+    return Math.max(0, baseNanos() - probedNanos);
+  }
+
+  /** A pause has allowed for {@link #doubtedNanos}. If the rise stays, it is more likely real. */
+  void probed() {
+    probedNanos += doubtedNanos() / 3;
   }
 
   /** Returns how long the last mark has waited on its way to the peer. */

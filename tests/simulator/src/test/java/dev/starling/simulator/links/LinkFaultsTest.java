@@ -31,6 +31,14 @@ class LinkFaultsTest {
         seedsByRule.isEmpty(), () -> "to print the steps: -Dstarling.seed=N; " + seedsByRule);
   }
 
+  /**
+   * Five nodes fill one channel, mostly with positions on links that are not full by themselves.
+   */
+  @Test
+  void theQueueOfASharedChannelDoesNotCreep() {
+    assertEquals(Map.of(), run(415, false));
+  }
+
   @Test
   void sameSeedGivesSameRun() {
     RandomLinks first = new RandomLinks(2, false);
