@@ -50,7 +50,7 @@ class LanguageTest {
         Await.until(
             "the connection is steady",
             BOUND,
-            () -> node.node(a.name()).orElseThrow().get("rttHistoryMs").size() > 6);
+            () -> node.node(a.name()).map(n -> n.get("rttHistoryMs").size() > 6).orElse(false));
       }
       long killed = System.nanoTime();
       a.process().destroyForcibly();
