@@ -118,6 +118,7 @@ class EverydayLocksTest {
   }
 
   @Test
+  @SuppressWarnings("LockNotBeforeTry") // Each call of unlock is under test.
   void theViewAsALockIsReentrantAndExcludesOthers() throws InterruptedException {
     Lock lock = on("b").asLock();
     lock.lock();

@@ -38,6 +38,7 @@ class FullLinkTest {
   private final Random random = new Random(5);
   private final List<Arrival> arrivals = new ArrayList<>();
 
+  @SuppressWarnings("ArrayRecordComponent") // Notes are not compared.
   record Note(long sentMillis, byte[] noise) {}
 
   private record Arrival(String at, Priority priority, long tookMillis, int bytes) {}
@@ -117,7 +118,7 @@ class FullLinkTest {
   }
 
   private void assertCriticalNearLimit(int bitsPerSecond, int roundTripMillis) {
-    long limitMillis = roundTripMillis + 1_550 * 8_000 / bitsPerSecond;
+    long limitMillis = roundTripMillis + 1_550 * 8_000L / bitsPerSecond;
     long p90 = percentile("b", Priority.CRITICAL, 90);
     assertTrue(p90 <= 2 * limitMillis, p90 + " ms; the limit is " + limitMillis);
   }

@@ -21,9 +21,7 @@ final class SilentPathScenario {
     this.lan = lan;
   }
 
-  /**
-   * @param args {@code starling} or {@code erlang}: the kind of the other node
-   */
+  /** Takes the kind of the other node: {@code starling} or {@code erlang}. */
   public static void main(String[] args) throws Exception {
     try (Lan lan = new Lan()) {
       SilentPathScenario scenario = new SilentPathScenario(lan);

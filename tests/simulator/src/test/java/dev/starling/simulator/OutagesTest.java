@@ -319,7 +319,7 @@ class OutagesTest {
     swarm.advance(MINUTE.multipliedBy(2));
     long bytesBefore = radio.bytes();
     swarm.advance(MINUTE);
-    long bytesPerSecond = (radio.bytes() - bytesBefore) / 60;
+    double bytesPerSecond = (radio.bytes() - bytesBefore) / 60.0;
     swarm.heal(BASE, TRUCK);
 
     assertAtMost(500, bytesPerSecond, 1);

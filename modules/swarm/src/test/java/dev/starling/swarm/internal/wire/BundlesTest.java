@@ -75,10 +75,11 @@ class BundlesTest {
   @ValueSource(longs = {1, 2, 3})
   void messagesArriveWhenTheyAreCompleteWhateverIsBetweenTheirPieces(long seed) throws Exception {
     Random random = new Random(seed);
+    List<Lane> lanes = List.of(Lane.SIGNAL, Lane.VOTES, Lane.MEMBERS);
     Map<Lane, byte[]> unfinished = new EnumMap<>(Lane.class);
     List<String> completed = new ArrayList<>();
     for (int step = 0; step < 600; step++) {
-      Lane lane = Lane.values()[random.nextInt(3)];
+      Lane lane = lanes.get(random.nextInt(lanes.size()));
       int maxBytes = 1 + random.nextInt(1 << random.nextInt(17));
       boolean complete;
       if (unfinished.containsKey(lane)) {
