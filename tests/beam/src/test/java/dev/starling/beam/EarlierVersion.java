@@ -50,9 +50,9 @@ final class EarlierVersion {
     arguments.add(
         changed(
             directory,
-            "Sessions.java",
-            "features == null || supports(feature)",
-            "feature != Feature.EXPIRY && (features == null || supports(feature))"));
+            "session/Session.java",
+            "features != null && !supports(feature)",
+            "(feature == Feature.EXPIRY || (features != null && !supports(feature)))"));
     arguments.add(
         changed(
             directory,

@@ -100,7 +100,12 @@ class LeadershipPageTest {
         }
         """);
     Await.until("all processes have the same commander", SOON, this::haveAllTheSameCommander);
-    assertEquals(1, NAMES.stream().filter(name -> Files.exists(folder.resolve(name))).count());
+    Await.until("the job has started", SOON, () -> countStarts() > 0);
+    assertEquals(1, countStarts());
+  }
+
+  private long countStarts() {
+    return NAMES.stream().filter(name -> Files.exists(folder.resolve(name))).count();
   }
 
   /** Returns whether the last line of all processes is the same commander. */
