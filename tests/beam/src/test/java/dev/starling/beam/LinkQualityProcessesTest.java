@@ -108,6 +108,7 @@ class LinkQualityProcessesTest {
       assertEquals("dropped:expired", pair.a.ask("became patient"));
       assertEquals("rejected:unknown_node", pair.a.ask("send nobody@127.0.0.1 critical to-nobody"));
       assertEquals("rejected:too_large", send(pair, "critical", "chars:1100000"));
+      pair.link.delayMillis(30); // On such a link, bundles are compressed.
       pair.link.heal();
       assertEquals("delivered", pair.a.ask("became waits"));
       expectedToArrive.add("waits=critical");

@@ -28,6 +28,7 @@ final class LostPings {
   private boolean encrypted;
   private byte[] rest = {};
   private boolean handshakeDone;
+  private boolean rewriting;
   private int pings;
 
   /**
@@ -60,7 +61,10 @@ final class LostPings {
       if (!handshakeDone) {
         handshakeDone = frame[prefixBytes] == CHALLENGE_REPLY;
       } else {
-        frame = withoutPings(frame, each);
+        // The inflater needs every frame. An inflated bundle of bulk data may exceed the limit.
+        byte[] inflated = withoutPings(frame, each);
+        rewriting |= each != 0;
+        frame = rewriting ? inflated : frame;
       }
       out.writeBytes(frame);
     }
