@@ -68,7 +68,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Tests of other modules use the random terms and the fuzzer. -->
+        <!-- Tests of other modules use the random terms, the fuzzer and the free ports. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -71,9 +70,7 @@ class DiscoveryPageTest {
                 "OwnStrategyExample")
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile());
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      builder.environment().put("ERL_EPMD_PORT", Integer.toString(free.getLocalPort()));
-    }
+    builder.environment().put("ERL_EPMD_PORT", Integer.toString(Ports.free()));
     Process process = builder.start();
     try {
       assertTrue(process.waitFor(60, TimeUnit.SECONDS), "the program ends");

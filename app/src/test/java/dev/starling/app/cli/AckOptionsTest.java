@@ -8,13 +8,12 @@ import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.crdt.VersionVector;
+import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.Await;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,9 +41,7 @@ class AckOptionsTest {
 
   @BeforeEach
   void start() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
     a = SwarmServer.builder(node("a")::start).http("127.0.0.1:0").start();
   }
 

@@ -7,14 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.app.cli.text.ProgressLine;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -38,9 +37,7 @@ class BackupCommandTest {
 
   private static SwarmServer node(String name) throws IOException {
     int epmdPort;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
     return SwarmServer.builder(
             Swarm.builder().name(name + "@127.0.0.1").cookie("backup").epmdPort(epmdPort)::start)
         .http("127.0.0.1:0")

@@ -8,12 +8,11 @@ import dev.starling.app.FakeNode;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.erldist.support.Ports;
 import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -103,9 +102,7 @@ class ClientCommandsTest {
   @Test
   void reportsAnUnreachableNodeInOneLine() throws Exception {
     String url;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      url = "http://127.0.0.1:" + socket.getLocalPort();
-    }
+    url = "http://127.0.0.1:" + Ports.free();
     for (String command : List.of("nodes", "events")) {
       assertEquals(
           new Run(

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.discovery.gossip.Gossip;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.stream.Stream;
@@ -31,19 +31,13 @@ class DoctorCommandTest {
 
   @BeforeAll
   static void start() throws IOException {
-    gossipPort = freePort();
+    gossipPort = Integer.toString(Ports.free());
     node = start("b@127.0.0.1", gossipPort);
   }
 
   @AfterAll
   static void stop() {
     node.close();
-  }
-
-  private static String freePort() throws IOException {
-    try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      return Integer.toString(socket.getLocalPort());
-    }
   }
 
   private static Swarm start(String name, String gossipPort) {
@@ -66,7 +60,7 @@ class DoctorCommandTest {
 
   @Test
   void nothingIsWrongWithTheSettingsOfANodeThatRuns() throws IOException {
-    String ownGossipPort = freePort();
+    String ownGossipPort = Integer.toString(Ports.free());
     Run run;
     try (Swarm ignored = start("c@127.0.0.1", ownGossipPort);
         ServerSocket running = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -86,7 +80,7 @@ class DoctorCommandTest {
 
   @Test
   void aConnectedNodeNeedsNoDns() throws IOException {
-    String ownGossipPort = freePort();
+    String ownGossipPort = Integer.toString(Ports.free());
     try (Swarm ignored = start("d@nowhere.invalid", ownGossipPort)) {
       Run run = doctor(ownGossipPort, "d@nowhere.invalid", "--cookie", "right");
       assertTrue(run.out().contains("but has its address from discovery"), run.out());

@@ -8,14 +8,11 @@ import dev.starling.app.Main;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.EventStream;
 import dev.starling.app.client.EventText;
+import dev.starling.erldist.support.Ports;
 import dev.starling.testkit.support.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,14 +32,8 @@ class NodeCommandTest {
 
   @Test
   void sigtermLeavesTheSwarmCleanly() throws Exception {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    int epmdPort;
-    int gossipPort;
-    try (ServerSocket epmd = new ServerSocket(0, 1, loopback);
-        DatagramSocket gossip = new DatagramSocket(new InetSocketAddress(loopback, 0))) {
-      epmdPort = epmd.getLocalPort();
-      gossipPort = gossip.getLocalPort();
-    }
+    int epmdPort = Ports.free();
+    int gossipPort = Ports.free();
     Process stays = start("stays@127.0.0.1", epmdPort, gossipPort);
     Process leaves = start("leaves@127.0.0.1", epmdPort, gossipPort);
     try (EventStream events = new ApiClient(url(stays), null).events("0")) {

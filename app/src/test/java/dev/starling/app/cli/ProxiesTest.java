@@ -9,6 +9,7 @@ import dev.starling.app.FakeNode;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.EventStream;
 import dev.starling.app.client.NodeUrl;
+import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.EpmdMode;
@@ -193,7 +194,7 @@ class ProxiesTest {
 
   @Test
   void errorsOfAProxyAreNamed() throws Exception {
-    try (Proxy.Running proxy = Proxy.NGINX_WITH_URI.start(folder, HttpProgram.freePort())) {
+    try (Proxy.Running proxy = Proxy.NGINX_WITH_URI.start(folder, Ports.free())) {
       assertEquals(
           "starling locks: a proxy or another server at %s answers with HTTP status 502; it gets no answer from the node\n"
               .formatted(proxy.url()),
@@ -229,7 +230,7 @@ class ProxiesTest {
         Files.readString(monitoring.resolve("prometheus.yaml"))
             .replace("15s", "1s")
             .replaceFirst("targets: .*", "targets: [\"127.0.0.1:" + server.port() + "\"]"));
-    int port = HttpProgram.freePort();
+    int port = Ports.free();
     String[] options = {
       "--config.file=prometheus.yaml",
       "--storage.tsdb.path=data",
@@ -307,7 +308,7 @@ class ProxiesTest {
   @Tag("upgrade")
   @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
   void commandsAndNodesOfTheFirstReleaseWorkWithThoseOfThisOne() throws Exception {
-    int port = HttpProgram.freePort();
+    int port = Ports.free();
     String url = "http://127.0.0.1:" + port;
     Process old =
         previous(

@@ -1,5 +1,6 @@
 package dev.starling.app.cli;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.testkit.support.HttpProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ enum Proxy {
   }
 
   Running start(Path folder, int nodePort) throws Exception {
-    int port = HttpProgram.freePort();
+    int port = Ports.free();
     String text =
         configuration()
             .replaceFirst(":?8080", "@proxy")

@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.FakeNode;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.Await;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,9 +33,7 @@ class RecoverCommandTest {
   @BeforeEach
   void start() throws Exception {
     api = FakeNode.started();
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   @AfterEach

@@ -5,16 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.EventStream;
+import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Shards;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.Await;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +25,7 @@ class TagAndShardCommandsTest {
   private static final String SELF = "t@127.0.0.1";
   private static final Run QUIET = new Run(0, "", "");
 
-  private final int epmdPort = freePort();
+  private final int epmdPort = Ports.free();
   private final Swarm swarm = node(SELF).start();
   private final SwarmServer server = SwarmServer.builder(swarm).http("127.0.0.1:0").start();
 
@@ -44,14 +41,6 @@ class TagAndShardCommandsTest {
         .cookie("x")
         .epmdPort(epmdPort)
         .discoveryGrace(Duration.ofMillis(100));
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private Run run(String... arguments) {

@@ -9,12 +9,11 @@ import dev.starling.app.top.model.SwarmModel;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,9 +57,7 @@ class TopCommandTest {
   @Test
   void errorsHaveTheirExitCodes() throws Exception {
     String url;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      url = "http://127.0.0.1:" + socket.getLocalPort();
-    }
+    url = "http://127.0.0.1:" + Ports.free();
     for (String once : List.of("--once", "--url=" + url)) {
       Run run = Run.of("top", once, "--url", url);
       if (once.equals("--once")) {

@@ -10,14 +10,13 @@ import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.core.api.Quorum;
+import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.metrics.PrometheusText;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.Await;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,9 +46,7 @@ class VotersCommandTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   @AfterEach

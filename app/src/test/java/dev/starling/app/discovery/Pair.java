@@ -5,14 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.testkit.support.Await;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +38,7 @@ final class Pair implements AutoCloseable {
   private final Queue<SwarmEvent> deaths = new ConcurrentLinkedQueue<>();
 
   Pair(DiscoveryStrategy strategy) throws IOException {
-    int port = freePort();
+    int port = Ports.free();
     found = node(FOUND, port).start();
     finder = node(FINDER, port).discovery(strategy).start();
     finder.subscribe(this::record);
@@ -48,12 +47,6 @@ final class Pair implements AutoCloseable {
 
   private static SwarmBuilder node(String name, int port) {
     return Swarm.builder().name(name).cookie("pair").epmd(EpmdMode.NONE).distPort(port);
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      return socket.getLocalPort();
-    }
   }
 
   private void record(SwarmEvent event) {

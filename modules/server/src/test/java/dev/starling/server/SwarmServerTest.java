@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.FakeSwarm;
@@ -103,9 +104,7 @@ class SwarmServerTest {
   @Test
   void releasesThePortIfTheNodeDoesNotStart() throws Exception {
     int port;
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    port = Ports.free();
     Supplier<FakeSwarm> node =
         () -> {
           throw new IllegalStateException("no");

@@ -2,10 +2,7 @@ package dev.starling.spring;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.starling.erldist.support.Ports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +20,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 /** Starts small contexts, whose nodes share an EPMD port, and closes them after each test. */
 final class Contexts implements AfterEachCallback {
   private final List<AnnotationConfigApplicationContext> started = new ArrayList<>();
-  private final int epmdPort = freePort();
+  private final int epmdPort = Ports.free();
 
   /** The starter without Actuator, which takes most of the time of a start. */
   @ImportAutoConfiguration({
@@ -67,14 +64,6 @@ final class Contexts implements AfterEachCallback {
     while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() < end, "not within 90 s: " + what);
       LockSupport.parkNanos(10_000_000);
-    }
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ class SpringBootPageTest {
   @Test
   void anotherInstanceContinuesAfterAKill() throws Exception {
     compileApplication();
-    int port = freePort();
+    int port = Ports.free();
     Path a = start("a", port);
     await(a, ".*a@127.0.0.1 commands and runs the methods with @CommanderOnly");
     await(a, "sending invoices");
@@ -60,7 +59,7 @@ class SpringBootPageTest {
   @Tag("long")
   void anInstanceWithoutAQuorumLogsWhyTheJobDoesNotRun() throws Exception {
     compileApplication();
-    Path alone = start("a", freePort(), "--starling.voters=3");
+    Path alone = start("a", Ports.free(), "--starling.voters=3");
     await(
         alone,
         ".*there is no commander, so methods with @CommanderOnly do not run; a commander needs 2 votes.*");
@@ -132,12 +131,6 @@ class SpringBootPageTest {
         throw new AssertionError("no \"" + line + "\" within 60 s in\n" + Files.readString(output));
       }
       LockSupport.parkNanos(10_000_000);
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

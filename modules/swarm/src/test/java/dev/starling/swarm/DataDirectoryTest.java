@@ -16,14 +16,13 @@ import dev.starling.core.port.StateJournal.Voted;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
+import dev.starling.erldist.support.Ports;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.Journal;
 import dev.starling.journal.Options;
 import dev.starling.journal.SyncPolicy;
 import dev.starling.swarm.internal.disk.JournalRecords;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,9 +47,7 @@ class DataDirectoryTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   private Swarm start(String name, Path data) {

@@ -12,10 +12,9 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.StoredLease;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
+import dev.starling.erldist.support.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,9 +50,7 @@ class HandoverTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   @AfterEach

@@ -4,13 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import java.io.File;
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -36,7 +34,8 @@ class HostProgramTest {
           return !text.startsWith("registry") || !lines.add(entry.getLevel() + " " + text);
         });
     Registry registry = new Registry(new CompletableFuture<>());
-    SwarmBuilder builder = Swarm.builder().name("a@127.0.0.1").cookie("host").epmdPort(freePort());
+    SwarmBuilder builder =
+        Swarm.builder().name("a@127.0.0.1").cookie("host").epmdPort(Ports.free());
     try (Swarm unused = builder.discovery(registry).start()) {
       DiscoveryContext context = registry.context().join();
       context.failed("no answer");
@@ -83,12 +82,6 @@ class HostProgramTest {
       Throwable error =
           assertThrows(InvocationTargetException.class, () -> builder.invoke(null)).getCause();
       assertTrue(error.getMessage().startsWith("Starling needs Netty 4.2"), error.toString());
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

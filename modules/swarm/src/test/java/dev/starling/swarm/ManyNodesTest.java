@@ -3,11 +3,9 @@ package dev.starling.swarm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +24,7 @@ class ManyNodesTest {
 
   @Test
   void allNodesConnectToEachOther() throws Exception {
-    int epmdPort = freePort();
+    int epmdPort = Ports.free();
     List<String> names = IntStream.range(0, NODES).mapToObj(i -> "n" + i + "@127.0.0.1").toList();
     List<Swarm> swarms = new ArrayList<>();
     try {
@@ -63,12 +61,6 @@ class ManyNodesTest {
       names.add(node.node());
     }
     return names;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   /** Reports a fixed list of names. */

@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.starling.core.api.Value;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.starling.erldist.support.Ports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +23,7 @@ class NoNewAtomsTest {
   @Test
   void namesKeysAndValuesStayText() throws Exception {
     int epmdPort;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
     try (Swarm server = start(SERVER, epmdPort);
         Swarm client = start("client@127.0.0.1", epmdPort)) {
       Value.Dictionary record =

@@ -13,10 +13,9 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -37,9 +36,7 @@ class OverlayTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   private Swarm start(String name) {

@@ -15,8 +15,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.starling.erldist.support.Ports;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -39,9 +38,7 @@ class RightsSwarmTest {
 
   @BeforeEach
   void choosePort() throws Exception {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   /** The restricted node does not know the rights, and tries everything. */

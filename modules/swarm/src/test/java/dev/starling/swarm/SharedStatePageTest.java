@@ -3,9 +3,8 @@ package dev.starling.swarm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,7 +104,7 @@ class SharedStatePageTest {
                 program)
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile());
-    builder.environment().put("ERL_EPMD_PORT", Integer.toString(freePort()));
+    builder.environment().put("ERL_EPMD_PORT", Integer.toString(Ports.free()));
     Process process = builder.start();
     try {
       assertTrue(process.waitFor(60, TimeUnit.SECONDS), program + " ends");
@@ -113,12 +112,6 @@ class SharedStatePageTest {
       return Files.readAllLines(output);
     } finally {
       process.destroyForcibly();
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

@@ -4,8 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.SwarmEvent;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.starling.erldist.support.Ports;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -18,9 +17,7 @@ class TagsSwarmTest {
   @Test
   void aMemberAppearsWithItsTagsAndConcurrentChangesAllArrive() throws Exception {
     SwarmBuilder builder = Swarm.builder().cookie("tags");
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      builder.epmdPort(socket.getLocalPort());
-    }
+    builder.epmdPort(Ports.free());
     try (Swarm a = builder.name("a@127.0.0.1").start();
         Swarm b = builder.name(B).tag("zone", "eu").start()) {
       CompletableFuture<Map<String, String>> whenUp = new CompletableFuture<>();

@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
+import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,9 +31,7 @@ class TlsSwarmTest {
   static void prepare() throws IOException {
     authority = PrivateAuthority.open(directory);
     authority.issue(HOST, List.of(), Duration.ofDays(1));
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   @Test

@@ -8,9 +8,8 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +40,7 @@ class UserCodeTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   @AfterEach

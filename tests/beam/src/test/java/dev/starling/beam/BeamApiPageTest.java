@@ -2,6 +2,7 @@ package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,7 @@ class BeamApiPageTest {
 
   @Test
   void everyExampleReturnsWhatThePageShows() throws Exception {
-    int epmd = Epmd.freePort();
+    int epmd = Ports.free();
     try (Swarm jvm = Swarm.builder().name("jvm@127.0.0.1").cookie(COOKIE).epmdPort(epmd).start();
         Elixir elixir = Elixir.start("app@127.0.0.1", COOKIE, epmd);
         Beam erlang = Beam.start("erl@127.0.0.1", COOKIE, epmd)) {

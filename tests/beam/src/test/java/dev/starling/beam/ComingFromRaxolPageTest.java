@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,7 @@ class ComingFromRaxolPageTest {
             .collect(Collectors.joining());
     DocumentedProgram program =
         DocumentedProgram.compile("Example", PROGRAM.formatted(code), folder);
-    int epmd = Epmd.freePort();
+    int epmd = Ports.free();
     try (Swarm app = Swarm.builder().name("app@127.0.0.1").cookie("demo").epmdPort(epmd).start()) {
       List<Value> messages = new CopyOnWriteArrayList<>();
       app.comms().onMessage(message -> messages.add(message.body()));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
@@ -76,7 +77,7 @@ class DeepBufferTest {
   @ValueSource(booleans = {false, true})
   void messagesCallsAndResultsStayInTheNode(boolean tls, @TempDir Path folder) throws Exception {
     PrivateAuthority authority = tls ? PrivateAuthority.open(folder) : null;
-    int port = Epmd.freePort();
+    int port = Ports.free();
     try (Epmd epmd = Epmd.start();
         ShapedLink link = slowLink(port);
         EpmdEntry entry = EpmdEntry.register(epmd.port(), "b", link.port(), false);

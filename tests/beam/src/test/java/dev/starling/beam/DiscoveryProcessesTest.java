@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.discovery.gossip.Gossip;
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -49,7 +50,7 @@ class DiscoveryProcessesTest {
 
   @Test
   void connectsByAListWithADuplicateAndAMissingNode() throws Exception {
-    epmd = Epmd.freePort();
+    epmd = Ports.free();
     String hosts = "--hosts=a@127.0.0.1,b@127.0.0.1,beam@127.0.0.1,nobody@127.0.0.1";
     StarlingProcess a = start("a", "--strategy=epmd", hosts);
     StarlingProcess b = start("b", "--strategy=epmd,local-epmd", hosts, "--poll-interval=200ms");
@@ -66,7 +67,7 @@ class DiscoveryProcessesTest {
 
   @Test
   void connectsByTheLocalEpmdAndARawTopology() throws Exception {
-    epmd = Epmd.freePort();
+    epmd = Ports.free();
     keep(Epmd.start(epmd));
     keep(Beam.start("beam@127.0.0.1", COOKIE, epmd));
     StarlingProcess a =
@@ -80,8 +81,8 @@ class DiscoveryProcessesTest {
   @Test
   void connectsByServiceRecords() throws Exception {
     Dnsmasq.assumeInstalled();
-    epmd = Epmd.freePort();
-    int port = Epmd.freePort();
+    epmd = Ports.free();
+    int port = Ports.free();
     Dnsmasq dns = keep(Dnsmasq.start(port));
     String[] options = {
       "--strategy=dns",
@@ -103,8 +104,8 @@ class DiscoveryProcessesTest {
   @Test
   @Tag("long")
   void nodesWithDifferentGossipSecretsStaySeparate() throws Exception {
-    epmd = Epmd.freePort();
-    String port = "--gossip-port=" + Epmd.freePort();
+    epmd = Ports.free();
+    String port = "--gossip-port=" + Ports.free();
     List<StarlingProcess> nodes = new ArrayList<>();
     for (String name : List.of("a1", "b1", "a2", "b2")) {
       nodes.add(start(name, port, "--gossip-secret=secret-" + name.charAt(0)));
@@ -123,8 +124,8 @@ class DiscoveryProcessesTest {
   @Test
   @Tag("long")
   void forgedHeartbeatsCauseLimitedDialsAndMemory() throws Exception {
-    epmd = Epmd.freePort();
-    int port = Epmd.freePort();
+    epmd = Ports.free();
+    int port = Ports.free();
     StarlingProcess a = start("a", "--gossip-port=" + port);
     StarlingProcess b = start("b", "--gossip-port=" + port);
     a.awaitStatus("b@127.0.0.1", "healthy", SOON);

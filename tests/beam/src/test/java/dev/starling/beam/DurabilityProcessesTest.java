@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ class DurabilityProcessesTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    epmdPort = Epmd.freePort();
+    epmdPort = Ports.free();
   }
 
   @AfterEach

@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,7 @@ class ElixirTest {
 
   @Test
   void answersSystemMessages() throws Exception {
-    int epmd = Epmd.freePort();
+    int epmd = Ports.free();
     try (Swarm a = Swarm.builder().name("a@127.0.0.1").cookie(COOKIE).epmdPort(epmd).start();
         Elixir elixir = Elixir.start("c@127.0.0.1", COOKIE, epmd)) {
       elixir.eval("starling = {:starling, :\"a@127.0.0.1\"}");

@@ -1,9 +1,9 @@
 package dev.starling.beam;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 
@@ -18,7 +18,7 @@ public final class Epmd implements AutoCloseable {
   }
 
   static Epmd start() throws IOException {
-    return start(freePort());
+    return start(Ports.free());
   }
 
   static Epmd start(int port) throws IOException {
@@ -58,12 +58,6 @@ public final class Epmd implements AutoCloseable {
       return true;
     } catch (IOException e) {
       return false;
-    }
-  }
-
-  public static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

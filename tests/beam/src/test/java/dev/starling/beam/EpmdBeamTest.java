@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.EpmdService;
+import dev.starling.erldist.support.Ports;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -30,15 +31,7 @@ class EpmdBeamTest {
   private final EventLoop loop = group.next();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final List<EpmdService> services = new ArrayList<>();
-  private final int port = freePort();
-
-  private static int freePort() {
-    try {
-      return Epmd.freePort();
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
-  }
+  private final int port = Ports.free();
 
   @AfterEach
   void close() throws Exception {

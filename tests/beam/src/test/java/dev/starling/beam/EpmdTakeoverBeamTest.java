@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class EpmdTakeoverBeamTest {
   @Test
   @Tag("long")
   void realEpmdCannotStartWhileAStarlingNodeServes() throws Exception {
-    epmdPort = Epmd.freePort();
+    epmdPort = Ports.free();
     StarlingProcess owner = jvm("owner");
     Mesh mesh = new Mesh(jvm("other"), beam("a"), beam("b"));
     mesh.connectTo(owner);
@@ -58,7 +59,7 @@ class EpmdTakeoverBeamTest {
   @Test
   @Tag("long")
   void nodesRegisterAtARealEpmdThatTakesOverFirst() throws Exception {
-    epmdPort = Epmd.freePort();
+    epmdPort = Ports.free();
     StarlingProcess owner = jvm("owner");
     Mesh mesh = new Mesh(jvm("other"), beam("a"), beam("b"));
     mesh.connectTo(owner);

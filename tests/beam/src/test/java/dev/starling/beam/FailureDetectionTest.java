@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ class FailureDetectionTest {
   @Test
   void killedNodeIsDownAtOnceAndHealthyAfterARestart() throws Exception {
     try (Epmd epmd = Epmd.start()) {
-      int gossip = Epmd.freePort();
+      int gossip = Ports.free();
       try (StarlingProcess a = start("a@127.0.0.1", epmd.port(), gossip);
           StarlingProcess b = start("b@127.0.0.1", epmd.port(), gossip);
           StarlingProcess c = start("c@127.0.0.1", epmd.port(), gossip)) {
@@ -44,8 +45,8 @@ class FailureDetectionTest {
   @Test
   @Tag("long")
   void killedNodeThatServedEpmdIsDownAtOnce() throws Exception {
-    int epmdPort = Epmd.freePort();
-    int gossip = Epmd.freePort();
+    int epmdPort = Ports.free();
+    int gossip = Ports.free();
     try (StarlingProcess a = start("a@127.0.0.1", epmdPort, gossip);
         StarlingProcess b = start("b@127.0.0.1", epmdPort, gossip);
         StarlingProcess c = start("c@127.0.0.1", epmdPort, gossip)) {
@@ -74,7 +75,7 @@ class FailureDetectionTest {
   void measuresUntilAKilledNodeIsDown() throws Exception {
     List<Long> millis = new ArrayList<>();
     try (Epmd epmd = Epmd.start()) {
-      int gossip = Epmd.freePort();
+      int gossip = Ports.free();
       try (StarlingProcess a = start("a@127.0.0.1", epmd.port(), gossip)) {
         for (int i = 0; i < 10; i++) {
           StarlingProcess c = start("c@127.0.0.1", epmd.port(), gossip);
@@ -98,7 +99,7 @@ class FailureDetectionTest {
       Duration suspectAfter, Duration downAfter, Duration tolerance, String... options)
       throws Exception {
     try (Epmd epmd = Epmd.start()) {
-      int gossip = Epmd.freePort();
+      int gossip = Ports.free();
       try (StarlingProcess a = start("a@127.0.0.1", epmd.port(), gossip, options);
           StarlingProcess b = start("b@127.0.0.1", epmd.port(), gossip, options);
           Beam c = Beam.start("c@127.0.0.1", COOKIE, epmd.port())) {

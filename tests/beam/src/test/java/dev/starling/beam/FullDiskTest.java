@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ class FullDiskTest {
 
   @Test
   void refusesWritesWhileTheDiskIsFull(@TempDir Path mountPoint) throws Exception {
-    int epmdPort = Epmd.freePort();
+    int epmdPort = Ports.free();
     try (SmallDisk disk = new SmallDisk(mountPoint, 6_000)) {
       try (StarlingProcess node = start(disk, mountPoint, epmdPort);
           StarlingProcess other =
@@ -108,7 +109,7 @@ class FullDiskTest {
   @Tag("long")
   void overwrittenValuesDoNotFillTheDisk(@TempDir Path mountPoint) throws Exception {
     try (SmallDisk disk = new SmallDisk(mountPoint, 3_000);
-        StarlingProcess node = start(disk, mountPoint, Epmd.freePort())) {
+        StarlingProcess node = start(disk, mountPoint, Ports.free())) {
       for (int i = 0; i < 3_000; i++) {
         assertTrue(write(node), "6 MB are written, but only 40 kB are current");
       }

@@ -6,9 +6,8 @@ import dev.starling.discovery.gossip.Gossip;
 import dev.starling.discovery.gossip.GossipCount;
 import dev.starling.discovery.gossip.RunningGossip;
 import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.discovery.DiscoveryContext;
-import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Set;
@@ -27,7 +26,7 @@ class GossipBeamTest {
   private static final String OURS = "ours@127.0.0.1";
 
   private final Listener listener = new Listener();
-  private final int port = freePort();
+  private final int port = Ports.free();
   private Epmd epmd;
   private Beam beam;
 
@@ -116,14 +115,6 @@ class GossipBeamTest {
             + plain
             + ", case binary_to_term(T) of #{node := N} when N =/= node() -> N;"
             + " _ -> Next() end end)()");
-  }
-
-  private static int freePort() {
-    try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
   }
 
   private static final class Listener implements DiscoveryContext {

@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,8 +68,8 @@ class HostileInputBeamTest {
 
   @BeforeEach
   void connectThree() throws Exception {
-    epmdPort = Epmd.freePort();
-    gossipPort = Epmd.freePort();
+    epmdPort = Ports.free();
+    gossipPort = Ports.free();
     target = starling(TARGET);
     partner = starling(PARTNER);
     beam = erl(BEAM);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.NodeStatus;
 import dev.starling.discovery.gossip.Gossip;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class HundredNodesTest {
   }
 
   private void form(int epmdPort) throws Exception {
-    int gossipPort = Epmd.freePort();
+    int gossipPort = Ports.free();
     long startNanos = System.nanoTime();
     long startCpuNanos = cpuNanos();
     List<CompletableFuture<Swarm>> starting = new ArrayList<>();

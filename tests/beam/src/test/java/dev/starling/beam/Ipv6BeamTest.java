@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.swarm.Swarm;
 import io.netty.util.NetUtil;
@@ -44,7 +45,7 @@ class Ipv6BeamTest {
 
   @Test
   void erlangNodeRegistersAndConnects() throws Exception {
-    int epmd = Epmd.freePort();
+    int epmd = Ports.free();
     try (StarlingProcess a = StarlingProcess.start("a@::1", COOKIE, epmd, "--strategy", "none");
         Beam b = Beam.start("b@::1", COOKIE, epmd)) {
       assertEquals("pong", b.eval("net_adm:ping('a@::1')"));
@@ -89,7 +90,7 @@ class Ipv6BeamTest {
 
   @Test
   void connectsToAnErlangNode() throws Exception {
-    int epmd = Epmd.freePort();
+    int epmd = Ports.free();
     try (ErlNode a =
             get(
                 ErlNode.builder("a@::1", Cookie.of(COOKIE))

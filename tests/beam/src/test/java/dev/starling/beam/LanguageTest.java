@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.erldist.internal.SystemErrors;
+import dev.starling.erldist.support.Ports;
 import dev.starling.journal.DirectoryStorage;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -38,8 +39,8 @@ class LanguageTest {
   @ParameterizedTest
   @MethodSource("epollInGerman")
   void anotherNodeCommandsAfterAKill(boolean epoll) throws Exception {
-    int port = Epmd.freePort();
-    int gossip = Epmd.freePort();
+    int port = Ports.free();
+    int gossip = Ports.free();
     try (StarlingProcess a = start("a@127.0.0.1", "de_DE", epoll, port, gossip);
         StarlingProcess b = start("b@127.0.0.2", "de_DE", epoll, port, gossip);
         StarlingProcess c = start("c@127.0.0.3", "tr_TR", !epoll, port, gossip)) {
@@ -83,7 +84,7 @@ class LanguageTest {
       "--ping-interval=200ms",
       "--down-after=10m"
     };
-    return StarlingProcess.start(machine, name, COOKIE, Epmd.freePort(), options);
+    return StarlingProcess.start(machine, name, COOKIE, Ports.free(), options);
   }
 
   private static String commander(StarlingProcess node) {
@@ -110,7 +111,7 @@ class LanguageTest {
         new ArrayList<>(
             List.of("env", "LC_ALL=C", "sh", "-c", "\"$@\" $(printf 'M\\303\\274nchen') 1", "sh"));
     command.addAll(JavaCommand.with());
-    String url = "--url=http://127.0.0.1:" + Epmd.freePort();
+    String url = "--url=http://127.0.0.1:" + Ports.free();
     command.addAll(List.of("dev.starling.app.Main", "map", "put", url, "towns"));
     Command.Result result = Command.result(new ProcessBuilder(command), BOUND);
     assertEquals(2, result.exitCode(), result.output());

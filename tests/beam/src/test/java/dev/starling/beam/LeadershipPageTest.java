@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -35,7 +36,7 @@ class LeadershipPageTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    epmdPort = Epmd.freePort();
+    epmdPort = Ports.free();
   }
 
   @AfterEach

@@ -1,5 +1,6 @@
 package dev.starling.beam;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ final class LinkedPair implements AutoCloseable {
 
   LinkedPair(OverlayProcess.Times times, int bufferBytes) throws IOException {
     this.times = times;
-    distPort = Epmd.freePort();
+    distPort = Ports.free();
     epmd = Epmd.start();
     link = new ShapedLink(distPort, bufferBytes);
     entry = EpmdEntry.register(epmd.port(), "b", link.port(), false);

@@ -2,6 +2,7 @@ package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +20,7 @@ class MeshBeamTest {
   private final int epmd;
 
   MeshBeamTest() throws IOException {
-    epmd = Epmd.freePort();
+    epmd = Ports.free();
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
@@ -87,7 +88,7 @@ class MessagesBeamTest {
   @Test
   void brokenLinkLosesAndDuplicatesNoCriticalMessage() throws Exception {
     int count = LONG ? 50_000 : 5_000;
-    int port = Epmd.freePort();
+    int port = Ports.free();
     try (Epmd epmd = Epmd.start();
         TcpProxy link = TcpProxy.to(port);
         EpmdEntry entry = EpmdEntry.register(epmd.port(), "b", link.port(), false);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ class MixedClusterTest {
 
   @Test
   void nothingIsLostNoMemoryLeaksAndNoBeamNodeLogsAnything() throws Exception {
-    int epmd = Epmd.freePort();
+    int epmd = Ports.free();
     try (Epmd server = Epmd.start(epmd);
         Swarm b = Swarm.builder().name("b@127.0.0.1").cookie(COOKIE).epmdPort(epmd).start();
         Elixir x = raxol("x", server);

@@ -10,6 +10,7 @@ import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.support.Ports;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -117,7 +118,7 @@ class NodeBeamTest {
 
   @Test
   void nodeWithoutEpmdHasAFixedPort() throws Exception {
-    int port = Epmd.freePort();
+    int port = Ports.free();
     try (ErlNode node =
         get(
             ErlNode.builder(SELF, Cookie.of(COOKIE))

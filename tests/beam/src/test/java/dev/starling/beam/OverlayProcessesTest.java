@@ -2,6 +2,7 @@ package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.erldist.support.Ports;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +27,7 @@ class OverlayProcessesTest {
   @Test
   @Tag("long")
   void eachWriteBecomesVisibleOnAllOtherNodes() throws Exception {
-    int epmdPort = Epmd.freePort();
+    int epmdPort = Ports.free();
     for (String alive : List.of("a", "b", "c")) {
       swarm.add(OverlayProcess.start(alive, epmdPort, OverlayProcess.Times.DEFAULT));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
@@ -22,7 +23,7 @@ class OwnEpmdBeamTest {
 
   @Test
   void erlangNodeRegistersAndConnects() throws Exception {
-    int port = Epmd.freePort();
+    int port = Ports.free();
     try (ErlNode node =
             get(ErlNode.builder("us@127.0.0.1", Cookie.of(COOKIE)).epmdPort(port).build().start());
         Beam beam = Beam.start(ERL, COOKIE, port)) {

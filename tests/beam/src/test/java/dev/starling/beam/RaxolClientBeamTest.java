@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
 import java.util.Map;
@@ -27,7 +28,7 @@ class RaxolClientBeamTest {
 
   @BeforeEach
   void start() throws Exception {
-    epmd = Epmd.freePort();
+    epmd = Ports.free();
     jvm = Swarm.builder().name("jvm@127.0.0.1").cookie(COOKIE).epmdPort(epmd).start();
     elixir = Elixir.start("app@127.0.0.1", COOKIE, epmd);
     elixir.eval(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ class RaxolPeerBeamTest {
 
   @BeforeEach
   void start() throws Exception {
-    epmd = Epmd.freePort();
+    epmd = Ports.free();
     a = swarm("a");
     b = swarm("b");
     x = raxol("x");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ class ReadmeTest {
     assertTrue(program.find(), "the README has a program");
     DocumentedProgram hello = DocumentedProgram.compile("Hello", program.group(1), folder);
 
-    int epmdPort = Epmd.freePort();
+    int epmdPort = Ports.free();
     try (Program a = new Program(hello, "a@127.0.0.1", epmdPort);
         Program b = new Program(hello, "b@127.0.0.1", epmdPort)) {
       a.awaitLine("NodeUp\\[.*node=b@127.0.0.1, kind=STARLING\\]");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.Main;
 import dev.starling.app.client.ApiClient;
+import dev.starling.erldist.support.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -42,7 +43,7 @@ class RollingUpgradeTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    epmdPort = Epmd.freePort();
+    epmdPort = Ports.free();
   }
 
   @AfterEach

@@ -2,6 +2,7 @@ package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,7 @@ class StalledNodeTest {
 
   @Test
   void suspendedNodeMarksNoOtherNodeAsDown() throws Exception {
-    int gossip = Epmd.freePort();
+    int gossip = Ports.free();
     try (Epmd epmd = Epmd.start();
         StarlingProcess a = start("a@127.0.0.1", epmd.port(), gossip);
         StarlingProcess b = start("b@127.0.0.1", epmd.port(), gossip);

@@ -1,5 +1,6 @@
 package dev.starling.beam;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -50,7 +51,7 @@ public final class StarlingProcess implements AutoCloseable {
       throws IOException {
     List<String> command = new ArrayList<>(prefix);
     command.addAll(command(name, cookie, options));
-    String http = "127.0.0.1:" + Epmd.freePort();
+    String http = "127.0.0.1:" + Ports.free();
     command.addAll(List.of("--http", http));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("ERL_EPMD_PORT", Integer.toString(epmdPort));

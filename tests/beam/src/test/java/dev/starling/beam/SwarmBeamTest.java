@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class SwarmBeamTest {
 
   @Test
   void erlangNodesUseTheEpmdOfAJvmNode() throws Exception {
-    int epmdPort = Epmd.freePort();
+    int epmdPort = Ports.free();
     try (StarlingProcess a = start(A, epmdPort);
         Beam b = Beam.start(B, COOKIE, epmdPort);
         Beam c = Beam.start("c@127.0.0.1", COOKIE, epmdPort)) {
@@ -105,7 +106,7 @@ class SwarmBeamTest {
 
   @Test
   void heartbeatOfLibclusterConnectsBothNodes() throws Exception {
-    int gossipPort = Epmd.freePort();
+    int gossipPort = Ports.free();
     try (Epmd epmd = Epmd.start();
         StarlingProcess a =
             StarlingProcess.start(
@@ -162,7 +163,7 @@ class SwarmBeamTest {
 
   @Test
   void aRefusedConnectionIsAnEvent() throws Exception {
-    int epmd = Epmd.freePort();
+    int epmd = Ports.free();
     try (Swarm a = Swarm.builder().name(A).cookie(COOKIE).epmdPort(epmd).start();
         Beam b = Beam.start(B, "another-cookie", epmd)) {
       BlockingQueue<SwarmEvent> events = new LinkedBlockingQueue<>();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
 import java.net.Socket;
@@ -109,7 +110,7 @@ class TlsBeamTest {
     String[] options =
         Stream.concat(
                 Stream.of(certificates.starlingOptions()),
-                Stream.of("--gossip-port", Integer.toString(Epmd.freePort())))
+                Stream.of("--gossip-port", Integer.toString(Ports.free())))
             .toArray(String[]::new);
     try (StarlingProcess jvmA = StarlingProcess.start(a, COOKIE, epmd.port(), options);
         StarlingProcess jvmB = StarlingProcess.start(b, COOKIE, epmd.port(), options);

@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,8 +30,8 @@ class TlsPageTest {
   @Test
   @Tag("long")
   void everyBlockWorks() throws Exception {
-    epmdPort = Epmd.freePort();
-    httpPort = Epmd.freePort();
+    epmdPort = Ports.free();
+    httpPort = Ports.free();
     BLOCK
         .matcher(Files.readString(Path.of("..", "..", "docs", "operations", "tls.md")))
         .results()

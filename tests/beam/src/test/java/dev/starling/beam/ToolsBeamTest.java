@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +20,7 @@ class ToolsBeamTest {
 
   @BeforeEach
   void start() throws IOException {
-    epmd = Epmd.freePort();
+    epmd = Ports.free();
     // A short name, because nodes without a name have no long one.
     jvm = Swarm.builder().name("jvm@localhost").cookie(COOKIE).epmdPort(epmd).start();
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +26,7 @@ class TopTest {
   @Test
   void showsChangesInTheSwarm() throws Exception {
     try (Epmd epmd = Epmd.start()) {
-      int gossip = Epmd.freePort();
+      int gossip = Ports.free();
       try (StarlingProcess a = start("a", epmd.port(), gossip);
           StarlingProcess b = start("b", epmd.port(), gossip);
           StarlingProcess c = start("c", epmd.port(), gossip)) {
@@ -179,7 +180,7 @@ class TopTest {
 
   @Test
   void reportsAnUnreachableNode() throws Exception {
-    String url = "http://127.0.0.1:" + Epmd.freePort();
+    String url = "http://127.0.0.1:" + Ports.free();
     try (Tmux top = Tmux.start(directory, 120, 24, "", "top", "--url", url)) {
       top.awaitLine("starling top: no node answers at " + url);
       top.awaitLine("exit code 3");
@@ -204,7 +205,7 @@ class TopTest {
 
   private static StarlingProcess startAlone(String alive) throws IOException {
     return StarlingProcess.start(
-        alive + "@127.0.0.1", COOKIE, Epmd.freePort(), "--epmd", "none", "--strategy", "none");
+        alive + "@127.0.0.1", COOKIE, Ports.free(), "--epmd", "none", "--strategy", "none");
   }
 
   private static String commander(StarlingProcess node) {

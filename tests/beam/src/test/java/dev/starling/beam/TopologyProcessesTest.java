@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -258,7 +259,7 @@ class TopologyProcessesTest {
 
   /** Starts processes, and connects each one to all others. */
   private void start(int size, boolean together, int quorum) throws Exception {
-    start(size, together, quorum, Epmd.freePort());
+    start(size, together, quorum, Ports.free());
   }
 
   private void start(int size, boolean together, int quorum, int port) throws Exception {

@@ -3,6 +3,7 @@ package dev.starling.beam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,7 @@ class UnbelievableMessagesBeamTest {
 
   @BeforeEach
   void connectThree() throws Exception {
-    epmdPort = Epmd.freePort();
+    epmdPort = Ports.free();
     a = starling(A);
     b = starling(B);
     beam = Beam.start("liar@127.0.0.1", COOKIE, epmdPort);

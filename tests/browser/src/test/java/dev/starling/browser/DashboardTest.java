@@ -9,6 +9,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.RequestOptions;
 import dev.starling.beam.Await;
+import dev.starling.erldist.support.Ports;
 import dev.starling.testkit.support.HttpProgram;
 import java.nio.file.Path;
 import java.util.List;
@@ -125,7 +126,7 @@ class DashboardTest {
     List<String> keys = List.of("", "..", "dir%2F", "%25%2B%3B%3F%E2%80%AE");
     nodes.b().put("/api/v1/sets/odd/dir", "");
     keys.forEach(key -> nodes.b().put("/api/v1/sets/odd?segment=" + key, ""));
-    int port = HttpProgram.freePort();
+    int port = Ports.free();
     String server = "server { listen 127.0.0.1:%d; location /starling/ { proxy_pass %s/; } }";
     HttpProgram nginx = HttpProgram.nginx(folder, port, server.formatted(port, nodes.b().url()));
     try (nginx) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import dev.starling.beam.Epmd;
+import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
@@ -21,7 +21,7 @@ class LargeStoreTest {
   @Test
   @Tag("long")
   void pagesAndSearchesOnTheNode() throws Exception {
-    SwarmBuilder node = Swarm.builder().name("a@127.0.0.1").cookie("x").epmdPort(Epmd.freePort());
+    SwarmBuilder node = Swarm.builder().name("a@127.0.0.1").cookie("x").epmdPort(Ports.free());
     try (SwarmServer server = SwarmServer.builder(node::start).http("127.0.0.1:0").start();
         Chromium chromium = new Chromium()) {
       SharedMap<String, String> users = server.swarm().map("users", String.class, String.class);

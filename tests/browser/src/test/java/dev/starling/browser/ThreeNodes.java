@@ -1,8 +1,8 @@
 package dev.starling.browser;
 
 import dev.starling.beam.Await;
-import dev.starling.beam.Epmd;
 import dev.starling.beam.StarlingProcess;
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -26,7 +26,7 @@ final class ThreeNodes implements AutoCloseable {
   private final List<StarlingProcess> nodes = new ArrayList<>();
 
   ThreeNodes() throws IOException {
-    epmdPort = Epmd.freePort();
+    epmdPort = Ports.free();
     gossipPort = freeUdpPort();
     try {
       for (String name : NAMES) {

@@ -4,8 +4,8 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.microsoft.playwright.Page;
-import dev.starling.beam.Epmd;
 import dev.starling.beam.StarlingProcess;
+import dev.starling.erldist.support.Ports;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dashboard of a node that requires a token. */
@@ -19,7 +19,7 @@ class TokenTest {
             StarlingProcess.start(
                 "guarded@127.0.0.1",
                 "c",
-                Epmd.freePort(),
+                Ports.free(),
                 "--strategy",
                 "none",
                 "--http-token",

@@ -2,12 +2,11 @@ package dev.starling.compat;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -26,9 +25,7 @@ final class Nodes implements AutoCloseable {
   private final int epmdPort;
 
   Nodes() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   SwarmServer start(String name, UnaryOperator<SwarmBuilder> settings) {

@@ -3,11 +3,10 @@ package dev.starling.app.cli.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,9 +20,7 @@ class TagOptionTest {
   @Test
   void theNodeStartsWithAllTags() throws IOException {
     SwarmBuilder builder = Swarm.builder().name("tagged@127.0.0.1").cookie("tags");
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      builder.epmdPort(free.getLocalPort());
-    }
+    builder.epmdPort(Ports.free());
     parse("--tag=zone=eu, dn=cn=a\\,ou=b", "--tag=日本=\"x\"", "--tag=spare=").applyTo(builder);
     try (Swarm swarm = builder.start()) {
       assertEquals(

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.TupleTerm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -142,9 +142,7 @@ class ConnectTest {
       assertEquals(
           ConnectFailure.NOT_IN_EPMD, Await.failure(a.endpoint.connect("x@127.0.0.1")).failure());
       int free;
-      try (ServerSocket socket = new ServerSocket(0)) {
-        free = socket.getLocalPort();
-      }
+      free = Ports.free();
       a.ports.put("y@127.0.0.1", free);
       assertEquals(
           ConnectFailure.REFUSED, Await.failure(a.endpoint.connect("y@127.0.0.1")).failure());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
@@ -19,7 +20,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -177,9 +177,7 @@ class SocketTransportTest {
   @Test
   void refusedConnectionIsReportedAsRefused() throws IOException {
     try (TestNode node = TestNode.startOn(transport, US)) {
-      try (ServerSocket gone = new ServerSocket(0)) {
-        node.ports.put(PEER, gone.getLocalPort());
-      }
+      node.ports.put(PEER, Ports.free());
       assertEquals(ConnectFailure.REFUSED, Await.failure(node.endpoint.connect(PEER)).failure());
     }
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.connection.Await;
+import dev.starling.erldist.support.Ports;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -231,7 +232,7 @@ class EpmdServerTest {
   }
 
   private EpmdServer serve(EpmdServer server) throws IOException {
-    port = RawSocket.freePort();
+    port = Ports.free();
     Loop.await(loop.call(() -> server.listen(loopback())));
     return server;
   }

@@ -1,5 +1,6 @@
 package dev.starling.erldist.epmd;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,7 +31,7 @@ final class Host implements AutoCloseable {
   private final int port;
 
   Host() throws IOException {
-    port = RawSocket.freePort();
+    port = Ports.free();
   }
 
   /** Skips the test if this machine has no IPv6. */

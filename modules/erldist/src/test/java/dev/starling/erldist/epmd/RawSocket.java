@@ -1,9 +1,7 @@
 package dev.starling.erldist.epmd;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.HexFormat;
@@ -22,12 +20,6 @@ final class RawSocket implements AutoCloseable {
 
   static RawSocket connect(InetSocketAddress address) throws IOException {
     return new RawSocket(new Socket(address.getAddress(), address.getPort()));
-  }
-
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   RawSocket send(String hex) throws IOException {

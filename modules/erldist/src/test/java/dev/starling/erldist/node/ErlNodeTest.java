@@ -16,6 +16,7 @@ import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.epmd.EpmdException;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.FixedPorts;
+import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
@@ -24,8 +25,6 @@ import dev.starling.erldist.term.TupleTerm;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,15 +41,7 @@ class ErlNodeTest {
   private static final String B = "b@127.0.0.1";
   private static final Duration SOON = Duration.ofSeconds(10);
 
-  private final int epmdPort = freePort();
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
-  }
+  private final int epmdPort = Ports.free();
 
   private ErlNodeBuilder builder(String name) {
     return ErlNode.builder(name, COOKIE).epmdPort(epmdPort);
@@ -203,7 +194,7 @@ class ErlNodeTest {
 
   @Test
   void withoutEpmdNodesHaveFixedPorts() throws Exception {
-    int port = freePort();
+    int port = Ports.free();
     try (ErlNode a =
             get(ErlNode.builder(A, COOKIE).epmd(EpmdPolicy.NONE).distPort(port).build().start());
         ErlNode b =

@@ -13,6 +13,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
+import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.backup.Restore.Counts;
 import dev.starling.server.backup.Restore.Mode;
@@ -26,8 +27,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -67,9 +66,7 @@ class BackupTest {
 
   @BeforeEach
   void choosePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      epmdPort = socket.getLocalPort();
-    }
+    epmdPort = Ports.free();
   }
 
   @AfterEach

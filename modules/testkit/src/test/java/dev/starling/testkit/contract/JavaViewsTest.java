@@ -12,6 +12,7 @@ import com.google.common.collect.testing.features.CollectionFeature;
 import com.google.common.collect.testing.features.CollectionSize;
 import com.google.common.collect.testing.features.MapFeature;
 import com.google.common.collect.testing.features.SetFeature;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Guava's suites for {@code Map} and {@code Set}, on a real node. */
 class JavaViewsTest {
-  private final Swarm node = RealContractTest.node("a", RealContractTest.freePort()).start();
+  private final Swarm node = RealContractTest.node("a", Ports.free()).start();
   private int collections;
 
   @AfterEach

@@ -1,12 +1,9 @@
 package dev.starling.testkit.contract;
 
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.Await;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,16 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** With a data directory, which makes the time between a call and its completion long. */
 class RealContractTest extends SharedDataContract {
   private final List<Swarm> nodes = new ArrayList<>();
-  private final int epmdPort = freePort();
+  private final int epmdPort = Ports.free();
   @TempDir Path directory;
-
-  static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
 
   static SwarmBuilder node(String name, int epmdPort) {
     return Swarm.builder().name(name + "@127.0.0.1").cookie("contract").epmdPort(epmdPort);
