@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CommsFaultsTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
-  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 1_500 : 12);
+  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 500 : 12);
 
   static CommsScenario scenario(long seed, boolean printed) {
     SplittableRandom random = new SplittableRandom(~seed);

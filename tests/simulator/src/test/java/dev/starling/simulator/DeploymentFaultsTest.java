@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DeploymentFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 20);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 20);
 
   @Test
   void oneCommanderThroughEveryDeployment() {

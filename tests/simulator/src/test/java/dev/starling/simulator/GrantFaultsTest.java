@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class GrantFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 10);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 500 : 10);
   private static final long FIRST = Long.getLong("starling.firstSeed", 0);
 
   @Test

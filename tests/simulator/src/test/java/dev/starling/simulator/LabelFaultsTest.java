@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LabelFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 3);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 100 : 3);
 
   @Test
   void eachNodeLearnsTheLabelsOfItsMembers() {

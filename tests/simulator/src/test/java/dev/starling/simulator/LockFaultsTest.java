@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LockFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 20);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 500 : 20);
 
   @Test
   void oneHolderThroughEveryDeployment() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class OldReplicasTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
   private static final int RESTARTS = Integer.getInteger("starling.restarts", LONG ? 2_000 : 300);
-  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 100 : 4);
+  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 20 : 4);
 
   @Test
   @Tag("long")

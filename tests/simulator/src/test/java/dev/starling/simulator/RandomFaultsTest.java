@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RandomFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 30);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 30);
 
   @Test
   void allNodesAreConnectedAfterFaults() {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ShapedFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 1);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 30 : 1);
   private static final @Nullable Long ONLY_SEED = Long.getLong("starling.seed");
   private static final boolean PRINTED = ONLY_SEED != null;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ShardFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 3);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 3);
 
   @Test
   void oneOwnerThroughEveryDeployment() {

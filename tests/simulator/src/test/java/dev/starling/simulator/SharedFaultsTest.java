@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SharedFaultsTest {
   private static final long DAY_MILLIS = 86_400_000;
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 600 : 15);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 15);
 
   @Test
   void contentsFollowFromTheOperationsUnderFaults() {

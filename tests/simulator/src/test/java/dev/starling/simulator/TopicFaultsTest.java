@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class TopicFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 4);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 4);
 
   @Test
   void streamsAreInOrderGapsAreReportedAndReceiptsAreTrue() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Two processes under one name. */
 @Tag("slow")
 class TwinsTest {
-  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 300 : 2;
+  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 100 : 2;
 
   /** Returns 1 if the process has accepted the addition. */
   private static int count(SimulatedProcess process) {

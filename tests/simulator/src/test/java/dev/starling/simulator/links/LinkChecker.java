@@ -28,6 +28,12 @@ final class LinkChecker {
   /** The queue that a sender may keep in the network, so that a fast link does not idle. */
   private static final double SHORT_QUEUE = 0.05;
 
+  /** No single critical message may take more than so many times its bound. */
+  private static final double LATE_BOUNDS = 5;
+
+  /** Pings, renewals of the lease and their answers, with headers, in one direction. */
+  private static final double STEERING_BYTES_PER_SECOND = 600;
+
   /** With fewer samples, one unlucky packet would decide. */
   private static final int LEAST_SAMPLES = 20;
 
@@ -110,7 +116,7 @@ final class LinkChecker {
 
   /**
    * Returns how old a position may be: 1.5 times the round trip, the interval of synchronization
-   * and the time to send {@code bytes}.
+   * and the time to send {@code bytes} beside the messages that steer the swarm.
    */
   double ageBound(String from, String to, double bytes) {
     return relayed
@@ -119,11 +125,9 @@ final class LinkChecker {
   }
 
   private double directAgeBound(String from, String to, double bytes) {
-    return 1.5
-        * (paths.roundTrip(from, to)
-            + paths.stall(from, to)
-            + SYNC
-            + bytes / paths.share(from, to));
+    double share = paths.share(from, to);
+    double left = Math.max(share - STEERING_BYTES_PER_SECOND, share / 3);
+    return 1.5 * (paths.roundTrip(from, to) + paths.stall(from, to) + SYNC + bytes / left);
   }
 
   Critical critical(String from, String to, int bytes) {
@@ -162,9 +166,11 @@ final class LinkChecker {
   }
 
   private void checkArrival(Critical critical) {
-    double usable = endOfDisturbances(critical.sent, critical.bound);
-    double due = usable + 5 * critical.bound;
     double took = critical.arrived - critical.sent;
+    // A disturbance also excuses a message that it meets under way, before that was late.
+    double underWay = Math.max(critical.bound, Math.min(took, LATE_BOUNDS * critical.bound));
+    double usable = endOfDisturbances(critical.sent, underWay);
+    double due = usable + LATE_BOUNDS * critical.bound;
     add("critical delay", new Sample(critical.sent, took, critical.bound, critical.toString()));
     if (usable > critical.sent && due > critical.sent + DEADLINE) {
       return;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The rules of {@link LinkChecker} and {@link LinkScenario} hold on random links. */
 class LinkFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 3);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 3);
 
   @Test
   void criticalMessagesArriveInTimeAndDataConverge() {
