@@ -2,7 +2,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The API of Starling, which connects JVM and BEAM nodes to one swarm. */
 @NullMarked
-@SuppressWarnings("module") // The test kit is built after this module.
+@SuppressWarnings("module") // The test kit and the starter are built after this module.
 module dev.starling.swarm {
   requires transitive dev.starling.core;
   requires dev.starling.erldist;
@@ -16,6 +16,9 @@ module dev.starling.swarm {
   exports dev.starling.swarm.internal.disk to
       dev.starling.testkit;
   exports dev.starling.swarm.internal.events to
+      dev.starling.testkit;
+  exports dev.starling.swarm.internal.job to
+      dev.starling.spring,
       dev.starling.testkit;
   exports dev.starling.swarm.internal.label to
       dev.starling.testkit;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -45,6 +46,19 @@ record BeanMethod<A extends Annotation>(
       }
     }
     return found;
+  }
+
+  /** Passes on each method with an annotation, and the class of its bean. Creates no bean. */
+  static void forEachDeclared(
+      ConfigurableListableBeanFactory beans,
+      Class<? extends Annotation> annotation,
+      BiConsumer<Class<?>, Method> action) {
+    for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+      for (Method method : annotated(beans, name, annotation)) {
+        action.accept(
+            Objects.requireNonNull(AutoProxyUtils.determineTargetClass(beans, name)), method);
+      }
+    }
   }
 
   private static Set<Method> annotated(

@@ -3,112 +3,273 @@ package dev.starling.spring;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Role;
+import dev.starling.core.api.Token;
+import dev.starling.spring.CommanderOnlyPostProcessor.Call;
 import dev.starling.spring.CommanderOnlyPostProcessor.ScheduledMethod;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.job.JobBoard;
+import dev.starling.swarm.internal.job.JobView;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.config.TaskSchedulerRouter;
-import org.springframework.util.ReflectionUtils;
 
-/** Runs the {@link CommanderOnly} methods of an application that has a node. */
-final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, DisposableBean {
-  private static final int MAX_NAME_CHARS = 80;
+/**
+ * Runs the {@link CommanderOnly} methods of an application that has a node: here while this
+ * instance commands, and through its {@link Deputy} while the commander lacks them.
+ */
+final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Host, DisposableBean {
+  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
+
+  /** The terms of the jobs of one instance begin a moment apart. */
+  private static final Duration OPENING = Duration.ofSeconds(2);
 
   private final Swarm swarm;
-  private final CommanderGate gate;
-  private final EmbeddedValueResolver placeholders;
+
+  /** Null if the application has its own implementation of {@link Swarm}. */
+  private final @Nullable JobBoard board;
+
+  private final ConfigurableApplicationContext context;
+  private final JobNames names;
   private final TaskSchedulerRouter schedulers = new TaskSchedulerRouter();
-  private final Map<String, Entry> entries = new ConcurrentHashMap<>();
+  private final Map<String, Job> jobs = new ConcurrentHashMap<>();
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private final StartupCalls startup = new StartupCalls();
+  private volatile @Nullable Deputy deputy;
+  private volatile JobView view = JobView.NONE;
+  private volatile boolean started;
   private volatile boolean stopping;
+
+  /**
+   * Until when an instance of an earlier release may have claimed a cron time that is still due.
+   */
+  private volatile Instant earlierClaimsUntil = Instant.MIN;
 
   /** Whether the last commander is of a release that does not claim its runs with locks. */
   private volatile boolean commanderLacksLocks;
 
-  /** A job, and the qualifier of the scheduler that runs it. */
-  private record Entry(String scheduler, ScheduledJob job) implements SchedulingAwareRunnable {
-    @Override
-    public String getQualifier() {
-      return scheduler;
-    }
+  CommanderJobs(Swarm swarm, ConfigurableApplicationContext context) {
+    this.swarm = swarm;
+    this.board = swarm.topology() instanceof JobBoard own ? own : null;
+    this.context = context;
+    this.names = new JobNames(context);
+    schedulers.setBeanFactory(context.getBeanFactory());
+  }
 
-    @Override
-    public void run() {
-      try {
-        job.catchUp();
-      } catch (Exception e) {
-        ReflectionUtils.rethrowRuntimeException(e);
+  @Override
+  public void call(Call call) throws Exception {
+    Job job = job(names.of(call.type(), call.method()));
+    ScheduledMethod scheduled = call.scheduled();
+    if (scheduled != null) {
+      job.schedules
+          .computeIfAbsent(scheduled.name(), any -> schedule(job, scheduled))
+          .call(call.work());
+      forgetIfOthersRun(job);
+    } else if (call.isOfStart()) {
+      if ((startup.holdsBack() || !job.gate.call(call.work())) && !stopping) {
+        startup.keep(job, call.work(), call.isOrdered());
+        forgetIfOthersRun(job);
+      }
+    } else if (!job.gate.call(call.work())) {
+      handleRefused(job, call);
+    }
+  }
+
+  /** Other callers expect a call to run now or never. They learn of it if it runs nowhere. */
+  private void handleRefused(Job job, Call call) throws Exception {
+    if (CommanderGate.isInTerm()) {
+      job.gate.awaitOpen(runsElsewhere(job) ? Duration.ZERO : OPENING);
+      if (!job.gate.call(call.work()) && CommanderGate.term().isCurrent()) {
+        warnOnce(
+            job,
+            "another job has called it, and it does not run on this instance. Give both the same"
+                + " name in @CommanderOnly");
+      }
+    } else if (!runsElsewhere(job) && StartupCalls.isStartingThread()) {
+      warnOnce(
+          job,
+          "it was called during the start, before the election. Put @CommanderOnly on the runner"
+              + " or event listener itself, which then waits");
+    }
+  }
+
+  private void warnOnce(Job job, String why) {
+    if (warned.add(job.name)) {
+      LOG.log(Level.WARNING, "a call of the job {0} is skipped: {1}", job.name, why);
+    }
+  }
+
+  /** A job that no bean definition has shown at the start runs on the commander only. */
+  private Job job(String name) {
+    Job job = jobs.get(name);
+    if (job != null) {
+      return job;
+    }
+    boolean isLate;
+    synchronized (this) {
+      isLate = started && !jobs.containsKey(name);
+      job = jobs.computeIfAbsent(name, Job::new);
+      if (isLate) {
+        announce(job);
+      }
+    }
+    if (isLate && swarm.topology().role() == Role.COMMANDER) {
+      job.gate.awaitOpen(OPENING);
+    }
+    return job;
+  }
+
+  private ScheduledJob schedule(Job job, ScheduledMethod method) {
+    String own = Job.lockName("cron:", job.name + "@" + method.name().split("\\.[^.]*$", 2)[0]);
+    String earlier = Job.lockName("cron:", method.name());
+    return new ScheduledJob(
+        () -> meetsEarlierRelease() ? List.of(own, earlier) : List.of(own),
+        names.resolve(method.schedules().iterator().next().scheduler()),
+        CronTimes.of(method.schedules(), names::resolve),
+        swarm,
+        job.gate,
+        () -> stopping);
+  }
+
+  /** Earlier releases claim a cron time under a name that different services can have in common. */
+  private boolean meetsEarlierRelease() {
+    return board == null || !view.silent().isEmpty() || Instant.now().isBefore(earlierClaimsUntil);
+  }
+
+  private boolean runsElsewhere(Job job) {
+    JobView now = view;
+    Token command = board == null ? commanderToken() : now.command();
+    boolean isOther = command != null && !command.node().equals(swarm.self().name());
+    return job.hasOtherDeputy
+        || (isOther && (board == null || now.has(job.name) || now.isCommanderSilent()));
+  }
+
+  private @Nullable Token commanderToken() {
+    return swarm.topology().commander().map(Commander::token).orElse(null);
+  }
+
+  @Override
+  public void forgetIfOthersRun(Job job) {
+    boolean elsewhere = runsElsewhere(job);
+    if (elsewhere) {
+      startup.forget(job);
+    }
+    for (ScheduledJob each : job.schedules.values()) {
+      if (each.hasCron() ? commanderLacksLocks : elsewhere) {
+        each.forget();
       }
     }
   }
 
-  CommanderJobs(Swarm swarm, CommanderGate gate, ConfigurableBeanFactory beans) {
-    this.swarm = swarm;
-    this.gate = gate;
-    this.placeholders = new EmbeddedValueResolver(beans);
-    schedulers.setBeanFactory(beans);
+  /** Announces the jobs, and begins to follow the command. Called once. */
+  synchronized void start() {
+    BeanMethod.forEachDeclared(
+        context.getBeanFactory(),
+        CommanderOnly.class,
+        (type, method) -> jobs.computeIfAbsent(names.of(type, method), Job::new));
+    started = true;
+    jobs.values().forEach(this::announce);
+    swarm.topology().watchCommander(this::handleCommander);
+    if (board != null) {
+      Deputy own = new Deputy(swarm, board, this, List.copyOf(jobs.values()));
+      deputy = own;
+      board.setStarting(false);
+      board.watchJobs(this::handleView);
+      own.start();
+    }
+  }
+
+  private void announce(Job job) {
+    if (board == null) {
+      swarm.topology().whileCommander(term -> open(job, term));
+      return;
+    }
+    board.whileCommander(
+        job.name,
+        term -> {
+          awaitDeputy(job, term);
+          open(job, term);
+        });
+  }
+
+  private void open(Job job, CommanderTerm term) throws InterruptedException {
+    job.gate.open(term);
+    catchUp(job);
+  }
+
+  /** Returns when no deputy runs the job, and this node has the data that the last one wrote. */
+  private void awaitDeputy(Job job, CommanderTerm term) throws InterruptedException {
+    // Beside an earlier release no deputy begins, and the locks may not work.
+    while (term.isCurrent() && (job.wasLacked || view.silent().isEmpty())) {
+      try {
+        if (job.wasLacked || isTaken(job.lock())) {
+          swarm.lock(job.lock()).acquire(Duration.ofMinutes(1)).close();
+        }
+        return;
+      } catch (RuntimeException e) {
+        if (!(NestedExceptionUtils.getMostSpecificCause(e) instanceof LockException)) {
+          throw e;
+        }
+        LOG.log(Level.DEBUG, "cannot tell yet whether a deputy runs " + job.name, e);
+        job.wasLacked = false; // The list is enough for safety, and needs neither room nor a right.
+        term.sleep(Duration.ofMillis(200));
+      }
+    }
+  }
+
+  private boolean isTaken(String lock) {
+    return swarm.locks().toCompletableFuture().join().stream()
+        .anyMatch(each -> each.name().equals(lock));
+  }
+
+  /** Runs on the event loop of the node. */
+  private void handleView(JobView next) {
+    if (!view.silent().isEmpty()) {
+      earlierClaimsUntil = Instant.now().plus(CronTimes.MAX_DELAY).plus(ScheduledJob.MAX_SKEW);
+    }
+    jobs.values().forEach(job -> job.wasLacked |= next.lacks(job.name));
+    view = next;
+    wakeDeputy();
+  }
+
+  private void wakeDeputy() {
+    Deputy own = deputy;
+    if (own != null) {
+      own.wake();
+    }
   }
 
   @Override
-  public void call(@Nullable ScheduledMethod method, Callable<@Nullable Object> work)
-      throws Exception {
-    if (method == null) {
-      gate.call(work);
+  public JobView view() {
+    return view;
+  }
+
+  @Override
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  @Override
+  public void catchUp(Job job) {
+    forgetIfOthersRun(job);
+    if (stopping || !job.gate.isOpen()) {
       return;
     }
-    ScheduledJob job = entries.computeIfAbsent(method.name(), any -> entry(method)).job;
-    job.call(work);
-    forgetIfOthersRun(job);
-  }
-
-  private Entry entry(ScheduledMethod method) {
-    CronTimes cron = CronTimes.of(method.schedules(), this::resolve);
-    return new Entry(
-        resolve(method.schedules().iterator().next().scheduler()),
-        new ScheduledJob(lockName(method.name()), cron, swarm, gate, () -> stopping));
-  }
-
-  private String resolve(String text) {
-    return Objects.requireNonNullElse(placeholders.resolveStringValue(text), "");
-  }
-
-  private static String lockName(String job) {
-    String plain = job.replaceAll("[^!-~]", "_");
-    String end = plain.substring(Math.max(0, plain.length() - MAX_NAME_CHARS));
-    return "cron:" + (end.equals(job) ? job : end + "#" + Integer.toHexString(job.hashCode()));
-  }
-
-  private void forgetIfOthersRun(ScheduledJob job) {
-    if (job.hasCron() ? commanderLacksLocks : isOther(swarm.topology().commander())) {
-      job.forget();
-    }
-  }
-
-  private boolean isOther(Optional<Commander> commander) {
-    return commander.filter(each -> !each.node().equals(swarm.self().name())).isPresent();
-  }
-
-  /** Begins to follow the command. Called once. */
-  void start() {
-    swarm.topology().whileCommander(this::beginTerm);
-    swarm.topology().watchCommander(this::handleCommander);
-  }
-
-  private void beginTerm(CommanderTerm term) {
-    gate.open(term);
-    for (Entry entry : entries.values()) {
-      if (entry.job.isWaiting() && !stopping) {
-        var unused = schedulers.schedule(entry, Instant.now());
+    startup.advance();
+    for (ScheduledJob each : job.schedules.values()) {
+      if (each.isWaiting()) {
+        var unused = schedulers.schedule(each, Instant.now());
       }
     }
   }
@@ -117,7 +278,8 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Disposabl
     if (commander.isEmpty()) {
       return;
     }
-    entries.values().forEach(entry -> forgetIfOthersRun(entry.job));
+    // A deputy's term outlasts an election, in which it could not claim cron times.
+    jobs.values().forEach(this::catchUp);
     var unused =
         swarm
             .locks()
@@ -128,8 +290,15 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Disposabl
                           && NestedExceptionUtils.getMostSpecificCause(failure)
                               instanceof LockException refused
                           && refused.reason() == LockException.Reason.UNSUPPORTED;
-                  entries.values().forEach(entry -> forgetIfOthersRun(entry.job));
+                  jobs.values().forEach(this::forgetIfOthersRun);
                 });
+  }
+
+  /** Waits until all jobs have a term on this instance, or the time has passed. */
+  void awaitOpen(Duration timeout) {
+    long endNanos = System.nanoTime() + timeout.toNanos();
+    jobs.values()
+        .forEach(job -> job.gate.awaitOpen(Duration.ofNanos(endNanos - System.nanoTime())));
   }
 
   /**
@@ -139,7 +308,17 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Disposabl
   void stop() {
     if (!stopping) {
       stopping = true;
-      gate.whenIdle(() -> requestRole(Role.WINGMATE));
+      List<Job> all = List.copyOf(jobs.values());
+      AtomicInteger busy = new AtomicInteger(all.size() + 1);
+      Runnable idle =
+          () -> {
+            wakeDeputy();
+            if (busy.decrementAndGet() == 0) {
+              requestRole(Role.WINGMATE);
+            }
+          };
+      all.forEach(job -> job.gate.whenIdle(idle));
+      idle.run();
     }
   }
 
@@ -148,6 +327,7 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Disposabl
     if (stopping) {
       stopping = false;
       requestRole(Role.AUTO);
+      wakeDeputy();
     }
   }
 
@@ -161,6 +341,10 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Disposabl
 
   @Override
   public void destroy() {
+    Deputy own = deputy;
+    if (own != null) {
+      own.close();
+    }
     schedulers.destroy();
   }
 }

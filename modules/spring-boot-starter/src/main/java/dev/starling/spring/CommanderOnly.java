@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method on the commander only. On other instances, a call returns immediately and does
+ * Runs a method on one instance only: on the commander, or on one of the instances that have the
+ * method if the commander lacks it. On other instances, a call returns immediately and does
  * nothing. Made for scheduled methods:
  *
  * <pre>{@code
@@ -18,11 +19,14 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>If the instance loses the command while the method runs, its thread is interrupted. {@code
+ * <p>If the instance loses the job while the method runs, its thread is interrupted. {@code
  * docs/guides/leadership.md} explains what is guaranteed.
  *
  * <p>A scheduled run that falls into a change of the commander takes place once, on the next one. A
  * cron time waits for at most two minutes, and not beyond the following time.
+ *
+ * <p>A runner, or a listener for an event of the start such as {@code ApplicationReadyEvent}, that
+ * is called before the election runs after it, on another thread.
  *
  * <p>The method must return {@code void}, and neither it nor its class may be final; otherwise the
  * application does not start. It must be called from another bean, as for all annotations that
@@ -31,4 +35,11 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-public @interface CommanderOnly {}
+public @interface CommanderOnly {
+  /**
+   * The name by which all instances in the swarm know the job; may contain placeholders. Default:
+   * {@code spring.application.name}, the class and the method, as in {@code invoices/Jobs.send}.
+   * Set the old name when you rename one of these, so that a rollout does not run both versions.
+   */
+  String name() default "";
+}

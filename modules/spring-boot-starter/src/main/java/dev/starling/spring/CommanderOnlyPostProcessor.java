@@ -1,5 +1,7 @@
 package dev.starling.spring;
 
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.job.JobBoard;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -7,6 +9,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,6 +18,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.SpringProxy;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
@@ -45,14 +49,37 @@ final class CommanderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingP
   /** A method with schedules. Its name is that of the bean and that of the method. */
   record ScheduledMethod(String name, Method method, Set<Scheduled> schedules) {}
 
+  /**
+   * A call of a method.
+   *
+   * @param scheduled null unless a scheduler has called the method
+   */
+  record Call(MethodInvocation invocation, @Nullable ScheduledMethod scheduled) {
+    Class<?> type() {
+      return ClassUtils.getUserClass(Objects.requireNonNull(invocation.getThis()));
+    }
+
+    Method method() {
+      return AopUtils.getMostSpecificMethod(invocation.getMethod(), type());
+    }
+
+    Callable<@Nullable Object> work() {
+      return () -> proceed(invocation);
+    }
+
+    boolean isOfStart() {
+      return StartupCalls.includes(invocation, method());
+    }
+
+    boolean isOrdered() {
+      return StartupCalls.isOrdered(invocation.getThis(), method());
+    }
+  }
+
   /** Decides about the calls of {@link CommanderOnly} methods. */
   interface Guard {
-    /**
-     * Runs {@code work} now, later or not at all.
-     *
-     * @param job null unless a scheduler has called the method
-     */
-    void call(@Nullable ScheduledMethod job, Callable<@Nullable Object> work) throws Exception;
+    /** Performs a call now, later or not at all. */
+    void call(Call call) throws Exception;
   }
 
   /**
@@ -63,7 +90,7 @@ final class CommanderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingP
   CommanderOnlyPostProcessor(ObjectProvider<Guard> guard) {
     MethodInterceptor interceptor =
         invocation -> {
-          guard.getObject().call(job(invocation), () -> proceed(invocation));
+          guard.getObject().call(new Call(invocation, job(invocation)));
           return null;
         };
     this.advisor =
@@ -117,6 +144,10 @@ final class CommanderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingP
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String beanName) {
+    if (bean instanceof Swarm swarm && swarm.topology() instanceof JobBoard board) {
+      // The node may command long before all beans, and so all jobs, are known.
+      board.setStarting(true);
+    }
     Class<?> type = ClassUtils.getUserClass(bean);
     if (!isEligible(type)) {
       return bean;

@@ -21,13 +21,13 @@ class DisabledAutoConfiguration {
   }
 
   @Bean
-  EndlessTerm starlingEndlessTerm() {
-    return new EndlessTerm();
+  LocalTerm starlingEndlessTerm() {
+    return new LocalTerm(LocalTerm.LOWEST);
   }
 
   @Bean
-  CommanderOnlyPostProcessor.Guard starlingGuard(EndlessTerm term) {
-    return (job, work) -> CommanderGate.callIn(term, work);
+  CommanderOnlyPostProcessor.Guard starlingGuard(LocalTerm term) {
+    return call -> CommanderGate.callIn(term, call.work());
   }
 
   @Bean

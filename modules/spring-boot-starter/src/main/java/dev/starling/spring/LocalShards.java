@@ -17,7 +17,7 @@ final class LocalShards {
     CustomizableThreadFactory factory = new CustomizableThreadFactory("starling-" + name + "-");
     factory.setDaemon(true);
     ExecutorService threads = Executors.newCachedThreadPool(factory);
-    EndlessTerm all = new EndlessTerm();
+    LocalTerm all = new LocalTerm(LocalTerm.LOWEST);
     for (int i = 0; i < count; i++) {
       int shard = i;
       threads.execute(() -> runUntilSuccess(task, shard, all));
@@ -30,7 +30,7 @@ final class LocalShards {
     };
   }
 
-  private static void runUntilSuccess(ShardTask task, int shard, EndlessTerm all) {
+  private static void runUntilSuccess(ShardTask task, int shard, LocalTerm all) {
     try {
       while (all.isCurrent() && !run(task, shard, all)) {
         Thread.sleep(PAUSE_MILLIS);
@@ -40,8 +40,8 @@ final class LocalShards {
     }
   }
 
-  private static boolean run(ShardTask task, int shard, EndlessTerm all) {
-    EndlessTerm term = all.part();
+  private static boolean run(ShardTask task, int shard, LocalTerm all) {
+    LocalTerm term = all.part();
     try {
       task.run(shard, term);
       return true;

@@ -5,32 +5,38 @@ import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.SchedulingAwareRunnable;
+import org.springframework.util.ReflectionUtils;
 
 /**
- * A scheduled {@link CommanderOnly} method. An instance that does not command keeps the latest call
- * of the scheduler, and makes up for it if it gets the command. No thread waits meanwhile.
+ * A scheduled {@link CommanderOnly} method. An instance without a term keeps the latest call of the
+ * scheduler, and makes up for it if it gets one. No thread waits meanwhile.
  *
  * <p>All instances get a call for each cron time. Whoever runs it first takes a lock named after
  * that time, which stays taken until nobody may make up for the run any more. So a change of the
  * commander neither loses the run nor repeats it.
  *
- * <p>A call for a rate or a delay belongs to one instance. It is kept only while nobody commands.
+ * <p>A call for a rate or a delay belongs to one instance. It is kept only while nobody has the
+ * job.
  */
-final class ScheduledJob {
+final class ScheduledJob implements SchedulingAwareRunnable {
   /** How far the wall clocks of the instances may differ. */
-  private static final Duration MAX_SKEW = Duration.ofSeconds(10);
+  static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
-  private final String name;
+  private final Supplier<List<String>> names;
+  private final String scheduler;
   private final @Nullable CronTimes cron;
   private final Swarm swarm;
-  private final CommanderGate gate;
+  private final JobGate gate;
   private final BooleanSupplier isStopping;
   private final AtomicReference<@Nullable Run> waiting = new AtomicReference<>();
 
@@ -42,15 +48,18 @@ final class ScheduledJob {
   /**
    * Creates a job.
    *
-   * @param name the same on all instances, and usable in the name of a lock
+   * @param names of the locks that claim a cron time; the same on all instances
+   * @param scheduler the qualifier of the scheduler that runs it
    */
   ScheduledJob(
-      String name,
+      Supplier<List<String>> names,
+      String scheduler,
       @Nullable CronTimes cron,
       Swarm swarm,
-      CommanderGate gate,
+      JobGate gate,
       BooleanSupplier isStopping) {
-    this.name = name;
+    this.names = names;
+    this.scheduler = scheduler;
     this.cron = cron;
     this.swarm = swarm;
     this.gate = gate;
@@ -83,14 +92,22 @@ final class ScheduledJob {
     waiting.set(null);
   }
 
-  /** Runs the call that waits, if there is one and this instance commands. */
-  void catchUp() throws Exception {
+  @Override
+  public String getQualifier() {
+    return scheduler;
+  }
+
+  /** Runs the call that waits, if there is one and the job has a term here. */
+  @Override
+  public void run() {
     turns.writeLock().lock();
     try {
       Run run = waiting.get();
       if (run != null) {
         attempt(run);
       }
+    } catch (Exception e) {
+      ReflectionUtils.rethrowRuntimeException(e);
     } finally {
       turns.writeLock().unlock();
     }
@@ -99,7 +116,9 @@ final class ScheduledJob {
   private void attempt(Run run) throws Exception {
     gate.call(
         () -> {
-          if (isStopping.getAsBoolean()) {
+          // A deputy's claim would block the scheduler until the election is over.
+          if (isStopping.getAsBoolean()
+              || (run.due != null && swarm.topology().commander().isEmpty())) {
             return null;
           }
           waiting.compareAndSet(run, null);
@@ -119,15 +138,20 @@ final class ScheduledJob {
     Instant takenUntil = due.deadline().plus(MAX_SKEW);
     Duration hold = Duration.between(now, takenUntil);
     try {
-      Optional<Lease> lease =
-          swarm
-              .lock(name + ":" + due.time().getEpochSecond())
-              .atMost(hold)
-              .atLeast(hold)
-              .tryAcquire();
-      lease.ifPresent(Lease::closeAsync);
+      for (String name : names.get()) {
+        Optional<Lease> lease =
+            swarm
+                .lock(name + ":" + due.time().getEpochSecond())
+                .atMost(hold)
+                .atLeast(hold)
+                .tryAcquire();
+        lease.ifPresent(Lease::closeAsync);
+        if (lease.isEmpty()) {
+          return false;
+        }
+      }
       // A grant that comes too late may follow the end of another instance's claim.
-      return lease.isPresent() && (isOwn || Instant.now().isBefore(takenUntil));
+      return isOwn || Instant.now().isBefore(takenUntil);
     } catch (LockException e) {
       if (e.reason() == LockException.Reason.UNAVAILABLE) {
         waiting.compareAndSet(null, run);

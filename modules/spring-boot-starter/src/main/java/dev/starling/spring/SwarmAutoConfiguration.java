@@ -62,14 +62,13 @@ public class SwarmAutoConfiguration {
 
   @Bean
   SwarmLifecycle swarmLifecycle(
-      Swarm swarm, ConfigurableApplicationContext context, CommanderJobs jobs, CommanderGate gate) {
-    return new SwarmLifecycle(swarm, context, jobs, gate);
+      Swarm swarm, ConfigurableApplicationContext context, CommanderJobs jobs) {
+    return new SwarmLifecycle(swarm, context, jobs);
   }
 
   @Bean
-  CommanderJobs commanderJobs(
-      Swarm swarm, CommanderGate gate, ConfigurableApplicationContext context) {
-    return new CommanderJobs(swarm, gate, context.getBeanFactory());
+  CommanderJobs commanderJobs(Swarm swarm, ConfigurableApplicationContext context) {
+    return new CommanderJobs(swarm, context);
   }
 
   @Bean

@@ -31,16 +31,13 @@ final class SwarmLifecycle implements SmartLifecycle, ApplicationListener<Contex
   private final Swarm swarm;
   private final ConfigurableApplicationContext context;
   private final CommanderJobs jobs;
-  private final CommanderGate gate;
   private final CountDownLatch started = new CountDownLatch(1);
   private volatile boolean running;
 
-  SwarmLifecycle(
-      Swarm swarm, ConfigurableApplicationContext context, CommanderJobs jobs, CommanderGate gate) {
+  SwarmLifecycle(Swarm swarm, ConfigurableApplicationContext context, CommanderJobs jobs) {
     this.swarm = swarm;
     this.context = context;
     this.jobs = jobs;
-    this.gate = gate;
     // Events that happen before the start wait in the queue of this listener.
     swarm.subscribe(this::publish);
   }
@@ -69,7 +66,7 @@ final class SwarmLifecycle implements SmartLifecycle, ApplicationListener<Contex
     swarm.topology().watchCommander(this::log);
     if (TestIsolation.isActive(context.getEnvironment()) && swarm.topology().quorum().isMet()) {
       // The first test may call a method at once.
-      gate.awaitOpen(FIRST_TERM);
+      jobs.awaitOpen(FIRST_TERM);
     }
   }
 
@@ -78,7 +75,8 @@ final class SwarmLifecycle implements SmartLifecycle, ApplicationListener<Contex
     if (commander.isPresent()) {
       LOG.log(
           Level.INFO,
-          commander.get().node() + " commands and runs the methods with @CommanderOnly");
+          commander.get().node()
+              + " commands and runs the methods with @CommanderOnly that it has");
       return;
     }
     QuorumState quorum = swarm.topology().quorum();

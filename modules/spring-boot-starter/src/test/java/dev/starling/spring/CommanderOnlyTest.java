@@ -170,7 +170,7 @@ class CommanderOnlyTest {
     var both = List.of(start("a", new Cron(), cron), start("b", new Cron(), cron));
     swarm(both.get(1)).connect("a@127.0.0.1").toCompletableFuture().join();
     await("b follows a", () -> swarm(both.get(1)).topology().role() == Role.WINGMATE);
-    both.get(0).getBean(CommanderGate.class).awaitOpen(Duration.ofMinutes(1));
+    both.get(0).getBean(CommanderJobs.class).awaitOpen(Duration.ofMinutes(1));
     return both;
   }
 
@@ -197,7 +197,7 @@ class CommanderOnlyTest {
     both.forEach(CommanderOnlyTest::fire);
     assertEquals(List.of("a"), runs);
     both.get(0).close();
-    b.getBean(CommanderGate.class).awaitOpen(Duration.ofMinutes(1));
+    b.getBean(CommanderJobs.class).awaitOpen(Duration.ofMinutes(1));
     awaitScheduler(b);
     fire(b);
     assertEquals(List.of("a"), runs);

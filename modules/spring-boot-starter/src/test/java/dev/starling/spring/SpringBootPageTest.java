@@ -46,7 +46,7 @@ class SpringBootPageTest {
     compileApplication();
     int port = Ports.free();
     Path a = start("a", port);
-    await(a, ".*a@127.0.0.1 commands and runs the methods with @CommanderOnly");
+    await(a, ".*a@127.0.0.1 commands and runs the methods with @CommanderOnly.*");
     await(a, "sending invoices");
     Path b = start("b", port);
     await(b, "met a@127.0.0.1");

@@ -23,8 +23,8 @@ public record Profile(
     @Nullable VoterSet voters,
     Notes notes) {
   /**
-   * What helps the others to choose well. No rule of safety depends on it, since earlier releases
-   * neither send nor read it.
+   * What helps the others to choose well. No rule of the election depends on it, since earlier
+   * releases neither send nor read it.
    *
    * @param diskFails whether its disk has refused writes for a lease, so that it cannot vote in a
    *     new term
@@ -32,7 +32,7 @@ public record Profile(
    * @param jobs a hash for each of its tasks of a commander; null if they are unknown
    */
   public record Notes(boolean diskFails, boolean patient, @Nullable List<Integer> jobs) {
-    public static final int MAX_JOBS = 64;
+    public static final int MAX_JOBS = 256;
     public static final Notes NONE = new Notes(false, false, null);
   }
 

@@ -4,8 +4,10 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.port.Now;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,8 @@ final class Jobs {
   private Role earlier = Role.AUTO;
   private @Nullable Long lackedSinceNanos;
   private @Nullable String problem;
+  private @Nullable Consumer<KnownJobs> listener;
+  private @Nullable KnownJobs known;
 
   Jobs(Electorate electorate, ShownTopology shown, Consumer<List<RoleAssignment>> spread) {
     this.electorate = electorate;
@@ -35,10 +39,50 @@ final class Jobs {
     this.spread = spread;
   }
 
-  void set(List<String> jobs, boolean cannotRun) {
+  void set(List<String> jobs, List<String> movable, boolean cannotRun) {
     names = jobs;
     unfit = cannotRun;
-    electorate.notes.setJobs(jobs.stream().map(String::hashCode).toList());
+    electorate.notes.setJobs(
+        Stream.concat(jobs.stream(), movable.stream()).map(String::hashCode).toList());
+  }
+
+  void watch(Consumer<KnownJobs> next) {
+    listener = next;
+    known = null;
+  }
+
+  /** Tells the listener if the commander or the announced jobs have changed. */
+  void updateKnown() {
+    if (listener == null) {
+      return;
+    }
+    Commander commander = shown.commander();
+    List<String> silent = new ArrayList<>();
+    for (PeerState peer : electorate.peers.live()) {
+      // A state that stems from a record says nothing about the release.
+      boolean spoke = peer.connected || peer.state.profile() != null;
+      if (spoke && electorate.isVoter(peer) && peer.notes().jobs() == null) {
+        silent.add(peer.node);
+      }
+    }
+    silent.sort(null);
+    KnownJobs next =
+        commander == null
+            ? new KnownJobs(null, null, silent)
+            : new KnownJobs(commander.token(), announcedBy(commander), silent);
+    if (!next.equals(known)) {
+      known = next;
+      listener.accept(next);
+    }
+  }
+
+  /** A state from before the election may lack jobs that the commander has added since. */
+  private @Nullable List<Integer> announcedBy(Commander commander) {
+    if (commander.node().equals(electorate.self)) {
+      return electorate.notes.get().jobs();
+    }
+    PeerState peer = electorate.peers.get(commander.node());
+    return peer != null && commander.equals(peer.ownCommand()) ? peer.notes().jobs() : null;
   }
 
   /** Assigns this node's role. A later assignment by an operator stays. */

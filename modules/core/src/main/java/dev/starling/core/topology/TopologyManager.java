@@ -29,6 +29,7 @@ import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.VoteStore;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -331,11 +332,19 @@ public final class TopologyManager implements Protocol {
    * The tasks that the program runs as the commander have changed.
    *
    * @param names one for each, which is the same in all processes of a program
+   * @param movable those of further tasks, which run elsewhere if the commander lacks them
    * @param cannotRun whether one of them is stuck or keeps failing
    */
-  public void handleJobs(Now now, List<String> names, boolean cannotRun) {
+  public void handleJobs(Now now, List<String> names, List<String> movable, boolean cannotRun) {
     Running run = running(now);
-    run.jobs.set(names, cannotRun);
+    run.jobs.set(names, movable, cannotRun);
+    run.urgent = true;
+  }
+
+  /** Sets the listener for what this node knows about the jobs of the others. */
+  public void watchJobs(Now now, Consumer<KnownJobs> listener) {
+    Running run = running(now);
+    run.jobs.watch(listener);
     run.urgent = true;
   }
 
@@ -553,6 +562,7 @@ public final class TopologyManager implements Protocol {
     run.shown.update(now, run.view.commanding());
     run.participation.update(now, run.shown.commander() != null);
     run.jobs.updateProblem(now);
+    run.jobs.updateKnown();
     run.urgent |= run.admin.advance(now);
     run.mandate.handleDecided();
     long untilNanos = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));

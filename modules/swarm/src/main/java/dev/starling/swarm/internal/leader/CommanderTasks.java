@@ -9,6 +9,7 @@ import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.FailureLog;
+import dev.starling.swarm.internal.job.JobView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
@@ -59,6 +60,7 @@ public final class CommanderTasks {
 
   private volatile boolean ended;
   private volatile boolean timed;
+  private volatile boolean starting;
 
   /**
    * Creates an empty set of tasks.
@@ -88,10 +90,20 @@ public final class CommanderTasks {
 
   /** Adds a task, which starts as soon as this node commands. */
   Subscription add(CommanderTask task) {
-    Registration registration = new Registration(task);
+    return add(null, task);
+  }
+
+  /** The same for a job with a name, which a deputy runs if the commander lacks it. */
+  Subscription add(@Nullable String job, CommanderTask task) {
+    Registration registration = new Registration(job, task);
     registrations.add(registration);
     changed.run();
     return registration;
+  }
+
+  void setStarting(boolean next) {
+    starting = next;
+    changed.run();
   }
 
   /** From now on a task waits for {@link #handleData}. Returns whether this is the first call. */
@@ -169,18 +181,19 @@ public final class CommanderTasks {
   private void report(long nowNanos) {
     Map<TaskReports.Key, String> problems = new HashMap<>();
     Set<String> jobs = new TreeSet<>();
+    // Before the jobs are read, so that a list without this mark is complete.
+    Set<String> movable = new TreeSet<>(starting ? Set.of(JobView.STARTING) : Set.of());
     boolean cannotRun = false;
     for (Registration registration : registrations) {
       if (!registration.closed) {
-        jobs.add(registration.name);
+        (registration.movable ? movable : jobs).add(registration.name);
         cannotRun |= registration.slot.cannotRun(nowNanos);
       }
     }
-    // The starter has this task in every application, also in one without any job.
-    jobs.remove("dev.starling.spring.CommanderJobs");
     slots().forEach(slot -> slot.addProblems(nowNanos, problems));
     timed = slots().anyMatch(slot -> slot.isTimed(nowNanos));
-    reports.update(new TaskReports.State(List.copyOf(jobs), cannotRun, problems));
+    reports.update(
+        new TaskReports.State(List.copyOf(jobs), List.copyOf(movable), cannotRun, problems));
   }
 
   /** Ends all tasks, and starts no more. */
@@ -217,19 +230,21 @@ public final class CommanderTasks {
   }
 
   private final class Registration implements Subscription {
-    /** The top-level class that contains the task. The names of lambdas differ between runs. */
+    /** By default the top-level class of the task. The names of lambdas differ between runs. */
     private final String name;
 
+    private final boolean movable;
     private final TaskSlot slot;
     private volatile boolean closed;
 
-    Registration(CommanderTask task) {
-      name = task.getClass().getName().split("\\$", 2)[0];
+    Registration(@Nullable String job, CommanderTask task) {
+      movable = job != null;
+      name = job != null ? job : task.getClass().getName().split("\\$", 2)[0];
       slot =
           new TaskSlot(
               CommanderTasks.this,
               name,
-              "a commander's task",
+              movable ? "the job " + name : "a commander's task",
               true,
               task,
               token -> leftNanos(token));

@@ -16,6 +16,9 @@ final class TaskReports {
   static final Problems.Cause STUCK = new Problems.Cause(Problem.Kind.PROCESS, "task-stuck");
   static final Problems.Cause FAILING = new Problems.Cause(Problem.Kind.PROCESS, "task-failing");
 
+  static final Problems.Cause LACKED =
+      new Problems.Cause(Problem.Kind.QUORUM, "commander-lacks-job");
+
   /** Identifies a problem. The shards of a group have one subject. */
   record Key(Problems.Cause cause, String subject) {}
 
@@ -23,10 +26,12 @@ final class TaskReports {
    * All that is reported.
    *
    * @param jobs the names of the commander's tasks
+   * @param movable the names of those that a deputy runs if the commander lacks them
    * @param cannotRun whether one of those would run better on another node
    */
-  record State(List<String> jobs, boolean cannotRun, Map<Key, String> problems) {
-    static final State NONE = new State(List.of(), false, Map.of());
+  record State(
+      List<String> jobs, List<String> movable, boolean cannotRun, Map<Key, String> problems) {
+    static final State NONE = new State(List.of(), List.of(), false, Map.of());
   }
 
   private final Consumer<BiConsumer<SwarmCore, Now>> inputs;
@@ -56,7 +61,7 @@ final class TaskReports {
         .forEach(
             (key, text) ->
                 core.problems().report(now.epochMillis(), key.cause(), key.subject(), text));
-    core.topology().handleJobs(now, next.jobs(), next.cannotRun());
+    core.topology().handleJobs(now, next.jobs(), next.movable(), next.cannotRun());
     reported = next;
   }
 }

@@ -8,10 +8,14 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Voters;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import dev.starling.core.topology.KnownJobs;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.job.JobBoard;
+import dev.starling.swarm.internal.job.JobView;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.util.List;
@@ -25,7 +29,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Topology}: passes changes to the core, and reads its latest snapshot. */
-public final class TopologyView implements Topology {
+public final class TopologyView implements Topology, JobBoard {
   private final String self;
   private final CoreAccess loop;
   private final LongSupplier nanoClock;
@@ -151,6 +155,48 @@ public final class TopologyView implements Topology {
 
   @Override
   public Subscription whileCommander(CommanderTask task) {
+    return add(null, task);
+  }
+
+  @Override
+  public Subscription whileCommander(String job, CommanderTask task) {
+    return add(job, task);
+  }
+
+  @Override
+  public void setStarting(boolean starting) {
+    tasks.setStarting(starting);
+  }
+
+  @Override
+  public void watchJobs(Consumer<JobView> listener) {
+    Consumer<KnownJobs> view =
+        known -> listener.accept(new JobView(known.command(), known.jobs(), known.silent()));
+    loop.input((core, now) -> core.topology().watchJobs(now, view));
+  }
+
+  @Override
+  public void reportLacked(String job, @Nullable String text) {
+    report(TaskReports.LACKED, job, text);
+  }
+
+  @Override
+  public void reportStuck(String job, @Nullable String text) {
+    report(TaskReports.STUCK, job, text);
+  }
+
+  private void report(Problems.Cause cause, String job, @Nullable String text) {
+    loop.input(
+        (core, now) -> {
+          if (text == null) {
+            core.problems().solved(cause, job);
+          } else {
+            core.problems().report(now.epochMillis(), cause, job, text);
+          }
+        });
+  }
+
+  private Subscription add(@Nullable String job, CommanderTask task) {
     Objects.requireNonNull(task);
     if (tasks.requireData()) {
       loop.input(
@@ -158,7 +204,7 @@ public final class TopologyView implements Topology {
               core.locks()
                   .inheritCommands(now, term -> loop.afterInput(() -> tasks.handleData(term))));
     }
-    return tasks.add(task);
+    return tasks.add(job, task);
   }
 
   @Override

@@ -6,44 +6,62 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A term without a node, which lasts until it is closed. Its token is lower than any real one. */
-final class EndlessTerm implements CommanderTerm, AutoCloseable {
+/** A term that the starter itself ends. */
+final class LocalTerm implements CommanderTerm, AutoCloseable {
+  /** The token without a node, which is lower than any real one. */
+  static final Token LOWEST = new Token(0, 0, "nonode@nohost");
+
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
 
-  private final @Nullable EndlessTerm whole;
+  private final Token token;
+  private final Supplier<Duration> limit;
+  private final @Nullable LocalTerm whole;
   private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
   private volatile boolean ended;
 
-  EndlessTerm() {
-    this(null);
+  /** Creates a term that lasts until it is closed. */
+  LocalTerm(Token token) {
+    this(token, () -> Duration.ofDays(1));
   }
 
-  private EndlessTerm(@Nullable EndlessTerm whole) {
+  /** Creates a term that also ends once {@code limit} returns zero. */
+  LocalTerm(Token token, Supplier<Duration> limit) {
+    this(token, limit, null);
+  }
+
+  private LocalTerm(Token token, Supplier<Duration> limit, @Nullable LocalTerm whole) {
+    this.token = token;
+    this.limit = limit;
     this.whole = whole;
   }
 
   /** Returns a term that ends with this one at the latest. */
-  EndlessTerm part() {
-    EndlessTerm part = new EndlessTerm(this);
+  LocalTerm part() {
+    LocalTerm part = new LocalTerm(token, this::remaining, this);
     resources.push(part);
     return part;
   }
 
   @Override
   public Token token() {
-    return new Token(0, 0, "nonode@nohost");
+    return token;
   }
 
   @Override
   public boolean isCurrent() {
-    return !ended && (whole == null || whole.isCurrent());
+    return !remaining().isZero();
   }
 
   @Override
   public Duration remaining() {
-    return isCurrent() ? Duration.ofDays(1) : Duration.ZERO;
+    Duration left = ended ? Duration.ZERO : limit.get();
+    if (left.isZero()) {
+      end();
+    }
+    return left;
   }
 
   @Override

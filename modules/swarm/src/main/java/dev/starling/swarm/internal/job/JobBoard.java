@@ -1,0 +1,24 @@
+package dev.starling.swarm.internal.job;
+
+import dev.starling.swarm.CommanderTask;
+import dev.starling.swarm.Subscription;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Implemented by the topology of a node. Thread-safe. */
+public interface JobBoard {
+  /** Announces whether this node may still add jobs. While it may, no deputy begins in its term. */
+  void setStarting(boolean starting);
+
+  /** Announces a job, and runs its task while this node commands. */
+  Subscription whileCommander(String job, CommanderTask task);
+
+  /** Sets the listener for the present view and each change. It runs on the event loop. */
+  void watchJobs(Consumer<JobView> listener);
+
+  /** Reports why a job runs nowhere; null ends the problem. */
+  void reportLacked(String job, @Nullable String text);
+
+  /** Reports that a job has not returned after its term; null ends the problem. */
+  void reportStuck(String job, @Nullable String text);
+}

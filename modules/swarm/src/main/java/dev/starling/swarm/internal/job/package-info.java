@@ -1,0 +1,11 @@
+/**
+ * Named jobs, as the Spring starter needs them. Each node announces its jobs with its state. A job
+ * runs on the commander if that has announced it, and otherwise on a deputy that holds a lock.
+ *
+ * <p>Invariant: a node's list is complete once it no longer says that it starts. So within one term
+ * a job runs either on the commander or on deputies, and its tokens rise.
+ */
+@NullMarked
+package dev.starling.swarm.internal.job;
+
+import org.jspecify.annotations.NullMarked;
