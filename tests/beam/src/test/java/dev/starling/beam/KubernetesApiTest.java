@@ -42,6 +42,11 @@ class KubernetesApiTest {
   }
 
   @Test
+  void locksAndShardsHaveOneHolder() throws Exception {
+    Lan.runScenario(LeaseLockScenario.class, programs, directory.toString());
+  }
+
+  @Test
   void commandLineRunsWithTheSettingsOfTheDeployment() throws Exception {
     Lan.runScenario(LeaseDeploymentScenario.class, programs, directory.toString());
   }

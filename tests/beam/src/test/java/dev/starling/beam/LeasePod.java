@@ -36,7 +36,8 @@ final class LeasePod implements AutoCloseable {
   private final String name;
   private final Process process;
   private final ProcessOutput output;
-  private final Map<Token, Term> terms = new TreeMap<>();
+  private final Map<String, Map<Token, Term>> termsByRole = new TreeMap<>();
+  private final List<Long> counted = new ArrayList<>();
   private volatile List<String> status = List.of("status", "false", "", "");
   private boolean left;
 
@@ -74,7 +75,7 @@ final class LeasePod implements AutoCloseable {
 
   private synchronized boolean record(String line) {
     String[] words = line.split(" ", -1);
-    if (words[0].equals("current") && words.length == 5) {
+    if (words[0].equals("current") && words.length == 6) {
       long before = Long.parseLong(words[2]);
       Term seen =
           new Term(
@@ -82,9 +83,14 @@ final class LeasePod implements AutoCloseable {
               Long.parseLong(words[3]),
               before,
               before + Long.parseLong(words[4]));
-      terms.merge(
-          seen.token(), seen, (a, b) -> new Term(a.token(), a.from(), b.until(), b.promised()));
+      termsByRole
+          .computeIfAbsent(words[5], role -> new TreeMap<>())
+          .merge(
+              seen.token(), seen, (a, b) -> new Term(a.token(), a.from(), b.until(), b.promised()));
       return true;
+    }
+    if (words[0].equals("counted") && words.length == 2) {
+      return counted.add(Long.parseLong(words[1]));
     }
     List<String> fields = List.of(line.split("\t", -1));
     if (fields.get(0).equals("status") && fields.size() == 4) {
@@ -116,13 +122,27 @@ final class LeasePod implements AutoCloseable {
     return status.get(3);
   }
 
-  synchronized List<Term> terms() {
-    return List.copyOf(terms.values());
+  List<Term> terms() {
+    return terms(LeaseHolder.COMMAND);
+  }
+
+  /** Returns the times in which it has held the command, the lock or a shard. */
+  synchronized List<Term> terms(String role) {
+    return List.copyOf(termsByRole.getOrDefault(role, Map.of()).values());
+  }
+
+  /** Returns the numbers that it has written under the lock. */
+  synchronized List<Long> counted() {
+    return List.copyOf(counted);
   }
 
   /** Returns whether the job has found a term current after this time. */
   boolean hasWorkedSince(long nanos) {
-    return terms().stream().anyMatch(term -> term.until() > nanos);
+    return hasHeldSince(LeaseHolder.COMMAND, nanos);
+  }
+
+  boolean hasHeldSince(String role, long nanos) {
+    return terms(role).stream().anyMatch(term -> term.until() > nanos);
   }
 
   /** Returns whether the pod was {@linkplain #terminate terminated}, and so may release early. */
