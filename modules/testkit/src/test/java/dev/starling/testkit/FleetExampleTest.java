@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code examples/fleet}, and compares its output with its README. */
+@Tag("slow")
 class FleetExampleTest {
   private static final Path EXAMPLE = Path.of("..", "..", "examples", "fleet");
   private static final Pattern LINE = Pattern.compile("(?m)^ *\\d+\\.\\d s  (.*)$");

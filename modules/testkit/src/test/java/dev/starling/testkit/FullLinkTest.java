@@ -25,11 +25,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the scheduler does when more is offered than a link carries. */
+@Tag("slow")
 class FullLinkTest {
   private static final int RADIO = 64_000;
   private static final int TICK_MILLIS = 50;

@@ -8,12 +8,14 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.simulator.links.Paths.Shape;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Typical trouble on radio, mobile and satellite links, judged by the {@link LinkChecker}. */
+@Tag("slow")
 class SlowLinksTest {
   private static LinkScenario scenario(Quorum quorum, String... nodes) {
     return new LinkScenario(1, Boolean.getBoolean("starling.printed"), true, quorum, nodes);
