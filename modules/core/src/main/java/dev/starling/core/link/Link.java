@@ -66,20 +66,13 @@ final class Link {
   private final Shared shared;
   private final Flight flight;
   private final Lanes lanes;
+  private final Pause pause;
   private final List<Message> riders = new ArrayList<>(0);
 
   private long criticalBytes;
   private long confirmedNanos;
   private long writtenBeforeInput;
   private boolean pulling;
-
-  /**
-   * Whether the link waits until {@link #resumeNanos}, between two pieces or for the path to drain.
-   */
-  private boolean paused;
-
-  private boolean draining;
-  private long resumeNanos;
   private boolean leaving;
   private boolean confirms;
 
@@ -99,6 +92,7 @@ final class Link {
     this.node = peer.node();
     this.format = peer.format();
     this.lanes = new Lanes(peer, writer, shared::source);
+    this.pause = new Pause(() -> shared.paused(this));
     this.writer = writer;
     this.shared = shared;
     this.flight = new Flight(format == Format.BUNDLES ? 0 : FIRST_PING, now.nanos());
@@ -164,7 +158,7 @@ final class Link {
 
   private boolean hasRoom() {
     long room = window.bytes() - (writer.writtenBytes() - flight.confirmed().bytes());
-    return leaving ? room + LAST_BYTES > 0 : room > 0 && !paused;
+    return leaving ? room + LAST_BYTES > 0 : room > 0 && !pause.holdsBack();
   }
 
   /** Returns how much may be written before the next mark. Compression leaves some of that over. */
@@ -226,24 +220,11 @@ final class Link {
     long bytes = writer.writtenBytes() - flight.last().bytes();
     if (bytes >= window.pieceBytes() - MIN_PART_BYTES) {
       mark(now);
-      if (usage.wasFullSince(now.nanos() - delay.smoothedNanos())) {
-        pause(now, window.gapNanos(bytes));
+      long gapNanos = window.gapNanos(bytes);
+      if (gapNanos >= MIN_GAP_NANOS && usage.wasFullSince(now.nanos() - delay.smoothedNanos())) {
+        pause.gapUntil(now.nanos() + gapNanos);
       }
     }
-  }
-
-  private void pause(Now now, long nanos) {
-    if (nanos >= MIN_GAP_NANOS && !draining) {
-      wakeIn(now, nanos);
-      paused = true;
-    }
-  }
-
-  private void wakeIn(Now now, long nanos) {
-    if (!paused && !draining) {
-      shared.paused(this);
-    }
-    resumeNanos = now.nanos() + nanos;
   }
 
   /** Returns how long the queue of the path needs to drain; 0 if there is none. */
@@ -251,9 +232,7 @@ final class Link {
     long nanos =
         Math.min(delay.recentQueueNanos() * 5 / 4, 4 * window.targetNanos())
             + Math.min(delay.doubtedNanos(), MAX_DOUBTED_NANOS);
-    return now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS && nanos >= MIN_PAUSE_NANOS
-        ? nanos
-        : 0;
+    return isDelayFresh(now) && nanos >= MIN_PAUSE_NANOS ? nanos : 0;
   }
 
   /**
@@ -268,13 +247,8 @@ final class Link {
     if (nanos > 0) {
       boolean full = isPartOfQueue();
       delay.probed();
-      wakeIn(
-          now,
-          (full && nanos < ofFullLinksNanos / 3) || ofFullLinksNanos == 0
-              ? nanos
-              : ofFullLinksNanos);
-      draining = true;
-      paused = full;
+      boolean ownQueue = (full && nanos < ofFullLinksNanos / 3) || ofFullLinksNanos == 0;
+      pause.drainUntil(now.nanos() + (ownQueue ? nanos : ofFullLinksNanos), full);
     }
   }
 
@@ -289,19 +263,19 @@ final class Link {
   }
 
   long untilResumeNanos(Now now) {
-    return resumeNanos - now.nanos();
+    return pause.untilEndNanos(now.nanos());
   }
 
   /** Ends the pause. Returns false if another one follows. */
   boolean resume(Now now) {
-    paused &= draining;
-    if (draining) {
-      draining = false;
+    if (pause.isDraining()) {
       mark(now);
       // The mark travels alone, and so do those of links whose pause ends a little later.
-      resumeNanos = now.nanos() + Math.max(MIN_PAUSE_NANOS, drainNanos(now) / 4);
+      pause.endDrain(now.nanos() + Math.max(MIN_PAUSE_NANOS, drainNanos(now) / 4));
+    } else {
+      pause.end();
     }
-    return !paused;
+    return !pause.holdsBack();
   }
 
   private void mark(Now now) {
@@ -329,7 +303,11 @@ final class Link {
 
   /** Returns the delay of the last mark; 0 if that says nothing any more. */
   private long queueNanos(Now now) {
-    return now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS ? delay.queueNanos() : 0;
+    return isDelayFresh(now) ? delay.queueNanos() : 0;
+  }
+
+  private boolean isDelayFresh(Now now) {
+    return now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS;
   }
 
   /** The peer has sent a mark. */
