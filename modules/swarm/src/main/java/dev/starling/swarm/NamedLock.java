@@ -105,7 +105,7 @@ public interface NamedLock {
   /**
    * Returns this lock as one that belongs to a thread, and is reentrant. All such views of one name
    * on one node are the same lock; the holding times of the outermost call apply. It has no
-   * conditions and no fencing token.
+   * conditions. {@link #leaseOfThread} gives its fencing token.
    *
    * <p>Its methods throw a {@link LockException} where {@link #acquire} does, except that {@code
    * tryLock} returns false if the lock is taken. If the lease was lost while the thread held it,
@@ -114,6 +114,15 @@ public interface NamedLock {
    */
   default Lock asLock() {
     throw new UnsupportedOperationException(getClass().getName() + " has no view as a Lock");
+  }
+
+  /**
+   * Returns the lease with which the calling thread holds this lock through {@link #asLock}, even
+   * if it is lost. Use it for the token and to learn of a loss, and leave its end to {@code
+   * unlock}.
+   */
+  default Optional<Lease> leaseOfThread() {
+    return Optional.empty();
   }
 
   /**

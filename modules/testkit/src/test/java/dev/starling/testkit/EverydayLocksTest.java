@@ -135,6 +135,18 @@ class EverydayLocksTest {
   }
 
   @Test
+  @SuppressWarnings("LockNotBeforeTry") // The state after unlock is under test.
+  void theThreadThatHoldsTheViewGetsItsLease() {
+    Lock lock = on("b").asLock();
+    lock.lock();
+    Token token = on("b").leaseOfThread().orElseThrow().token();
+    assertEquals(token, await(swarm.node("c").locks()).get(0).token());
+    assertTrue(CompletableFuture.supplyAsync(on("b")::leaseOfThread).join().isEmpty());
+    lock.unlock();
+    assertTrue(on("b").leaseOfThread().isEmpty());
+  }
+
+  @Test
   void unlockReportsALostLease() {
     Lock lock = on("b").atMost(ofSeconds(5)).asLock();
     lock.lock();

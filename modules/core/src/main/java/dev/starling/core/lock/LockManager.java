@@ -197,6 +197,11 @@ public final class LockManager implements Protocol, LockKeeper {
     return clients == null || (clients.locks().isIdle() && clients.shards().isIdle());
   }
 
+  /** Returns the number of shards whose tasks may run on this node, in all groups. */
+  public int ownedShards() {
+    return clients == null ? 0 : clients.shards().owned();
+  }
+
   /** Returns the shards that a node that leaves has not handed over yet; null if there are none. */
   public @Nullable Unfinished unfinishedShards() {
     return clients == null ? null : clients.shards().unfinished();

@@ -179,6 +179,10 @@ public final class ShardClaim {
     return stopped;
   }
 
+  int ownedCount() {
+    return owned.size();
+  }
+
   void giveBack(Map<Integer, Token> shards) {
     urgent |= securing.entrySet().removeAll(shards.entrySet());
   }

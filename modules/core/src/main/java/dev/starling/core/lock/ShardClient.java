@@ -275,6 +275,10 @@ public final class ShardClient {
     return link.mandate.leaseNanos() / NANOS_PER_MILLI * LEASE_TENTHS / 10;
   }
 
+  int owned() {
+    return claims.values().stream().mapToInt(ShardClaim::ownedCount).sum();
+  }
+
   /** Returns whether no task may run, and no handover is worth waiting for. */
   boolean isIdle() {
     return claims.values().stream()

@@ -27,6 +27,9 @@ final class MetricHelp {
           "Number of requests about locks that failed, unless the lock was taken";
       case "lock_table_used_percent" ->
           "Share of the room for locks that is taken; 0 except on the leader";
+      case "lock_wait_millis" -> "Time that ended requests for locks have waited, in milliseconds";
+      case "lock_waits" -> "Number of requests for locks that were granted, refused or withdrawn";
+      case "locks_waiting" -> "Number of requests of this node that wait for a lock";
       case "locks_held" -> "Number of locks that this node holds, also for HTTP and BEAM clients";
       case "locks_lost" -> "Number of locks of this node that ended before they were released";
       case "loop_overrun_millis" ->
@@ -61,6 +64,7 @@ final class MetricHelp {
           "Number of requests that were refused because a table or queue was full";
       case "refused_by_rights" -> "Number of actions that nodes tried without the right to them";
       case "relay_dropped" -> "Number of messages that this node should have forwarded and dropped";
+      case "shards_owned" -> "Number of shards and singletons that this node owns, in all groups";
       case "steps_failed" -> "Number of internal errors in the event loop";
       case "store_bytes" -> "Estimated memory of all shared data";
       case "store_limit_bytes" -> "Memory above which this node refuses writes that need more";

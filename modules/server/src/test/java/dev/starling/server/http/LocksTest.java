@@ -2,12 +2,16 @@ package dev.starling.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.LockException;
 import dev.starling.core.api.Token;
 import dev.starling.server.json.PathId;
+import dev.starling.server.metrics.PrometheusText;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.Await;
 import java.net.Socket;
@@ -121,6 +125,42 @@ class LocksTest {
     }
     assertFalse(metrics.contains("starling_locks_lost_total 0.0"));
     assertFalse(metrics.contains("starling_locks_acquired_total 0.0"));
+  }
+
+  private static double metric(String name) {
+    String prefix = "starling_" + name + " ";
+    return new PrometheusText(swarm)
+        .read()
+        .lines()
+        .filter(line -> line.startsWith(prefix))
+        .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void metricsCountWaitsThatAreGrantedRefusedOrWithdrawn() throws Exception {
+    Await.until("no earlier request waits", () -> metric("locks_waiting") == 0);
+    double waits = metric("lock_waits_total");
+    double millis = metric("lock_wait_millis_total");
+    try (Lease held = swarm.lock("busy").acquire(PATIENCE)) {
+      var withdrawn = swarm.lock(held.name()).acquireAsync(PATIENCE);
+      assertThrows(LockException.class, () -> swarm.lock("busy").acquire(Duration.ofMillis(50)));
+      Await.until("one request waits", () -> metric("locks_waiting") == 1);
+      withdrawn.cancel(false);
+      Await.until("none waits", () -> metric("locks_waiting") == 0);
+    }
+    assertEquals(waits + 3, metric("lock_waits_total"));
+    assertTrue(metric("lock_wait_millis_total") >= millis + 90);
+  }
+
+  @Test
+  void metricsCountOwnedShards() throws Exception {
+    Subscription task =
+        swarm.shards("metered", 5).whileOwner((shard, term) -> term.sleep(PATIENCE));
+    Await.until("the node owns all shards", () -> metric("shards_owned") == 5);
+    task.close();
+    Await.until("it owns none", () -> metric("shards_owned") == 0);
   }
 
   @Test

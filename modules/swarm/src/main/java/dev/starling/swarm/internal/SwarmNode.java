@@ -349,6 +349,7 @@ public final class SwarmNode implements Swarm {
     Map<String, Long> gauges = new TreeMap<>(loop.gauges());
     gauges.put("topic_subscriptions", parts.topics.subscriptions());
     gauges.put("locks_held", views.locks.held() + parts.beamViews.locks.held());
+    gauges.put("locks_waiting", views.locks.waiting() + parts.beamViews.locks.waiting());
     return Collections.unmodifiableMap(gauges);
   }
 

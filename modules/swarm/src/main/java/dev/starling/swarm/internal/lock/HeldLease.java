@@ -44,6 +44,8 @@ final class HeldLease implements Lease, Claim.Holder {
 
   CompletableFuture<Lease> acquire(long waitMillis) {
     CompletableFuture<Lease> granted = locks.openInternal();
+    locks.waits.begin(this);
+    var unused = granted.whenComplete((lease, failure) -> locks.waits.end(this));
     locks.core.input(
         (core, now) -> {
           if (granted.isDone() || hasEnded()) {
@@ -63,6 +65,7 @@ final class HeldLease implements Lease, Claim.Holder {
 
   /** Nobody waits for the grant any more. */
   void withdraw() {
+    locks.waits.end(this);
     var unused = release(false);
   }
 

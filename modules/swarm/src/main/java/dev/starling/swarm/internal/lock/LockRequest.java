@@ -138,6 +138,12 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
   }
 
   @Override
+  public Optional<Lease> leaseOfThread() {
+    return Optional.ofNullable(locks.holds.get(new ThreadLock.Key(name(), Thread.currentThread())))
+        .map(ThreadLock.Hold::lease);
+  }
+
+  @Override
   public CompletionStage<Boolean> forceRelease(Token token) {
     String sortable = token.sortable();
     CompletableFuture<Boolean> freed = locks.calls.open();

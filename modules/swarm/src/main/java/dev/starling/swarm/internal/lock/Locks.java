@@ -57,6 +57,7 @@ public final class Locks {
   /** What threads hold through {@link NamedLock#asLock}. Each changes only its own entries. */
   final Map<ThreadLock.Key, ThreadLock.Hold> holds = new ConcurrentHashMap<>();
 
+  final Waits waits;
   final LongAdder grants = new LongAdder();
   final LongAdder losses = new LongAdder();
   private final LongAdder failures = new LongAdder();
@@ -71,6 +72,7 @@ public final class Locks {
     this.clock = clock;
     this.calls = calls;
     this.waiting = waiting;
+    this.waits = new Waits(clock);
   }
 
   /** Implements {@link dev.starling.swarm.Swarm#lock}. */
@@ -105,6 +107,12 @@ public final class Locks {
     counters.merge("locks_acquired", grants.sum(), Long::sum);
     counters.merge("locks_lost", losses.sum(), Long::sum);
     counters.merge("locks_failed", failures.sum(), Long::sum);
+    waits.addCounters(counters);
+  }
+
+  /** Returns the number of requests that wait for a grant. */
+  public long waiting() {
+    return waits.open();
   }
 
   /** Returns the number of leases that are neither closed nor lost. */

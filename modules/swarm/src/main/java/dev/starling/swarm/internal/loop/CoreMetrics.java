@@ -37,6 +37,7 @@ final class CoreMetrics {
   private final long candidates;
   private final long unsettledMembers;
   private final long lockTablePercent;
+  private final long shardsOwned;
   private final StoreMemory memory;
   private final Voters voters;
   private final boolean ready;
@@ -45,6 +46,7 @@ final class CoreMetrics {
     voters = core.topology().voters();
     ready = readiness.isReady();
     candidates = core.connector().candidates();
+    shardsOwned = core.locks().ownedShards();
     unsettledMembers = core.overlay().unsettledMembers();
     lockTablePercent = core.locks().usedPercent();
     memory = core.overlay().memory();
@@ -91,6 +93,8 @@ final class CoreMetrics {
         unsettledMembers,
         "lock_table_used_percent",
         lockTablePercent,
+        "shards_owned",
+        shardsOwned,
         "store_bytes",
         memory.usedBytes(),
         "store_limit_bytes",
