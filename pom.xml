@@ -29,6 +29,7 @@
     <!-- Before modules whose tests wait, so that it uses the processor meanwhile. -->
     <module>tests/simulator</module>
     <module>modules/server</module>
+    <module>modules/shedlock</module>
     <module>modules/spring-boot-starter</module>
     <module>app</module>
     <module>tests/beam</module>
@@ -58,6 +59,10 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <spring-boot.version>4.2.1</spring-boot.version>
+    <!-- The versions that this Spring Boot brings. -->
+    <caffeine.version>3.3.1</caffeine.version>
+    <spring-framework.version>7.1.1</spring-framework.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
 
     <!-- The module lint runs Error Prone for most others. The rest set compiler.checks to errorprone.checks. -->
     <errorprone.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.starling -Xep:NullAway:ERROR</errorprone.checks>

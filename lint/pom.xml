@@ -81,6 +81,11 @@
       <version>${jackson.version}</version>
     </dependency>
     <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+    </dependency>
+    <dependency>
       <!-- For the script "run". -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
@@ -107,6 +112,7 @@
                 <root>${project.basedir}/../modules/discovery/src/main/java/dev</root>
                 <root>${project.basedir}/../modules/testkit/src/main/java/dev</root>
                 <root>${project.basedir}/../modules/server/src/main/java/dev</root>
+                <root>${project.basedir}/../modules/shedlock/src/main/java/dev</root>
                 <root>${project.basedir}/../app/src/main/java/dev</root>
               </compileSourceRoots>
             </configuration>

@@ -80,6 +80,11 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

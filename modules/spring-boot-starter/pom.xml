@@ -24,6 +24,10 @@
       <artifactId>starling</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-shedlock</artifactId>
+    </dependency>
+    <dependency>
       <!-- For the dashboard and for metrics. -->
       <groupId>dev.starling</groupId>
       <artifactId>starling-server</artifactId>
@@ -51,6 +55,30 @@
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
       <version>${shedlock.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+      <version>${spring-framework.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context-support</artifactId>
+      <version>${spring-framework.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+      <version>${caffeine.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>

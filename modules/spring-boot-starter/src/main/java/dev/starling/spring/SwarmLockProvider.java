@@ -1,139 +1,29 @@
 package dev.starling.spring;
 
-import dev.starling.core.api.LockException;
-import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
 
-/**
- * Keeps the locks of ShedLock in the {@linkplain Swarm#lock named locks} of the swarm. {@code
- * lockAtLeastFor} and {@code lockAtMostFor} count from the grant, so wall clocks do not matter.
- */
+/** The provider for ShedLock as a bean. It stops waiting before the schedulers wait for it. */
 final class SwarmLockProvider
     implements ExtensibleLockProvider, ApplicationListener<ContextClosedEvent> {
-  private static final Logger LOG = System.getLogger("dev.starling.spring");
-
-  /** How long after the start a request waits for the first commander. */
-  private static final Duration FIRST_ELECTION = Duration.ofSeconds(30);
-
-  /** An answer that takes no longer is never too late. */
-  private static final Duration PROMPT = Duration.ofSeconds(1);
-
-  private static final Duration SHORTEST = Duration.ofMillis(1);
-  private static final Duration LONGEST = Duration.ofDays(366);
-
-  private final Swarm swarm;
-  private final long createdNanos = System.nanoTime();
-  private final CountDownLatch firstElection = new CountDownLatch(1);
+  private final dev.starling.shedlock.SwarmLockProvider locks;
 
   SwarmLockProvider(Swarm swarm) {
-    this.swarm = swarm;
-    swarm.topology().watchCommander(each -> each.ifPresent(any -> firstElection.countDown()));
+    locks = new dev.starling.shedlock.SwarmLockProvider(swarm);
   }
 
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
-    firstElection.countDown();
+    locks.close();
   }
 
   @Override
   public Optional<SimpleLock> lock(LockConfiguration lock) {
-    long askedNanos = System.nanoTime();
-    try {
-      var unused =
-          firstElection.await(
-              FIRST_ELECTION.toNanos() - (askedNanos - createdNanos), TimeUnit.NANOSECONDS);
-      Optional<Lease> lease =
-          swarm.lock(lock.getName()).atMost(atMost(lock)).atLeast(atLeast(lock)).tryAcquire();
-      if (lease.isPresent() && isTooLate(lock, askedNanos)) {
-        try (Lease late = lease.get()) {
-          late.extend(Duration.ZERO, atMost(lock)); // Takes back the minimum.
-        }
-        return skip(
-            lock, "the answer took longer than lockAtLeastFor, so it may have run elsewhere");
-      }
-      return lease.map(each -> new Held(lock, each));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    } catch (LockException e) {
-      return switch (e.reason()) {
-        case TAKEN, UNAVAILABLE, UNSUPPORTED -> skip(lock, String.valueOf(e.getMessage()));
-        case FULL, NOT_ALLOWED -> throw e;
-      };
-    }
-  }
-
-  /**
-   * Returns whether another instance can have held the lock for its minimum time while this request
-   * was under way. The time before the commander's election does not count: then all have waited.
-   */
-  private boolean isTooLate(LockConfiguration lock, long askedNanos) {
-    Duration waited = Duration.ofNanos(System.nanoTime() - askedNanos);
-    // The number of a term is the wall clock at its election, or higher.
-    Duration commanded =
-        swarm
-            .topology()
-            .commander()
-            .map(each -> Duration.ofMillis(System.currentTimeMillis() - each.token().term()))
-            .orElse(waited);
-    Duration allowed = max(atLeast(lock), PROMPT);
-    return !atLeast(lock).isZero() && min(waited, commanded).compareTo(allowed) > 0;
-  }
-
-  private static Optional<SimpleLock> skip(LockConfiguration lock, String why) {
-    LOG.log(Level.WARNING, "this instance skips the task {0}: {1}", lock.getName(), why);
-    return Optional.empty();
-  }
-
-  private static Duration atLeast(LockConfiguration lock) {
-    return min(max(lock.getLockAtLeastFor(), Duration.ZERO), LONGEST);
-  }
-
-  private static Duration atMost(LockConfiguration lock) {
-    return min(max(lock.getLockAtMostFor(), SHORTEST), LONGEST);
-  }
-
-  private static Duration min(Duration a, Duration b) {
-    return a.compareTo(b) <= 0 ? a : b;
-  }
-
-  private static Duration max(Duration a, Duration b) {
-    return a.compareTo(b) >= 0 ? a : b;
-  }
-
-  private static final class Held extends AbstractSimpleLock {
-    private final Lease lease;
-
-    Held(LockConfiguration lock, Lease lease) {
-      super(lock);
-      this.lease = lease;
-    }
-
-    @Override
-    protected void doUnlock() {
-      lease.close();
-    }
-
-    /** Throws if no commander answers, which leaves this lock valid, so that it can be unlocked. */
-    @Override
-    protected Optional<SimpleLock> doExtend(LockConfiguration longer) {
-      if (lease.extend(atLeast(longer), atMost(longer))) {
-        return Optional.of(new Held(longer, lease));
-      }
-      lease.close();
-      return Optional.empty();
-    }
+    return locks.lock(lock);
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.discovery.gossip.Gossip;
 import dev.starling.erldist.term.Term;
 import dev.starling.journal.Journal;
 import dev.starling.server.SwarmServer;
+import dev.starling.shedlock.SwarmLockProvider;
 import dev.starling.spring.SwarmProperties;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.Simulation;
@@ -41,6 +42,7 @@ final class Surfaces {
         .addModuleOf(Gossip.class)
         .addModuleOf(Simulation.class)
         .addModuleOf(SwarmServer.class)
+        .addModuleOf(SwarmLockProvider.class)
         .addPackageOf(SwarmProperties.class)
         .surface();
   }
