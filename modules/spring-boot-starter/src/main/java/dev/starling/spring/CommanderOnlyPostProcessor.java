@@ -3,8 +3,6 @@ package dev.starling.spring;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.job.JobBoard;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -24,7 +22,6 @@ import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
@@ -34,10 +31,6 @@ import org.springframework.util.ReflectionUtils;
 /** Wraps beans that have {@link CommanderOnly} methods, and refuses those that it cannot guard. */
 final class CommanderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
   private static final long serialVersionUID = 1L;
-
-  /** Spring calls methods with these annotations on the bean itself, not on its proxy. */
-  private static final List<String> CALLBACKS =
-      List.of("jakarta.annotation.PostConstruct", "jakarta.annotation.PreDestroy");
 
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -176,24 +169,10 @@ final class CommanderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingP
 
   /** Returns why a proxy cannot keep other instances from running a method; null if it can. */
   private static @Nullable String fault(Class<?> type, Method method) {
-    int modifiers = method.getModifiers();
-    int forbidden = modifiers & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL);
-    // Spring implements the interfaces of these classes instead of extending them.
-    boolean isGenerated = ClassUtils.isLambdaClass(type) || Proxy.isProxyClass(type);
     if (method.getReturnType() != void.class) {
       return "does not return void; let it wait for its result, for example with block() or join()";
-    } else if (isGenerated) {
-      return null;
-    } else if (forbidden != 0) {
-      return "is " + Modifier.toString(forbidden) + ", so it would run on every instance";
-    } else if (Modifier.isFinal(type.getModifiers())) {
-      return "its class is final, so it would run on every instance";
-    } else if ((modifiers & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
-        && !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
-      return "is private to another package, so it would run on every instance";
-    } else if (CALLBACKS.stream().anyMatch(MergedAnnotations.from(method)::isPresent)) {
-      return "is a lifecycle callback, so it would run on every instance";
     }
-    return null;
+    String why = Proxies.whyNotIntercepted(type, method);
+    return why == null ? null : why + ", so it would run on every instance";
   }
 }

@@ -26,13 +26,18 @@ final class PropertyCheck {
   private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("starling");
   private static final List<Class<?>> RECORDS =
       List.of(
-          SwarmProperties.class, NodeProperties.class, TlsProperties.class, HttpProperties.class);
+          SwarmProperties.class,
+          NodeProperties.class,
+          TlsProperties.class,
+          HttpProperties.class,
+          CacheProperties.class);
 
   /** For a property, those of which one must be set, too. */
   private static final Map<String, List<String>> NEEDS =
       Map.of(
           "starling.lease", List.of("starling.voters", "starling.leases", "starling.quorum-size"),
           "starling.lease-name", List.of("starling.leases"),
+          "starling.cache.group", List.of(CacheProperties.SWITCH),
           "starling.fsync", List.of("starling.data-directory"));
 
   /** For a property, the one that is used in its place. */

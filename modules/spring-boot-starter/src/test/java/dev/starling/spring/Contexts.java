@@ -56,6 +56,10 @@ final class Contexts implements AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext test) {
+    close();
+  }
+
+  void close() {
     started.forEach(AnnotationConfigApplicationContext::close);
   }
 

@@ -1,0 +1,17 @@
+package dev.starling.spring;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties {@code starling.cache.*}.
+ *
+ * @param evictEverywhere Whether an eviction from a local cache reaches all instances.
+ * @param group Name that the instances share which evict for each other. Default: the value of
+ *     spring.application.name.
+ */
+@ConfigurationProperties("starling.cache")
+record CacheProperties(@DefaultValue("false") boolean evictEverywhere, @Nullable String group) {
+  static final String SWITCH = "starling.cache.evict-everywhere";
+}

@@ -1,0 +1,121 @@
+package dev.starling.spring;
+
+import java.lang.System.Logger.Level;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.support.NoOpCache;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
+import org.springframework.util.ClassUtils;
+
+/** The caches of this instance that follow the evictions of the others. Thread-safe. */
+final class LocalCaches {
+  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
+  private static final boolean HAS_CAFFEINE = has("com.github.benmanes.caffeine.cache.Cache");
+  private static final boolean HAS_SUPPORT =
+      has("org.springframework.cache.caffeine.CaffeineCache");
+  private static final boolean HAS_DECORATOR =
+      HAS_SUPPORT && has("org.springframework.transaction.TransactionManager");
+
+  /** Weak, because a manager can replace its caches. */
+  private record Known(WeakReference<Cache> cache, Function<CacheView, Cache> facade) {}
+
+  final EvictionTimes times = new EvictionTimes();
+  final CacheKeys keys = new CacheKeys();
+
+  private final BiConsumer<String, List<String>> others;
+  private final Map<String, List<Known>> byName = new ConcurrentHashMap<>();
+  private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates the caches.
+   *
+   * @param others gets the name of a cache and the {@linkplain CacheKeys words} of an evicted key
+   */
+  LocalCaches(BiConsumer<String, List<String>> others) {
+    this.others = others;
+  }
+
+  private static boolean has(String type) {
+    return ClassUtils.isPresent(type, LocalCaches.class.getClassLoader());
+  }
+
+  /** Returns a new view of a local cache. Any other, such as that of Redis, stays as it is. */
+  Cache view(Cache cache) {
+    Cache target = cache;
+    boolean fillsAfterCommit = false;
+    while (true) {
+      if (target instanceof CacheView.Facade facade) {
+        fillsAfterCommit |= facade.view().fillsAfterCommit;
+        target = facade.view().target;
+      } else if (HAS_DECORATOR && target instanceof TransactionAwareCacheDecorator decorator) {
+        // It would delay a put beyond the check whether the value is too old.
+        fillsAfterCommit = true;
+        target = decorator.getTargetCache();
+      } else {
+        Function<CacheView, Cache> facade = facadeOf(target);
+        return facade == null ? cache : facade.apply(new CacheView(this, target, fillsAfterCommit));
+      }
+    }
+  }
+
+  private @Nullable Function<CacheView, Cache> facadeOf(Cache target) {
+    for (Known known : byName.getOrDefault(target.getName(), List.of())) {
+      if (known.cache().refersTo(target)) {
+        return known.facade();
+      }
+    }
+    Function<CacheView, Cache> facade = MapFacade.maker(target);
+    if (facade == null && HAS_CAFFEINE && HAS_SUPPORT) {
+      facade = CaffeineFacade.maker(target);
+    }
+    if (facade != null) {
+      List<Known> named =
+          byName.computeIfAbsent(target.getName(), any -> new CopyOnWriteArrayList<>());
+      named.removeIf(known -> known.cache().refersTo(null));
+      named.add(new Known(new WeakReference<>(target), facade));
+    } else if (!(target instanceof NoOpCache) && reported.add(target.getClass())) {
+      LOG.log(
+          Level.WARNING,
+          "{0} has no effect on the cache {1} and others of the class {2}; it works for"
+              + " CaffeineCache and ConcurrentMapCache",
+          CacheProperties.SWITCH,
+          target.getName(),
+          target.getClass().getName());
+    }
+    return facade;
+  }
+
+  /** Has the other instances evict a key; with null, the whole cache. */
+  void tellOthers(String cache, @Nullable Object key) {
+    others.accept(cache, key == null ? List.of() : keys.write(cache, key));
+  }
+
+  /** Evicts on this instance only. Clears the cache if the words are no key here. */
+  void evict(String cache, List<String> words) {
+    Object key = keys.read(words);
+    times.evict(cache, key);
+    byName.getOrDefault(cache, List.of()).forEach(known -> remove(known.cache().get(), key));
+  }
+
+  /** Clears all caches on this instance only. */
+  void clear() {
+    times.evictAll();
+    byName.values().forEach(named -> named.forEach(known -> remove(known.cache().get(), null)));
+  }
+
+  static void remove(@Nullable Cache cache, @Nullable Object key) {
+    if (cache != null && key != null) {
+      cache.evict(key);
+    } else if (cache != null) {
+      cache.clear();
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package dev.starling.spring;
+
+import dev.starling.core.api.LockException;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.Swarm;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls one {@link SwarmLock} method under its lock.
+ *
+ * <p><b>Invariant: a transaction that the method takes part in begins its commit only while the
+ * lock is held.</b> That of the caller keeps the lock until its end. It and those that begin within
+ * the method check the lock before they commit.
+ *
+ * @param title the class and the name of the method
+ */
+record LockedMethod(String title, KeyExpression key, Duration waitFor) {
+  private static final int OWNER_BYTES = 128;
+
+  /** Makes a transaction that has just begun depend on the locks of its thread. */
+  static void handleTransaction() {
+    for (var held = CurrentLock.innermost(); held != null; held = held.outer()) {
+      guardTransaction(held);
+    }
+  }
+
+  private static @Nullable Transaction guardTransaction(CurrentLock.Held held) {
+    Transaction transaction = Transaction.current();
+    if (transaction != null) {
+      transaction.beforeCommit(() -> require(held, "before the commit, so there is none"));
+    }
+    return transaction;
+  }
+
+  private static void require(CurrentLock.Held held, String when) {
+    if (!held.isCurrent().getAsBoolean()) {
+      throw lost(held, when);
+    }
+  }
+
+  private static LockException lost(CurrentLock.Held held, String when) {
+    return new LockException(
+        LockException.Reason.UNAVAILABLE,
+        "the lock \"%s\" was lost %s".formatted(held.name(), when));
+  }
+
+  @Nullable Object call(Swarm swarm, MethodInvocation invocation) throws Throwable {
+    NamedLock named = swarm.lock(name(invocation)).ownedBy(KeyNames.fit(title, OWNER_BYTES));
+    Lock lock = take(named);
+    Lease lease = named.leaseOfThread().orElseThrow();
+    CurrentLock.Held held = CurrentLock.enter(lease.name(), lease.token(), lease::isCurrent);
+    Transaction ofCaller = null;
+    Interrupter interrupter = new Interrupter();
+    try {
+      ofCaller = guardTransaction(held);
+      if (!isNested(held)) {
+        lease.onLost(why -> interrupter.interrupt());
+      }
+      return proceed(invocation, held);
+    } finally {
+      interrupter.end();
+      CurrentLock.leave(held);
+      if (ofCaller == null) {
+        release(lock);
+      } else {
+        ofCaller.afterEnd(outcome -> release(lock));
+      }
+    }
+  }
+
+  private String name(MethodInvocation invocation) {
+    try {
+      return key.name(invocation.getArguments());
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException("@SwarmLock of " + title + ": " + e.getMessage(), e);
+    }
+  }
+
+  private Lock take(NamedLock named) {
+    Lock lock = named.asLock();
+    try {
+      if (lock.tryLock(waitFor.toMillis(), TimeUnit.MILLISECONDS)) {
+        return lock;
+      }
+      throw new LockException(
+          LockException.Reason.TAKEN,
+          "%s does not run: the lock \"%s\" is still taken after %s ms"
+              .formatted(title, named.name(), waitFor.toMillis()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LockException(
+          LockException.Reason.UNAVAILABLE,
+          "%s does not run: the wait for the lock \"%s\" was interrupted"
+              .formatted(title, named.name()));
+    }
+  }
+
+  private static boolean isNested(CurrentLock.Held held) {
+    for (var outer = held.outer(); outer != null; outer = outer.outer()) {
+      if (outer.name().equals(held.name())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private @Nullable Object proceed(MethodInvocation invocation, CurrentLock.Held held)
+      throws Throwable {
+    Object result;
+    try {
+      result = invocation.proceed();
+      if (result instanceof Future<?> future) {
+        await(future);
+      }
+    } catch (Exception e) {
+      if (e instanceof LockException || held.isCurrent().getAsBoolean()) {
+        throw e;
+      }
+      throw lost(held, "while " + title + " ran, which has failed").initCause(e);
+    }
+    require(held, "while " + title + " ran; what it has committed or done stays");
+    return result;
+  }
+
+  /** The thread of {@code @Async} would wait for it anyway, but without the lock. */
+  private static void await(Future<?> future) throws InterruptedException {
+    try {
+      future.get();
+    } catch (ExecutionException | CancellationException e) {
+      // The caller finds it in the future.
+    }
+  }
+
+  private static void release(Lock lock) {
+    try {
+      lock.unlock();
+    } catch (LockException e) {
+      // A loss matters only before the end of the method or the commit, and both have checked.
+    }
+  }
+
+  /** Interrupts the thread of a call, but never the next work of that thread. */
+  private static final class Interrupter {
+    private @Nullable Thread thread = Thread.currentThread();
+    private boolean interrupted;
+
+    synchronized void interrupt() {
+      if (thread != null && !thread.isInterrupted()) {
+        interrupted = true;
+        thread.interrupt();
+      }
+    }
+
+    synchronized void end() {
+      thread = null;
+      if (interrupted) {
+        var unused = Thread.interrupted();
+      }
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.starling.spring;
+
+import dev.starling.swarm.Swarm;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Provides {@link SwarmLock}, and the {@code LockRegistry} of Spring Integration. Comes last, so
+ * that the registry of another library stays in use.
+ */
+@AutoConfiguration
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+class SwarmLockAutoConfiguration {
+  @Bean
+  static SwarmLockPostProcessor swarmLockPostProcessor(
+      ConfigurableApplicationContext context, ObjectProvider<Swarm> swarm) {
+    return new SwarmLockPostProcessor(
+        context.getBeanFactory(), SingletonSupplier.<Swarm>of(swarm::getObject));
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(TransactionExecutionListener.class)
+  static class Transactions {
+    @Bean
+    static TransactionWatch swarmLockTransactions() {
+      return new TransactionWatch(LockedMethod::handleTransaction);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(LockRegistry.class)
+  static class Integration {
+    @Bean
+    @ConditionalOnMissingBean
+    @SuppressWarnings("rawtypes") // With Spring Boot 3, the interface has no type parameter.
+    LockRegistry swarmLockRegistry(ObjectProvider<Swarm> provider) {
+      SingletonSupplier<Swarm> swarm = SingletonSupplier.<Swarm>of(provider::getObject);
+      return key -> swarm.obtain().lock(KeyNames.ofLock(key)).asLock();
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package dev.starling.spring;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import reactor.core.publisher.Mono;
+
+/** The uses of {@link SwarmLock} with which an application does not start. */
+class SwarmLockRefusalsTest {
+  static class Final {
+    @SwarmLock("a")
+    final void run() {}
+  }
+
+  static class Private {
+    @SwarmLock("a")
+    @SuppressWarnings("UnusedMethod")
+    private void run() {}
+  }
+
+  static class Reactive {
+    @SwarmLock("a")
+    Mono<String> run() {
+      return Mono.empty();
+    }
+  }
+
+  static class Future {
+    @SwarmLock("a")
+    CompletableFuture<String> run() {
+      return new CompletableFuture<>();
+    }
+  }
+
+  static class Misspelt {
+    @SwarmLock("'order-' + #idd")
+    void run(long id) {}
+  }
+
+  static class Unquoted {
+    @SwarmLock("order-#id")
+    void run(long id) {}
+  }
+
+  static class Template {
+    @SwarmLock("order-#{#id}")
+    void run(long id) {}
+  }
+
+  static class Impatient {
+    @SwarmLock(value = "a", waitFor = "soon")
+    void run() {}
+  }
+
+  static class Unresolved {
+    @SwarmLock("${absent}")
+    void run() {}
+  }
+
+  static class Base implements Consumer<Long> {
+    @Override
+    @SwarmLock("'order-' + #id")
+    public void accept(Long id) {}
+  }
+
+  static class Direct extends Base {
+    void all() {
+      accept(1L);
+    }
+  }
+
+  static class InLambda extends Base {
+    void all(List<Long> ids) {
+      ids.forEach(id -> accept(id + 1));
+    }
+  }
+
+  static class ByReference extends Base {
+    void all(List<Long> ids) {
+      ids.forEach(this::accept);
+    }
+  }
+
+  static class Inner extends Base {
+    class Task implements Runnable {
+      @Override
+      public void run() {
+        accept(1L);
+      }
+    }
+  }
+
+  static class OtherKey extends Base {
+    @SwarmLock("all")
+    void all() {
+      accept(1L);
+    }
+  }
+
+  static class Fine extends Base {
+    Base injected = new Base();
+    Supplier<Fine> provider = () -> this;
+
+    void throughAField(List<Long> ids) {
+      ids.forEach(injected::accept);
+    }
+
+    void throughAProvider() {
+      provider.get().accept(1L);
+    }
+
+    void onAnother(Consumer<Long> other) {
+      other.accept(1L);
+    }
+
+    @Override
+    public void accept(Long id) {
+      super.accept(id);
+    }
+
+    @SwarmLock("'order-' + #id")
+    void withTheSameKey(Long id) {
+      accept(id);
+    }
+
+    @SwarmLock("#ids.![#this + 1].get(0) + #map[name].length() + @bean.of(#a0) + T(Math).PI")
+    void withAnyExpression(List<Long> ids, Map<String, String> map) {}
+  }
+
+  private static void check(Class<?> type) {
+    new SwarmLockPostProcessor(
+            new DefaultListableBeanFactory(),
+            () -> {
+              throw new AssertionError("no call is made");
+            })
+        .postProcessBeforeInitialization(BeanUtils.instantiateClass(type), "bean");
+  }
+
+  @Test
+  void eachRefusalNamesTheMethodAndTheCause() {
+    Map.ofEntries(
+            Map.entry(Final.class, "run has @SwarmLock, but is final"),
+            Map.entry(Private.class, "is private"),
+            Map.entry(Reactive.class, "after the lock is released"),
+            Map.entry(Future.class, "with @Async"),
+            Map.entry(Misspelt.class, "#idd, which is no parameter"),
+            Map.entry(Unquoted.class, "the word order"),
+            Map.entry(Template.class, "no expression"),
+            Map.entry(Impatient.class, "waitFor is 'soon'"),
+            Map.entry(Unresolved.class, "${absent}"),
+            Map.entry(Direct.class, "accept has @SwarmLock, but all calls it on this"),
+            Map.entry(InLambda.class, "all calls it on this"),
+            Map.entry(ByReference.class, "all calls it on this"),
+            Map.entry(Inner.class, "run calls it on this"),
+            Map.entry(OtherKey.class, "all calls it on this"))
+        .forEach(
+            (type, cause) -> {
+              var refusal = assertThrows(IllegalStateException.class, () -> check(type), cause);
+              assertTrue(refusal.toString().contains(cause), refusal::toString);
+            });
+  }
+
+  @Test
+  void callsThatMayPassTheProxyOrHoldTheLockAreAccepted() {
+    assertDoesNotThrow(() -> check(Fine.class));
+  }
+}
