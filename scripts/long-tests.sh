@@ -68,6 +68,8 @@ part_spring() {
   if unshare -n true 2>/dev/null; then
     scripts/deployments.sh --spring --seed=4 --lease-ms=3000 \
       --steps=surge,crash,rolling_restart,partition,blue_green,replace_unreachable || status=1
+    scripts/deployments.sh --spring --services --seed=4 --lease-ms=5000 \
+      --steps=long_partition,crash,surge,partition,crash,rolling_restart,partition || status=1
   else
     missing "the deployment of the Spring example, because only root can create network namespaces"
   fi

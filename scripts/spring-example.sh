@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Builds and tests examples/invoices as a user would, against installed artifacts. Leaves Starling out of ~/.m2.
+# Builds and tests examples/invoices and examples/orders as a user would, against installed artifacts. Leaves Starling out of ~/.m2.
 # usage: scripts/spring-example.sh [--boot-3]
-#   --boot-3   also with Spring Boot 3.5: it must work with the documented Netty property, and name it without
+#   --boot-3   also with Spring Boot 3.5: they must work with the documented Netty property, and name it without
 set -euo pipefail
 
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
@@ -19,12 +19,13 @@ boot_3=3.5.16
 maven() { mvn -B -q "-Dmaven.repo.local=$repository" "$@"; }
 property() { sed -n "s:.*<$1>\(.*\)</$1>.*:\1:p" "$root/pom.xml"; }
 
-# build NAME SED_SCRIPT: builds a copy of the example, whose pom the script edits.
+# build EXAMPLE-VARIANT SED_SCRIPT: builds a copy of an example, whose pom the script edits.
 build() {
+  local example=$root/examples/${1%%-*}
   rm -rf "${work:?}/$1"
   mkdir "$work/$1"
-  cp -r "$root/examples/invoices/src" "$work/$1"
-  sed "$2" "$root/examples/invoices/pom.xml" >"$work/$1/pom.xml"
+  cp -r "$example/src" "$work/$1"
+  sed "$2" "$example/pom.xml" >"$work/$1/pom.xml"
   maven -f "$work/$1/pom.xml" package >"$work/$1.log" 2>&1
 }
 
@@ -49,17 +50,21 @@ if [ ! -f "$work/installed" ] || [ -n "$(
   touch "$work/installed"
 fi
 
-say "building and testing the example"
-build boot-4 "" || fail boot-4 "the example fails"
-"${JAVA_HOME:+$JAVA_HOME/bin/}java" -Djarmode=tools -jar "$work/boot-4/target/invoices.jar" \
-  extract --destination "$work/boot-4/extracted" >&2
+for example in invoices orders; do
+  say "building and testing examples/$example"
+  build "$example-boot-4" "" || fail "$example-boot-4" "the example fails"
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Djarmode=tools -jar "$work/$example-boot-4/target/$example.jar" \
+    extract --destination "$work/$example-boot-4/extracted" >&2
+done
 [ "${1:-}" = --boot-3 ] || exit 0
 
 say "the same with Spring Boot $boot_3"
 older="/spring-boot-starter-parent/{n;s:>.*<:>$boot_3<:}"
-build boot-3 "$older;s:<properties>:&<netty.version>$(property netty.version)</netty.version>:" ||
-  fail boot-3 "the example fails with Spring Boot $boot_3"
-if build old-netty "$older" || ! grep -q "Starling needs Netty 4.2" "$work/old-netty.log"; then
-  fail old-netty "with the Netty of Spring Boot $boot_3, the error does not name the cure"
+for example in invoices orders; do
+  build "$example-boot-3" "$older;s:<properties>:&<netty.version>$(property netty.version)</netty.version>:" ||
+    fail "$example-boot-3" "the example fails with Spring Boot $boot_3"
+done
+if build invoices-old-netty "$older" || ! grep -q "Starling needs Netty 4.2" "$work/invoices-old-netty.log"; then
+  fail invoices-old-netty "with the Netty of Spring Boot $boot_3, the error does not name the cure"
 fi
-say "the example works with Spring Boot 4 and $boot_3"
+say "the examples work with Spring Boot 4 and $boot_3"

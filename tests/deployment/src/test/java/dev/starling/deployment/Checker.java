@@ -28,6 +28,7 @@ final class Checker {
     new LeaderRules(events, verdict).check();
     new DataRules(events, verdict).check();
     JobRules.check(events, verdict);
+    OrderRules.check(events, verdict);
     ShardRules.check(events, verdict);
     CounterRules.check(events, verdict);
     return verdict;

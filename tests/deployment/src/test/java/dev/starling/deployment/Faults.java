@@ -57,6 +57,15 @@ final class Faults {
     stage.fleet().heal();
   }
 
+  /** Cuts an instance off until both sides have declared the other down. */
+  static void longPartition(Stage stage) throws InterruptedException {
+    List<Instance> minority = stage.some(1);
+    stage.isolate(minority);
+    stage.hold(8);
+    stage.fleet().awaitLeader(stage.fleet().allBut(minority));
+    stage.fleet().heal();
+  }
+
   /** Replaces an instance that is cut off but runs on. It may return before it is stopped. */
   static void replaceUnreachable(Stage stage) throws IOException, InterruptedException {
     Fleet fleet = stage.fleet();

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,10 +24,6 @@ final class Fleet implements AutoCloseable {
 
   private static final List<String> JVM = List.of("-Xmx128m", "-XX:-UsePerfData");
 
-  /** Written by scripts/spring-example.sh. */
-  private static final Path SPRING_EXAMPLE =
-      Path.of("../../target/spring-example/boot-4/extracted/invoices.jar");
-
   private final Options options;
   private final Path directory;
   private final History history;
@@ -34,6 +31,8 @@ final class Fleet implements AutoCloseable {
   private final Identities identities;
   private final List<Instance> running = new CopyOnWriteArrayList<>();
   private final List<Instance> listed = new ArrayList<>();
+  private final Map<Instance, String> services = new ConcurrentHashMap<>();
+  private String service = SpringExample.INVOICES;
   private int started;
 
   Fleet(Options options, Path directory, History history) throws IOException {
@@ -50,6 +49,21 @@ final class Fleet implements AutoCloseable {
 
   List<Instance> all() {
     return List.copyOf(running);
+  }
+
+  List<Instance> of(String name) {
+    return running.stream().filter(instance -> name.equals(services.get(instance))).toList();
+  }
+
+  /** Lets new instances and the next steps be those of a service. */
+  void turnTo(String name) {
+    service = name;
+    history.add("service", name);
+  }
+
+  /** Returns the instances that steps concern: all, unless there are several services. */
+  List<Instance> concerned() {
+    return of(service);
   }
 
   List<Instance> allBut(List<Instance> excluded) {
@@ -102,6 +116,8 @@ final class Fleet implements AutoCloseable {
     settings.put("backup", directory.resolve("backup"));
     if (options.spring) {
       settings.put("spring", directory.resolve(id));
+      settings.put("service", service);
+      settings.put("database", Database.url(network.ownAddress()));
     }
     if (options.devices) {
       settings.put("devices", true);
@@ -121,6 +137,7 @@ final class Fleet implements AutoCloseable {
         new ProcessBuilder(command).redirectError(directory.resolve(id + ".log").toFile()).start();
     Instance instance = new Instance(id, node, identity, host, process, history);
     identities.take(identity);
+    services.put(instance, service);
     running.add(instance);
     return instance;
   }
@@ -129,7 +146,7 @@ final class Fleet implements AutoCloseable {
     List<String> jvm = new ArrayList<>(JVM);
     jvm.addAll(network.jvmOptions());
     List<String> command = JavaCommand.with(jvm.toArray(String[]::new));
-    Path jar = options.spring ? SPRING_EXAMPLE : earlier;
+    Path jar = options.spring ? SpringExample.jar(service) : earlier;
     if (jar != null) {
       command.removeIf(option -> option.startsWith("-XX:SharedArchiveFile"));
       String classes = Service.class.getProtectionDomain().getCodeSource().getLocation().getPath();
@@ -213,6 +230,14 @@ final class Fleet implements AutoCloseable {
 
   /** Waits until all instances are voters and know it. Only then may a minority of them fail. */
   void awaitVoters() {
+    if (options.services) {
+      String present = Service.VOTERS + " ([^, ]+=PRESENT,?){" + Service.VOTERS + "} .*";
+      Await.until(
+          "all voters are present",
+          PATIENCE,
+          () -> running.stream().allMatch(instance -> instance.probe("voters").matches(present)));
+      return;
+    }
     String seats =
         running.stream()
             .map(instance -> instance.node() + "=PRESENT")

@@ -8,6 +8,7 @@ import java.util.Set;
 /** The rules for the scheduled jobs of the {@link SpringExample}; see {@link Ledgers#addTo}. */
 final class JobRules {
   private static final List<String> JOBS = List.of("invoices", "report");
+  private static final List<String> JOBS_OF_BOTH = List.of("invoices", "report", "orders");
 
   /** A timer may fire this early. */
   private static final long LEAD_MICROS = 200_000;
@@ -29,7 +30,11 @@ final class JobRules {
     events.stream()
         .filter(event -> event.is("cron"))
         .map(cron -> new JobRules(events, verdict, cron))
-        .forEach(rules -> JOBS.forEach(rules::check));
+        .forEach(rules -> rules.jobs().forEach(rules::check));
+  }
+
+  private List<String> jobs() {
+    return events.stream().anyMatch(event -> event.is("services")) ? JOBS_OF_BOTH : JOBS;
   }
 
   private void check(String job) {
@@ -49,8 +54,19 @@ final class JobRules {
         running = null;
       }
     }
+    eachRunsAtTheEnd(job, runs.keySet());
     int due = noneSkippedInRollouts(job, runs.keySet());
     verdict.figure("%s: %d runs, %d due in rollouts".formatted(job, runs.size(), due));
+  }
+
+  /** The orchestrator waits for one period after the last step. */
+  private void eachRunsAtTheEnd(String job, Set<Long> ran) {
+    for (Event event : events) {
+      long due = turnAt(event.micros() - periodMicros);
+      if (event.is("end") && ran.stream().noneMatch(turn -> turn >= due)) {
+        verdict.violation(event.micros(), job + " does not run any more");
+      }
+    }
   }
 
   private static boolean isOf(Event event, String job, String what) {

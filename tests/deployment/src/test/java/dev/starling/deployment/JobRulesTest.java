@@ -46,6 +46,11 @@ class JobRulesTest {
   }
 
   @Test
+  void aJobThatHasStoppedRunningIsFound() {
+    assertEquals(List.of("invoices does not run any more"), violations(GOOD + "39 - end"));
+  }
+
+  @Test
   void aTimeInARolloutWithoutARunIsFound() {
     assertEquals(
         List.of("invoices is skipped in SURGE"),

@@ -61,6 +61,11 @@ final class Network implements AutoCloseable {
     return server.address().replaceFirst("\\d+$", Integer.toString(number));
   }
 
+  /** Returns the address of the orchestrator, which no firewall concerns. */
+  String ownAddress() {
+    return address(254);
+  }
+
   /** Returns the options with which a JVM resolves host names, without a cache. */
   List<String> jvmOptions() {
     return List.of(
@@ -95,7 +100,9 @@ final class Network implements AutoCloseable {
   /** Lets a group have TCP connections only among itself, until {@link #heal}. */
   void isolate(List<Instance> group, Firewall firewall) {
     String inside =
-        group.stream().map(member -> member.host().address()).collect(Collectors.joining(", "));
+        group.stream()
+            .map(member -> member.host().address())
+            .collect(Collectors.joining(", ", ownAddress() + ", ", ""));
     for (Instance member : group) {
       nft(
           member,

@@ -79,6 +79,13 @@ final class Options {
       description = "Deploys examples/invoices, and also judges its scheduled jobs.")
   boolean spring;
 
+  @Option(
+      names = "--services",
+      description =
+          "With --spring: also deploys examples/orders, and judges its job, shipments and caches."
+              + " The --steps concern the two services in turn, first that one.")
+  boolean services;
+
   @Option(names = "--devices", description = "Also runs examples/devices, and judges its shards.")
   boolean devices;
 

@@ -31,6 +31,15 @@ final class Orchestrator {
         throw new CommandLine.ParameterException(
             line, "--spring cannot be combined with --from or --quorum-size");
       }
+      if (options.services
+          && !(options.spring
+              && !options.steps.isEmpty()
+              && options.steps.stream().allMatch(Step::fitsServices))) {
+        throw new CommandLine.ParameterException(
+            line,
+            "--services needs --spring, and --steps among "
+                + Arrays.stream(Step.values()).filter(Step::fitsServices).toList());
+      }
       if (options.devices && options.from != null) {
         throw new CommandLine.ParameterException(line, "--devices cannot be combined with --from");
       }
@@ -72,17 +81,32 @@ final class Orchestrator {
           Event.seconds(options.leaseMillis * 1_000),
           Event.seconds(options.maxGapMillis * 1_000),
           arguments);
-      try (Writers writers = new Writers(fleet, history, new Random(seeds.nextLong()))) {
+      try (Writers writers = new Writers(fleet, history, new Random(seeds.nextLong()));
+          Shop shop = options.services ? openShop(fleet, history, seeds.nextLong()) : null) {
         fleet.found();
+        if (shop != null) {
+          fleet.turnTo(SpringExample.ORDERS);
+          fleet.found();
+        }
         writers.awaitAgreement();
+        int done = 0;
         for (Step step : plan) {
+          if (shop != null) {
+            fleet.turnTo(done++ % 2 == 0 ? SpringExample.ORDERS : SpringExample.INVOICES);
+          }
           System.out.println(history.nowMicros() / 1_000_000 + " s: " + step);
           step.run(new Stage(options, fleet, history, writers, new Random(seeds.nextLong())));
+          if (shop != null) {
+            shop.inspectCaches();
+          }
         }
         fleet.awaitLeader(fleet.all());
         if (options.spring) {
           // The last run of a rollout may begin after its end.
           Thread.sleep(Ledgers.PERIOD.toMillis());
+        }
+        if (shop != null) {
+          shop.awaitShipments();
         }
         if (options.devices) {
           fleet.expectBalance();
@@ -99,6 +123,11 @@ final class Orchestrator {
       }
     }
     return file;
+  }
+
+  private static Shop openShop(Fleet fleet, History history, long seed) throws IOException {
+    history.add("services");
+    return new Shop(fleet, history, new Database(), new Random(seed));
   }
 
   /** Alternates rollouts and faults. Each fault occurs once before any occurs again. */

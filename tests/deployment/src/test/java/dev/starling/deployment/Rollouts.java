@@ -25,7 +25,7 @@ final class Rollouts {
 
   /** Starts a whole new generation, and stops the old one at once. */
   static void blueGreen(Stage stage) throws IOException, InterruptedException {
-    List<Instance> old = stage.fleet().all();
+    List<Instance> old = stage.fleet().concerned();
     stage.fleet().awaitReady(stage.add(old.size()));
     stage.fleet().stop(old);
   }

@@ -4,23 +4,39 @@ import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Starts {@code examples/invoices} within a {@link Service}, with nothing but properties. Uses
- * reflection, because Spring is only on the class path of such an instance.
+ * Starts {@code examples/invoices} or {@code orders} within a {@link Service}, with nothing but
+ * properties. Uses reflection, because Spring is only on the class path of such an instance.
  */
 final class SpringExample {
+  static final String INVOICES = "invoices";
+  static final String ORDERS = "orders";
+
   private SpringExample() {}
+
+  /** Returns what scripts/spring-example.sh has built. */
+  static Path jar(String service) {
+    return Path.of("../../target/spring-example", service + "-boot-4/extracted", service + ".jar");
+  }
 
   /** Returns the node of the application when that has started. */
   static Swarm start(Map<String, String> settings, Duration lease) {
     String files = settings.get("spring");
+    String application =
+        ORDERS.equals(settings.get("service"))
+            ? "com.example.orders.OrdersApplication"
+            : "com.example.invoices.InvoicesApplication";
     List<String> arguments =
         List.of(
             "--invoices.ledger=" + files + ".ledger",
+            "--spring.datasource.url=" + settings.get("database"),
+            "--spring.datasource.username=sa",
+            "--spring.sql.init.mode=never",
             "--logging.file.name=" + files + ".spring.log",
             "--logging.threshold.console=OFF", // The standard output is for events.
             "--spring.main.banner-mode=off",
@@ -40,10 +56,7 @@ final class SpringExample {
       Object context =
           Class.forName("org.springframework.boot.SpringApplication")
               .getMethod("run", Class.class, String[].class)
-              .invoke(
-                  null,
-                  Class.forName("com.example.invoices.InvoicesApplication"),
-                  arguments.toArray(String[]::new));
+              .invoke(null, Class.forName(application), arguments.toArray(String[]::new));
       return (Swarm)
           context.getClass().getMethod("getBean", Class.class).invoke(context, Swarm.class);
     } catch (ReflectiveOperationException e) {

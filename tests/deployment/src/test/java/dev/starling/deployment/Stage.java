@@ -12,11 +12,15 @@ import java.util.Random;
  * @param random belongs to this step alone, so that its choices do not change those of later steps
  */
 record Stage(Options options, Fleet fleet, History history, Writers writers, Random random) {
-  /** Returns all instances in a random order, with the leader at the given place. */
+  /** Returns the instances that the step concerns in a random order, with the leader at a place. */
   List<Instance> instances(Options.Order order) {
     Instance leader = fleet.awaitLeader(fleet.all());
     List<Instance> instances = new ArrayList<>(fleet.allBut(List.of(leader)));
+    instances.retainAll(fleet.concerned());
     Collections.shuffle(instances, random);
+    if (!fleet.concerned().contains(leader)) {
+      return instances;
+    }
     int place =
         switch (order) {
           case FIRST -> 0;

@@ -12,6 +12,7 @@ enum Step {
   CRASH(Kind.FAULT, Faults::crash),
   FREEZE(Kind.FAULT, Faults::freeze),
   PARTITION(Kind.FAULT, Faults::partition),
+  LONG_PARTITION(Kind.FAULT_BY_NAME, Faults::longPartition),
   REPLACE_UNREACHABLE(Kind.FAULT, Faults::replaceUnreachable),
   REPLACE_ZONE(Kind.FAULT, Faults::replaceZone),
   TWIN(Kind.FAULT, Faults::twin),
@@ -27,7 +28,9 @@ enum Step {
     /** Begins when all instances are voters. */
     FAULT,
     /** A fault that only instances with disks survive. */
-    FAULT_WITH_DISKS
+    FAULT_WITH_DISKS,
+    /** A fault that no seed chooses. */
+    FAULT_BY_NAME
   }
 
   @SuppressWarnings("ImmutableEnumChecker") // The actions are static methods.
@@ -42,6 +45,14 @@ enum Step {
   Step(Kind kind, Action action) {
     this.kind = kind;
     this.action = action;
+  }
+
+  /** Returns whether it can concern one of several services. The others count on three voters. */
+  boolean fitsServices() {
+    return switch (this) {
+      case CRASH, FREEZE, PARTITION, LONG_PARTITION, REPLACE_UNREACHABLE -> true;
+      default -> kind == Kind.ROLLOUT;
+    };
   }
 
   Kind kind() {
