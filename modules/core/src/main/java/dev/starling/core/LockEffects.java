@@ -4,6 +4,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.Lane;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
@@ -82,6 +83,16 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   public boolean lacksForcedRelease(String node) {
     return core.peers.supports(node, Feature.LOCKS)
         && !core.peers.supports(node, Feature.FORCED_RELEASE);
+  }
+
+  @Override
+  public boolean lacksLargeTables(String node) {
+    return !core.peers.supports(node, Feature.LARGE_TABLES);
+  }
+
+  @Override
+  public boolean isSendingParts(String node) {
+    return core.links.isWriting(node, Lane.MEMBERS);
   }
 
   @Override

@@ -146,7 +146,8 @@ public interface Swarm extends AutoCloseable {
   }
 
   /**
-   * Asks the commander for all locks of the swarm that are not free.
+   * Asks the commander for all locks of the swarm that are not free. A long list is read in pages,
+   * so it may or may not have the locks that are taken or freed meanwhile.
    *
    * @return sorted by name; fails with a {@link dev.starling.core.api.LockException} as {@link
    *     NamedLock#tryAcquire} does

@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.Swarm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -184,17 +187,43 @@ class EverydayLocksTest {
 
   @Test
   void theCommanderReportsATableThatIsNearlyFull() {
-    String commander = swarm.node("a").topology().commander().orElseThrow().node();
+    VirtualSwarm withoutVoters = new VirtualSwarm(1);
+    withoutVoters.add("a");
+    withoutVoters.start("a");
+    Swarm commander = withoutVoters.node("a");
     int taken = 0;
-    while (!swarm.node(commander).problems().toString().contains("nearly full")) {
+    while (!commander.problems().toString().contains("nearly full")) {
       String text = String.valueOf(1_000 + taken++).repeat(32);
-      NamedLock lock = swarm.node(commander).lock(text).ownedBy(text).atMost(ofMinutes(1));
+      NamedLock lock = commander.lock(text).ownedBy(text).atMost(ofMinutes(1));
       assertTrue(lock.tryAcquire().isPresent());
-      swarm.advance(ofMillis(20));
+      withoutVoters.advance(ofMillis(20));
     }
     assertEquals(425, taken);
-    swarm.advance(ofMinutes(2));
-    assertEquals(List.of(), swarm.node(commander).problems());
+    assertTrue(commander.problems().toString().contains("With voters"));
+    withoutVoters.advance(ofMinutes(2));
+    assertEquals(List.of(), commander.problems());
+  }
+
+  @Test
+  void aListOfSeveralPagesIsComplete() {
+    List<String> names = IntStream.range(1_000, 1_256).mapToObj(i -> "order-" + i).toList();
+    names.forEach(
+        name -> swarm.node("a").lock(name).atLeast(ofHours(1)).tryAcquire().orElseThrow().close());
+    assertEquals(names, await(swarm.node("b").locks()).stream().map(HeldLock::name).toList());
+  }
+
+  @Test
+  void aLeaseLastsForNearlyItsWholeMaximum() {
+    Lease lease = on("b").atMost(ofMinutes(5)).tryAcquire().orElseThrow();
+    swarm.advance(ofMinutes(5).minusSeconds(2));
+    assertTrue(lease.isCurrent());
+  }
+
+  @Test
+  void theViewAsALockHasNoConditions() {
+    Exception refused =
+        assertThrows(UnsupportedOperationException.class, on("b").asLock()::newCondition);
+    assertTrue(refused.toString().contains("conditions"), refused::toString);
   }
 
   @Test

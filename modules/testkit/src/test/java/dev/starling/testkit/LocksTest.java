@@ -317,7 +317,8 @@ class LocksTest {
   }
 
   @Test
-  void theTableIsBounded() {
+  void withoutVotersTheTableIsSmall() {
+    swarm = start(Quorum.ONE);
     List<Lease> leases = new ArrayList<>();
     assertFails(
         Reason.FULL,

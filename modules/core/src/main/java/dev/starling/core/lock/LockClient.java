@@ -32,6 +32,9 @@ public final class LockClient {
   static final int MAX_CLAIMS = 4_096;
   private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
+  /** An answer with so many locks crosses a radio link before its request is repeated. */
+  private static final int PAGE_ENTRIES = 128;
+
   /** How long a release is repeated after its lease would have run out. */
   private static final long OVERDUE_MILLIS = 86_400_000;
 
@@ -91,18 +94,23 @@ public final class LockClient {
     }
   }
 
-  /** Asks for all locks. */
-  public void list(Now now, Claim.Caller caller) {
-    read(now, Action.LIST, "", caller);
+  /**
+   * Asks for the next locks in the order of their names. If the result is {@link Result#FULL}, more
+   * may follow.
+   *
+   * @param after the last name of the answer before; empty at first
+   */
+  public void list(Now now, String after, Claim.Caller caller) {
+    read(now, Action.LIST, new LockTerms(after, "", 0, PAGE_ENTRIES), caller);
   }
 
   /** Asks for the participants of a group of shards; with an empty name, for those of all. */
   public void listGroups(Now now, String name, Claim.Caller caller) {
-    read(now, Action.GROUPS, name, caller);
+    read(now, Action.GROUPS, new LockTerms(name, "", 0, 0), caller);
   }
 
-  private void read(Now now, Action action, String name, Claim.Caller caller) {
-    add(now, new Claim(now, ids.getAsLong(), action, new LockTerms(name, "", 0, 0), null), caller);
+  private void read(Now now, Action action, LockTerms terms, Claim.Caller caller) {
+    add(now, new Claim(now, ids.getAsLong(), action, terms, null), caller);
   }
 
   private boolean add(Now now, Claim claim, Claim.Caller caller) {

@@ -4,6 +4,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.MessageCheck;
+import dev.starling.core.message.Profile;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Greeting;
@@ -44,6 +45,12 @@ public final class LockManager implements Protocol, LockKeeper {
     /** Returns whether a connected member lacks {@link Feature#FORCED_RELEASE}. */
     boolean lacksForcedRelease(String node);
 
+    /** Returns whether a connected member lacks {@link Feature#LARGE_TABLES}. */
+    boolean lacksLargeTables(String node);
+
+    /** Returns whether the lane of {@link LockMessage.Part} to a member has more to write. */
+    boolean isSendingParts(String node);
+
     /** Opens a connection to the commander, or keeps it open. */
     void connect(Now now, String node);
 
@@ -65,14 +72,9 @@ public final class LockManager implements Protocol, LockKeeper {
     /** Reports why a grant or a release waits for shared data; with null, that none does. */
     void reportData(Now now, @Nullable String problem);
 
-    /** Reports that the table is nearly full; with null, that it is not. */
+    /** Reports that the table lacks room; with null, that it does not. */
     void reportRoom(Now now, @Nullable String problem);
   }
-
-  /** The table is reported from the first share of its room, until it is below the second. */
-  private static final int CROWDED_PERCENT = 80;
-
-  private static final int ROOMY_PERCENT = 70;
 
   private record Clients(
       CommanderLink link, GrantData data, LockClient locks, ShardClient shards) {}
@@ -81,7 +83,10 @@ public final class LockManager implements Protocol, LockKeeper {
   private final Function<Now, Mandate> mandates;
   private final LongSupplier ids;
   private final Effects effects;
-  private final LockTable table;
+  private final LockTable table = new LockTable();
+  private final TableJournal journal;
+  private final Transfers transfers;
+  private final Room room;
 
   /** The connected members that know locks. */
   private final Set<String> members = new TreeSet<>();
@@ -96,7 +101,6 @@ public final class LockManager implements Protocol, LockKeeper {
   private @Nullable LockServer server;
   private @Nullable LongConsumer heir;
   private boolean warned;
-  private boolean crowded;
 
   /**
    * Creates the locks of a node that starts.
@@ -116,7 +120,9 @@ public final class LockManager implements Protocol, LockKeeper {
     this.mandates = mandates;
     this.ids = ids;
     this.effects = effects;
-    this.table = new LockTable(durability);
+    this.journal = new TableJournal(table, durability);
+    this.transfers = new Transfers(effects);
+    this.room = new Room(table, members, effects);
   }
 
   /** Returns the leases and requests of this node. */
@@ -137,7 +143,10 @@ public final class LockManager implements Protocol, LockKeeper {
           new Clients(
               link, data, new LockClient(link, data, ids), new ShardClient(link, data, ids));
       if (kept.term() > 0 && isPlausible(now, kept)) {
-        table.apply(now, kept);
+        // A lease store would refuse each record with a large table from the time of voters.
+        if (link.mandate.mode() != Profile.Mode.STORE || kept.bytes() <= LockChanges.MAX_BYTES) {
+          table.apply(now, kept);
+        }
         // The next term must be higher, even if the wall clock was set back.
         mandates.apply(now).outbid(kept.term());
       }
@@ -235,6 +244,7 @@ public final class LockManager implements Protocol, LockKeeper {
   public void handleGreeted(Now now, Greeting greeting) {
     if (greeting.supports(Feature.LOCKS)) {
       handleConnected(now, greeting.node());
+      room.handleGreeted(greeting.node(), greeting.supports(Feature.LARGE_TABLES));
     }
   }
 
@@ -251,6 +261,7 @@ public final class LockManager implements Protocol, LockKeeper {
   /** A connection ended. */
   @Override
   public void handleDisconnected(Now now, String node) {
+    transfers.handleDisconnected(node);
     if (members.remove(node) && server != null) {
       server.handleDisconnected(now, node);
     }
@@ -269,6 +280,42 @@ public final class LockManager implements Protocol, LockKeeper {
     } else if (members.contains(node)) {
       effects.send(node, message);
     }
+  }
+
+  private void handleFetch(Now now, String from, LockMessage.Fetch fetch) {
+    if (!table(now).isAfter(fetch.ownTerm(), fetch.ownVersion())) {
+      send(from, new LockMessage.Copy(fetch.term(), LockChanges.NONE));
+    } else if (fetch.term() != 0
+        && !transfers.isUnderWay(now, from, fetch.term(), mandates.apply(now).leaseNanos())
+        && !transfers.send(now, from, fetch.term(), table.remainder(now))) {
+      room.handleWithheld(fetch.term());
+    }
+  }
+
+  private void handleStore(Now now, String from, LockChanges changes) {
+    long ownTerm = server == null ? 0 : server.replication.term;
+    if (changes.term() > ownTerm && table(now).accepts(changes)) {
+      server = null;
+      table.apply(now, changes);
+      journal.store(
+          now, changes, version -> send(from, new LockMessage.Stored(changes.term(), version)));
+      if (changes.whole()) {
+        for (Transfers.Early early : transfers.takeEarly()) {
+          if (early.changes().isAfter(changes.term(), changes.version())) {
+            handleStore(now, early.from(), early.changes());
+          }
+        }
+      }
+    } else if (table.term() > changes.term()) {
+      send(from, new LockMessage.Stored(table.term(), 0));
+    } else if (!changes.whole() && changes.isAfter(table.term(), table.version())) {
+      transfers.keep(from, changes);
+    }
+  }
+
+  @Override
+  public void handleLeave(Now now) {
+    journal.handleLeave(now);
   }
 
   /** Handles one message. */
@@ -296,7 +343,7 @@ public final class LockManager implements Protocol, LockKeeper {
 
     @Override
     public void handle(LockMessage.Fetch fetch) {
-      send(from, new LockMessage.Copy(fetch.term(), table(now).whole(now)));
+      handleFetch(now, from, fetch);
     }
 
     @Override
@@ -308,15 +355,14 @@ public final class LockManager implements Protocol, LockKeeper {
 
     @Override
     public void handle(LockMessage.Store store) {
-      LockChanges changes = store.locks();
-      long ownTerm = server == null ? 0 : server.replication.term;
-      if (changes.term() > ownTerm && table(now).accepts(changes)) {
-        server = null;
-        table.apply(now, changes);
-        table.store(
-            now, changes, version -> send(from, new LockMessage.Stored(changes.term(), version)));
-      } else if (table.term() > changes.term()) {
-        send(from, new LockMessage.Stored(table.term(), 0));
+      handleStore(now, from, store.locks());
+    }
+
+    @Override
+    public void handle(LockMessage.Part part) {
+      LockMessage whole = transfers.handlePart(from, part);
+      if (whole != null) {
+        whole.passTo(this);
       }
     }
 
@@ -337,8 +383,10 @@ public final class LockManager implements Protocol, LockKeeper {
       server = null;
     } else if (server == null || server.replication.term != term) {
       Replication replication =
-          new Replication(now, term, self, mandate, table(now), members, effects);
-      server = new LockServer(now, replication, table, this::send);
+          new Replication(
+              now, term, self, mandate, table(now), journal, transfers, members, effects);
+      server =
+          new LockServer(now, replication, table, lock -> room.fits(mandate, lock), this::send);
       inheritCommand(now);
     }
     boolean changed = clients(now).link().takeChange();
@@ -353,20 +401,12 @@ public final class LockManager implements Protocol, LockKeeper {
       }
       clients(now).data().update(now);
     } while (!local.isEmpty());
-    if (crowded != (usedPercent() >= (crowded ? ROOMY_PERCENT : CROWDED_PERCENT))) {
-      crowded = !crowded;
-      effects.reportRoom(
-          now,
-          crowded
-              ? "the table of locks is nearly full, and then refuses new locks; take fewer at once,"
-                  + " or shorten their minimum holding times"
-              : null);
-    }
+    room.report(now, mandate, server != null);
   }
 
   /** Returns how much of the room for locks is taken; 0 unless this node commands. */
   public int usedPercent() {
-    return server == null ? 0 : table.usedPercent();
+    return server == null || clients == null ? 0 : room.usedPercent(clients.link().mandate);
   }
 
   /** Returns the nanoseconds until {@link #settle} is due. */

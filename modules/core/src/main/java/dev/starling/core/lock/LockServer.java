@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +32,19 @@ final class LockServer {
   /** How often running times are written again. A restart of all voters adds this at most. */
   private static final long REWRITE_NANOS = 10_000_000_000L;
 
+  /** So many locks are removed at once. More wait for the voters, whose links may be slow. */
+  static final int SWEEP_ENTRIES = 32;
+
+  /** How long they wait for a voter that does not answer. */
+  private static final long SWEEP_NANOS = 1_000_000_000;
+
   private record Received(String from, Request request) {}
 
   private record Decided(String to, long version, Answer answer) {}
 
   final Replication replication;
   private final LockTable table;
+  private final Predicate<LockEntry> fits;
   private final BiConsumer<String, Answer> send;
   private final ShardServer shards;
   private final LockQueues queues = new LockQueues();
@@ -47,9 +55,23 @@ final class LockServer {
   private long rewrittenNanos;
   private boolean begun;
 
-  LockServer(Now now, Replication replication, LockTable table, BiConsumer<String, Answer> send) {
+  /** The version after which more locks wait for their removal; 0 if none do. */
+  private long swept;
+
+  /**
+   * Begins a term.
+   *
+   * @param fits whether there is room for a new lock
+   */
+  LockServer(
+      Now now,
+      Replication replication,
+      LockTable table,
+      Predicate<LockEntry> fits,
+      BiConsumer<String, Answer> send) {
     this.replication = replication;
     this.table = table;
+    this.fits = fits;
     this.send = send;
     this.shards = new ShardServer(table, replication.term, this::write, send);
     this.rewrittenNanos = now.nanos();
@@ -97,6 +119,9 @@ final class LockServer {
       Decided next = decided.remove();
       send.accept(next.to(), next.answer());
     }
+    if (swept != 0 && replication.isEverywhere(swept)) {
+      expiry.setWithin(now, 0);
+    }
   }
 
   /** Returns null if a later request has overtaken this one on another connection. */
@@ -105,14 +130,22 @@ final class LockServer {
     if (held != null) {
       return shards.decide(now, from, request, held);
     }
-    List<LockEntry> read =
-        switch (request.action()) {
-          case LIST -> table.locks(now);
-          case GROUPS -> table.participants(now, request.name());
-          case PING -> List.of();
-          default -> null;
-        };
-    return read == null ? decideLock(now, from, request) : answer(request, Result.DONE, 0, read);
+    return switch (request.action()) {
+      case LIST -> list(now, request);
+      case GROUPS -> answer(request, Result.DONE, 0, table.participants(now, request.name()));
+      case PING -> answer(request, Result.DONE, 0, List.of());
+      default -> decideLock(now, from, request);
+    };
+  }
+
+  /** Earlier releases name no maximum. They get no answer rather than a part of a large table. */
+  private @Nullable Answer list(Now now, Request request) {
+    if (request.maxMillis() == 0) {
+      return table.isLarge() ? null : answer(request, Result.DONE, 0, table.locks(now));
+    }
+    long most = Math.min(request.maxMillis(), Transfers.PART_ENTRIES);
+    List<LockEntry> page = table.locks(now, request.name(), most);
+    return answer(request, page.size() < most ? Result.DONE : Result.FULL, 0, page);
   }
 
   static Answer answer(Request request, Result result, long valid, List<LockEntry> entries) {
@@ -160,10 +193,14 @@ final class LockServer {
           : Result.FULL;
     }
     queues.remove(request.name(), request.claim());
+    if (swept != 0) {
+      // Whatever the voters do, locks that have run out go faster than new ones come.
+      sweep(now, 2);
+    }
     Token token = new Token(replication.term, table.version() + 1, from);
     LockEntry granted =
         new LockEntry(request.name(), request.owner(), token, request.claim(), 0, 0, 0, 0);
-    if (!table.hasRoomFor(granted)) {
+    if (!fits.test(granted)) {
       return Result.FULL;
     }
     legacies.handleGranted(request.name());
@@ -213,12 +250,6 @@ final class LockServer {
     return entry == null || entry.freeMillis() == 0;
   }
 
-  /** Returns whether an entry has times that no renewal writes again. */
-  private static boolean runsDown(LockEntry entry) {
-    return entry.minMillis() > 0
-        || (entry.leaseMillis() == 0 && entry.shards() == null && !isFree(entry));
-  }
-
   private void callNext(Now now, String name) {
     LockQueues.Place first = queues.first(name);
     if (first != null && !first.called && isFree(table.get(now, name))) {
@@ -229,30 +260,40 @@ final class LockServer {
 
   /** Removes the locks and places that have run out. */
   private void expire(Now now) {
-    List<LockEntry> all = table.whole(now).entries();
-    List<LockEntry> over = all.stream().filter(LockServer::isFree).toList();
+    List<LockEntry> participants = table.participants(now, "");
+    List<LockEntry> over = participants.stream().filter(LockServer::isFree).toList();
     if (!over.isEmpty()) {
       replication.write(now, over);
       shards.handleExpired(now, over);
-      over.stream()
-          .filter(entry -> entry.shards() == null)
-          .forEach(entry -> legacies.handleEnded(entry.name()));
     }
-    if (all.stream().anyMatch(LockServer::runsDown)) {
-      if (now.nanos() - rewrittenNanos >= REWRITE_NANOS) {
-        rewrittenNanos = now.nanos();
-        replication.rewrite(now);
-      }
-      expiry.setWithin(now, rewrittenNanos + REWRITE_NANOS - now.nanos());
-    }
-    for (LockEntry entry : all) {
+    for (LockEntry entry : participants) {
       if (!isFree(entry)) {
         expiry.setWithin(now, entry.freeMillis() * NANOS_PER_MILLI);
       }
     }
+    sweep(now, SWEEP_ENTRIES);
+    long untilEndNanos = table.untilFirstEndNanos(now);
+    swept = untilEndNanos > 0 ? 0 : table.version();
+    expiry.setWithin(now, untilEndNanos > 0 ? untilEndNanos : SWEEP_NANOS);
+    if (table.runsDown()) {
+      if (now.nanos() - rewrittenNanos >= REWRITE_NANOS) {
+        rewrittenNanos = now.nanos();
+        replication.restate(now);
+      }
+      expiry.setWithin(now, rewrittenNanos + REWRITE_NANOS - now.nanos());
+    }
     queues.removeIf(place -> now.nanos() - place.endNanos >= 0);
     queues.names().forEach(name -> callNext(now, name));
     expiry.setWithin(now, queues.untilFirstEndNanos(now));
+  }
+
+  /** Removes locks that have run out. Until then they only take room. */
+  private void sweep(Now now, int most) {
+    List<LockEntry> over = table.runOut(now, most);
+    if (!over.isEmpty()) {
+      replication.write(now, over);
+      over.forEach(entry -> legacies.handleEnded(entry.name()));
+    }
   }
 
   long untilNextNanos(Now now) {

@@ -2,42 +2,74 @@ package dev.starling.core.lock;
 
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
-import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.StateJournal;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** This node's copy of the locks. The times of each entry run from when it was applied here. */
+/**
+ * This node's copy of the locks. A change takes the same time in a table of any size, apart from
+ * the search in a tree.
+ *
+ * <p>All times run on the clock of the table, which each version sets to that of its commander. The
+ * version was written before it is applied here, so setting the clock never ends a lock earlier
+ * than on the commander. One number thus corrects the drift of all entries.
+ */
 final class LockTable {
   static final long NANOS_PER_MILLI = 1_000_000;
-  private static final int MAX_LOCK_BYTES = LockChanges.MAX_BYTES - LockChanges.MAX_SHARD_BYTES;
+
+  /** Where the clock begins, since 0 stands for none. */
+  private static final long FIRST_NANOS = 1;
+
+  /** The keys of participants begin with a tab, and names have no control characters. */
+  private static final String BEFORE_LOCKS = "\n";
 
   private record Slot(LockEntry entry, long sinceNanos) {
     /** Rounds the times that are left up. */
-    LockEntry at(Now now) {
-      long passed = (now.nanos() - sinceNanos) / NANOS_PER_MILLI;
+    LockEntry at(long clockNanos) {
+      long passed = Math.max(0, clockNanos - sinceNanos) / NANOS_PER_MILLI;
       return entry.withTimes(
           Math.max(0, entry.holdMillis() - passed), Math.max(0, entry.minMillis() - passed));
+    }
+
+    long endNanos() {
+      return sinceNanos + entry.freeMillis() * NANOS_PER_MILLI;
     }
   }
 
   private final NavigableMap<String, Slot> slots = new TreeMap<>();
-  private final Durability durability;
+
+  /** The slots of the locks, in the order in which they become free. */
+  private final NavigableSet<Slot> ends =
+      new TreeSet<>(
+          Comparator.comparingLong(Slot::endNanos).thenComparing(slot -> slot.entry().name()));
+
   private long term;
   private long version;
   private int lockBytes;
   private int shardBytes;
 
-  /** Whether the journal lacks a version, so that the next change alone would not describe it. */
-  private boolean gap;
+  /** The number of entries with times that no renewal writes again. */
+  private int runningDown;
 
-  LockTable(Durability durability) {
-    this.durability = durability;
-  }
+  /** How far this node's clock is ahead of the table's. */
+  private long offsetNanos;
+
+  /** Whether the commander of this term sends its clock. Otherwise this node keeps its own. */
+  private boolean clocked;
+
+  /** What the clock was set to last. */
+  private long setNanos;
+
+  /** The clock at the last version that also earlier releases count all entries from. */
+  private long restatedNanos;
+
+  private boolean wasLarge;
 
   long term() {
     return term;
@@ -47,21 +79,70 @@ final class LockTable {
     return version;
   }
 
-  /** Locks and shards each have their own room, so that neither can crowd out the other. */
-  boolean hasRoomFor(LockEntry entry) {
-    return entry.shards() == null
-        ? lockBytes + entry.bytes() <= MAX_LOCK_BYTES
-        : shardBytes + entry.bytes() <= LockChanges.MAX_SHARD_BYTES;
+  /** Returns whether this version is later than another one. The term counts first. */
+  boolean isAfter(long otherTerm, long otherVersion) {
+    return term != otherTerm ? term > otherTerm : version > otherVersion;
   }
 
-  /** Returns how much of their room the locks take. */
-  int usedPercent() {
-    return 100 * lockBytes / MAX_LOCK_BYTES;
+  int lockBytes() {
+    return lockBytes;
+  }
+
+  boolean isLarge() {
+    return lockBytes > LockChanges.SMALL_LOCK_BYTES;
+  }
+
+  /** Returns whether any version so far was {@linkplain LockChanges#large large}. */
+  boolean wasLarge() {
+    return wasLarge;
+  }
+
+  /** Shards have their own room, so that they and the locks cannot crowd each other out. */
+  boolean hasRoomFor(LockEntry participant) {
+    return shardBytes + participant.bytes() <= LockChanges.MAX_SHARD_BYTES;
+  }
+
+  /** Returns whether an entry has times that no renewal writes again. */
+  boolean runsDown() {
+    return runningDown > 0;
+  }
+
+  private long clock(Now now) {
+    return now.nanos() - offsetNanos;
   }
 
   /** Returns the entries of all locks. */
   List<LockEntry> locks(Now now) {
-    return whole(now).entries().stream().filter(entry -> entry.shards() == null).toList();
+    return locks(now, "", Long.MAX_VALUE);
+  }
+
+  /** Returns the entries of the first locks whose names come after one, which may be empty. */
+  List<LockEntry> locks(Now now, String after, long most) {
+    List<LockEntry> found = new ArrayList<>();
+    for (Slot slot : slots.tailMap(after.isEmpty() ? BEFORE_LOCKS : after, false).values()) {
+      if (found.size() >= most) {
+        break;
+      }
+      found.add(slot.at(clock(now)));
+    }
+    return found;
+  }
+
+  /** Returns the entries of locks that have run out, beginning with the first. */
+  List<LockEntry> runOut(Now now, int most) {
+    List<LockEntry> found = new ArrayList<>();
+    for (Slot slot : ends) {
+      if (found.size() >= most || slot.endNanos() > clock(now)) {
+        break;
+      }
+      found.add(slot.entry().withTimes(0, 0));
+    }
+    return found;
+  }
+
+  /** Returns the time until the first lock runs out; not above 0 if one has. */
+  long untilFirstEndNanos(Now now) {
+    return ends.isEmpty() ? Long.MAX_VALUE : ends.first().endNanos() - clock(now);
   }
 
   /** Returns the entries of a group of shards; with an empty name, those of all groups. */
@@ -69,27 +150,32 @@ final class LockTable {
     // Their keys continue with a tab, and the next character is the line feed.
     String start = group.isEmpty() ? "" : "\t" + group;
     return slots.subMap(start + "\t", start + "\n").values().stream()
-        .map(slot -> slot.at(now))
+        .map(slot -> slot.at(clock(now)))
         .toList();
   }
 
   /** Returns an entry with the times that are left; null if the table has none. */
   @Nullable LockEntry get(Now now, String key) {
     Slot slot = slots.get(key);
-    return slot == null ? null : slot.at(now);
+    return slot == null ? null : slot.at(clock(now));
   }
 
   /**
    * Returns how long the holder of a lock may count on it by its own clock. Any other copy of the
-   * entry may have run 10 % faster ever since it was written.
+   * entry may have run 10 % faster ever since it was written or restated.
    */
   long validMillis(Now now, String key) {
     Slot slot = slots.get(key);
     if (slot == null) {
       return 0;
     }
-    long passed = (now.nanos() - slot.sinceNanos() + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
-    return Math.max(0, withoutMargin(slot.entry().holdMillis()) - passed);
+    long fromNanos = Math.max(slot.sinceNanos(), restatedNanos);
+    long hold = slot.entry().holdMillis() - millisUp(fromNanos - slot.sinceNanos());
+    return Math.max(0, withoutMargin(hold) - millisUp(clock(now) - fromNanos));
+  }
+
+  private static long millisUp(long nanos) {
+    return (nanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
   }
 
   static long withoutMargin(long millis) {
@@ -97,30 +183,82 @@ final class LockTable {
   }
 
   LockChanges whole(Now now) {
-    return new LockChanges(
-        term, version, true, slots.values().stream().map(slot -> slot.at(now)).toList());
+    return wholeAt(clock(now));
   }
 
-  /** Returns the table as the journal keeps it: with the times of when each entry was applied. */
+  /** Returns the table as the journal keeps it: with the times of when the clock was set last. */
   LockChanges image() {
-    return new LockChanges(term, version, true, slots.values().stream().map(Slot::entry).toList());
+    return wholeAt(setNanos);
+  }
+
+  private LockChanges wholeAt(long clockNanos) {
+    List<LockEntry> entries = slots.values().stream().map(slot -> slot.at(clockNanos)).toList();
+    return new LockChanges(term, version, true, entries, clocked ? clockNanos : 0, isLarge());
+  }
+
+  /**
+   * Returns what a new commander needs: the table without the locks that it would only remove. It
+   * has no clock, so the last commander cannot continue it. By that one's clock they may still
+   * last.
+   */
+  LockChanges remainder(Now now) {
+    List<LockEntry> entries = new ArrayList<>(whole(now).entries());
+    entries.removeIf(
+        entry -> entry.shards() == null && entry.leaseMillis() == 0 && entry.freeMillis() == 0);
+    long bytes = entries.stream().mapToLong(LockTable::lockBytes).sum();
+    return new LockChanges(term, version, true, entries, 0, bytes > LockChanges.SMALL_LOCK_BYTES);
+  }
+
+  /** Returns the table as the first version of a term. */
+  LockChanges first(Now now, long nextTerm) {
+    return new LockChanges(nextTerm, 1, true, whole(now).entries(), FIRST_NANOS, isLarge());
+  }
+
+  /** Returns the next version, with these entries changed. */
+  LockChanges next(Now now, List<LockEntry> entries) {
+    int bytes = lockBytes;
+    for (LockEntry entry : entries) {
+      Slot before = slots.get(entry.key());
+      bytes +=
+          (entry.freeMillis() > 0 ? lockBytes(entry) : 0)
+              - (before == null ? 0 : lockBytes(before.entry()));
+    }
+    return new LockChanges(
+        term, version + 1, false, entries, clock(now), bytes > LockChanges.SMALL_LOCK_BYTES);
+  }
+
+  private static int lockBytes(LockEntry entry) {
+    return entry.shards() == null ? entry.bytes() : 0;
   }
 
   /** Returns whether these changes are of a term that is not over, and have no gap before them. */
   boolean accepts(LockChanges changes) {
     return changes.whole()
         ? changes.isAfter(term, version - 1)
-        : changes.term() == term && changes.version() == version + 1;
+        : changes.term() == term
+            && changes.version() == version + 1
+            && clocked == (changes.clockNanos() != 0);
   }
 
   void apply(Now now, LockChanges changes) {
     if (changes.whole()) {
       slots.clear();
+      ends.clear();
       lockBytes = 0;
       shardBytes = 0;
+      runningDown = 0;
+    }
+    clocked = changes.clockNanos() != 0 && (clocked || changes.whole());
+    if (clocked || changes.whole()) {
+      setNanos = clocked ? changes.clockNanos() : FIRST_NANOS;
+      offsetNanos = now.nanos() - setNanos;
+    }
+    if (changes.whole() || changes.entries().isEmpty()) {
+      restatedNanos = setNanos;
     }
     term = changes.term();
     version = changes.version();
+    wasLarge |= changes.large();
     changes.entries().forEach(entry -> put(now, entry, changes.whole()));
   }
 
@@ -136,45 +274,30 @@ final class LockTable {
 
   /** In a whole table an entry may have run out, and a new commander may still renew it. */
   private void put(Now now, LockEntry entry, boolean keep) {
-    Slot before = slots.remove(entry.key());
-    int added = before == null ? 0 : -before.entry().bytes();
-    if (keep || entry.freeMillis() > 0) {
-      slots.put(entry.key(), new Slot(entry, now.nanos()));
-      added += entry.bytes();
+    Slot slot = new Slot(entry, clock(now));
+    boolean stays = keep || entry.freeMillis() > 0;
+    Slot before = stays ? slots.put(entry.key(), slot) : slots.remove(entry.key());
+    if (before != null) {
+      index(before, -1);
     }
-    if (entry.shards() == null) {
-      lockBytes += added;
+    if (stays) {
+      index(slot, 1);
+    }
+  }
+
+  /** Adds a slot to the sums and to {@link #ends}, or with the sign -1 removes it. */
+  private void index(Slot slot, int sign) {
+    LockEntry entry = slot.entry();
+    if (entry.shards() != null) {
+      shardBytes += sign * entry.bytes();
+      return;
+    }
+    lockBytes += sign * entry.bytes();
+    runningDown += entry.minMillis() > 0 || entry.leaseMillis() == 0 ? sign : 0;
+    if (sign > 0) {
+      ends.add(slot);
     } else {
-      shardBytes += added;
+      ends.remove(slot);
     }
-  }
-
-  /**
-   * Writes changes that were just applied to the journal.
-   *
-   * @param stored gets their version once it is on disk; nothing if the disk refuses it
-   */
-  void store(Now now, LockChanges changes, LongConsumer stored) {
-    LockChanges written = gap ? whole(now) : changes;
-    gap = false;
-    durability.store(
-        now,
-        new StateJournal.Locks(written),
-        new Durability.Callback() {
-          @Override
-          public void stored(Now then) {
-            stored.accept(written.version());
-          }
-
-          @Override
-          public void refused(Now then, String why) {
-            gap = true;
-          }
-        });
-  }
-
-  /** Returns the next version, with these entries changed. */
-  LockChanges next(List<LockEntry> entries) {
-    return new LockChanges(term, version + 1, false, entries);
   }
 }

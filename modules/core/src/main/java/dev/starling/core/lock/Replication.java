@@ -42,6 +42,8 @@ final class Replication {
   private final String self;
   private final Mandate mandate;
   private final LockTable table;
+  private final TableJournal journal;
+  private final Transfers transfers;
   private final Set<String> members;
   private final LockManager.Effects effects;
   private final Map<String, Copy> copies = new TreeMap<>();
@@ -69,12 +71,16 @@ final class Replication {
       String self,
       Mandate mandate,
       LockTable table,
+      TableJournal journal,
+      Transfers transfers,
       Set<String> members,
       LockManager.Effects effects) {
     this.term = term;
     this.self = self;
     this.mandate = mandate;
     this.table = table;
+    this.journal = journal;
+    this.transfers = transfers;
     this.members = members;
     this.effects = effects;
     this.retryNanos = now.nanos() + mandate.leaseNanos() / 4;
@@ -106,6 +112,15 @@ final class Replication {
     return mandate.isQuorum(node -> copyOf(node).stored >= version);
   }
 
+  /** Returns whether all copies that were sent a version have stored it. */
+  boolean isEverywhere(long version) {
+    boolean all = own.sent < version || own.stored >= version;
+    for (Copy copy : copies.values()) {
+      all &= copy.sent < version || copy.stored >= version;
+    }
+    return all;
+  }
+
   private Copy copyOf(String node) {
     Copy copy = node.equals(self) ? own : copies.get(node);
     return copy == null ? new Copy() : copy;
@@ -130,7 +145,7 @@ final class Replication {
       copyOf(from).fetched = true;
       if (locks.isAfter(table.term(), table.version())) {
         table.apply(now, locks);
-        table.store(now, locks, version -> {});
+        journal.store(now, locks, version -> {});
       }
     }
   }
@@ -157,15 +172,14 @@ final class Replication {
   void write(Now now, List<LockEntry> entries) {
     if (table.term() != term) {
       followed = -1;
-      rewrite(now);
+      spread(now, table.first(now, term));
     }
-    spread(now, table.next(entries));
+    spread(now, table.next(now, entries));
   }
 
-  /** Writes the whole table again, so that all copies count from the times that are left. */
-  void rewrite(Now now) {
-    long version = table.term() == term ? table.version() + 1 : 1;
-    spread(now, new LockChanges(term, version, true, table.whole(now).entries()));
+  /** Writes a version without entries, so that all copies count from the times that are left. */
+  void restate(Now now) {
+    write(now, List.of());
   }
 
   private void spread(Now now, LockChanges changes) {
@@ -177,22 +191,24 @@ final class Replication {
     copies.forEach(
         (node, copy) -> {
           if (changes.whole() || copy.sent == changes.version() - 1) {
-            send(node, copy, changes);
+            // Earlier releases read no clock, so only the whole table restates their times.
+            boolean restates = !changes.whole() && changes.entries().isEmpty() && !changes.large();
+            send(
+                now,
+                node,
+                copy,
+                restates && transfers.isEarlier(node) ? table.whole(now) : changes);
           }
         });
-    store(now, changes);
-  }
-
-  private void send(String node, Copy copy, LockChanges changes) {
-    copy.moved |= copy.stored == copy.sent;
-    copy.sent = changes.version();
-    effects.send(node, new LockMessage.Store(changes));
-  }
-
-  private void store(Now now, LockChanges changes) {
-    own.moved |= own.stored == own.sent;
     own.sent = changes.version();
-    table.store(now, changes, version -> stored(own, version));
+    journal.store(now, changes, version -> stored(own, version));
+  }
+
+  private void send(Now now, String node, Copy copy, LockChanges changes) {
+    if (transfers.send(now, node, 0, changes)) {
+      copy.moved |= copy.stored == copy.sent;
+      copy.sent = changes.version();
+    }
   }
 
   /** Follows the voters, and finds out what counts. Called after each input. */
@@ -232,14 +248,20 @@ final class Replication {
       Copy copy = copyOf(node);
       boolean again = retry && isStuck(copy);
       if (!recovered && (first || (again && !copy.fetched))) {
-        effects.send(node, new LockMessage.Fetch(term));
-      } else if (recovered && (first || (again && copy.stored < table.version()))) {
-        send(node, copy, table.whole(now));
+        effects.send(node, new LockMessage.Fetch(term, table.term(), table.version()));
+      } else if (recovered && (first || (again && needsTable(now, node, copy)))) {
+        send(now, node, copy, table.whole(now));
       }
     }
-    if (retry && isStuck(own) && own.stored < own.sent) {
-      store(now, table.whole(now));
+    if (retry && own.stored < own.sent) {
+      journal.closeGap(now, version -> stored(own, version));
     }
+  }
+
+  private boolean needsTable(Now now, String node, Copy copy) {
+    return copy.stored < table.version()
+        && !(table.isLarge() && transfers.isEarlier(node))
+        && !transfers.isUnderWay(now, node, term, mandate.leaseNanos());
   }
 
   private static boolean isStuck(Copy copy) {
@@ -267,7 +289,7 @@ final class Replication {
     // Only the last commander knew the renewals, and it may have confirmed one a moment ago.
     table.locks(now).forEach(entry -> table.renew(now, entry));
     if (table.term() != 0) {
-      rewrite(now);
+      spread(now, table.first(now, term));
     } else {
       // Nothing is sent or stored until the first lock is granted.
       copies.clear();

@@ -11,7 +11,10 @@ public enum Lane {
   SIGNAL,
   /** Elections and locks. */
   VOTES,
-  /** What members tell each other about members: records, labels and links. */
+  /**
+   * What members tell each other about members: records, labels and links. Also whole tables of
+   * locks.
+   */
   MEMBERS,
   CRITICAL,
   HIGH,

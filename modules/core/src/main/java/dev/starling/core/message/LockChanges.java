@@ -2,9 +2,7 @@ package dev.starling.core.message;
 
 import dev.starling.core.api.Token;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A version of the table of locks, whole or as the change from the version before. Messages, the
@@ -12,21 +10,49 @@ import java.util.Map;
  *
  * @param term the term of the commander that has written it; 0 if no lock was ever granted
  * @param version counts the changes in that term
+ * @param clockNanos the time on the commander's clock from which the entries count; 0 if the
+ *     commander has not said. It is not part of the text
+ * @param large whether the locks of this version take more than {@link #SMALL_LOCK_BYTES}. The text
+ *     then has a format that earlier releases refuse, because they would drop such a table
  */
-public record LockChanges(long term, long version, boolean whole, List<LockEntry> entries) {
+public record LockChanges(
+    long term,
+    long version,
+    boolean whole,
+    List<LockEntry> entries,
+    long clockNanos,
+    boolean large) {
   /** The table of a swarm that has never granted a lock. */
   public static final LockChanges NONE = new LockChanges(0, 0, true, List.of());
 
-  /** The most {@link LockEntry#bytes} in a table. Kubernetes stores 256 KiB of annotations. */
+  /** The most {@link LockEntry#bytes} in a message or lease store. Kubernetes stores 256 KiB. */
   public static final int MAX_BYTES = 250_000;
 
   /** The part of that which is for shards. The rest is for locks. */
   public static final int MAX_SHARD_BYTES = 50_000;
 
-  private static final String FORMAT = "1";
+  /** The room for locks without voters that all have {@link Feature#LARGE_TABLES}. */
+  public static final int SMALL_LOCK_BYTES = MAX_BYTES - MAX_SHARD_BYTES;
+
+  /** The room for locks with such voters. */
+  public static final int LARGE_LOCK_BYTES = 8_000_000;
+
+  /** More entries would hold up the votes on a slow link, and so travel in another lane. */
+  private static final int FEW_ENTRIES = 16;
+
+  /** Leaves room to add any holding time. */
+  public static final long MAX_CLOCK_NANOS = 1L << 62;
+
+  private static final String SMALL_FORMAT = "1";
+  private static final String LARGE_FORMAT = "2";
 
   public LockChanges {
     entries = List.copyOf(entries);
+  }
+
+  /** Creates a version of a small table, without a clock. */
+  public LockChanges(long term, long version, boolean whole, List<LockEntry> entries) {
+    this(term, version, whole, entries, 0, false);
   }
 
   /** Returns whether this version is later than another one. The term counts first. */
@@ -34,23 +60,39 @@ public record LockChanges(long term, long version, boolean whole, List<LockEntry
     return term != otherTerm ? term > otherTerm : version > otherVersion;
   }
 
-  /** Returns this table with the next version applied. The times of other entries stay the same. */
-  public LockChanges with(LockChanges next) {
-    if (next.whole) {
-      return next;
+  /** Returns this version with a clock. */
+  public LockChanges at(long nanos) {
+    return new LockChanges(term, version, whole, entries, nanos, large);
+  }
+
+  /** Returns this version with other entries. */
+  public LockChanges with(List<LockEntry> others) {
+    return new LockChanges(term, version, whole, others, clockNanos, large);
+  }
+
+  /** Returns whether there are too many entries for the lane of the votes. */
+  public boolean isBulky() {
+    return entries.size() > FEW_ENTRIES;
+  }
+
+  /** Returns the most {@link #bytes} of a table in this format. */
+  public int maxBytes() {
+    return large ? LARGE_LOCK_BYTES + MAX_SHARD_BYTES : MAX_BYTES;
+  }
+
+  /** Returns the room that the entries take. */
+  public long bytes() {
+    long sum = 0;
+    for (LockEntry entry : entries) {
+      sum += entry.bytes();
     }
-    Map<String, LockEntry> all = new LinkedHashMap<>();
-    entries.forEach(entry -> all.put(entry.key(), entry));
-    for (LockEntry entry : next.entries) {
-      all.compute(entry.key(), (key, before) -> entry.freeMillis() > 0 ? entry : null);
-    }
-    return new LockChanges(next.term, next.version, whole, List.copyOf(all.values()));
+    return sum;
   }
 
   /** Returns a line of heading, and a line for each entry. Tabs separate the fields. */
   public String text() {
     StringBuilder text = new StringBuilder();
-    line(text, FORMAT, term, version, whole ? "whole" : "change");
+    line(text, large ? LARGE_FORMAT : SMALL_FORMAT, term, version, whole ? "whole" : "change");
     for (LockEntry e : entries) {
       Token token = e.token();
       line(
@@ -87,7 +129,8 @@ public record LockChanges(long term, long version, boolean whole, List<LockEntry
   public static LockChanges parse(String text) {
     String[] lines = text.split("\n", -1);
     String[] head = lines[0].split("\t", -1);
-    require(head.length == 4 && head[0].equals(FORMAT) && lines[lines.length - 1].isEmpty());
+    require(head.length == 4 && lines[lines.length - 1].isEmpty());
+    require(head[0].equals(SMALL_FORMAT) || head[0].equals(LARGE_FORMAT));
     require(head[3].equals("whole") || head[3].equals("change"));
     List<LockEntry> entries = new ArrayList<>();
     for (int i = 1; i < lines.length - 1; i++) {
@@ -106,19 +149,25 @@ public record LockChanges(long term, long version, boolean whole, List<LockEntry
               fields.length == 8 ? null : ShardSet.parse(fields[8])));
     }
     return new LockChanges(
-        Long.parseLong(head[1]), Long.parseLong(head[2]), head[3].equals("whole"), entries);
+        Long.parseLong(head[1]),
+        Long.parseLong(head[2]),
+        head[3].equals("whole"),
+        entries,
+        0,
+        head[0].equals(LARGE_FORMAT));
   }
 
   private static void require(boolean condition) {
     if (!condition) {
-      throw new IllegalArgumentException("not a table of locks of format " + FORMAT);
+      throw new IllegalArgumentException("not a table of locks of format 1 or 2");
     }
   }
 
   void check(MessageCheck check) {
     check.term("term", term);
     check.count("version", version);
-    check.range("bytes", entries.stream().mapToLong(LockEntry::bytes).sum(), 0, MAX_BYTES);
+    check.range("clock", clockNanos, 0, MAX_CLOCK_NANOS);
+    check.range("bytes", bytes(), 0, maxBytes());
     for (LockEntry entry : entries) {
       check.term("token", entry.token().term());
       check.count("token", entry.token().birth());

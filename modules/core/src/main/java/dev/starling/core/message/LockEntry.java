@@ -95,9 +95,12 @@ public record LockEntry(
     if (text.length() < least
         || text.length() > most
         || bytes(text) > most
-        || text.codePoints()
-            .anyMatch(
-                c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE)) {
+        || (!isPlain(text)
+            && text.codePoints()
+                .anyMatch(
+                    c ->
+                        Character.isISOControl(c)
+                            || Character.getType(c) == Character.SURROGATE))) {
       throw new IllegalArgumentException(
           "the %s must be %s to %s bytes of UTF-8 without control characters"
               .formatted(field, least, most));
@@ -105,7 +108,17 @@ public record LockEntry(
   }
 
   private static int bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8).length;
+    return isPlain(text) ? text.length() : text.getBytes(StandardCharsets.UTF_8).length;
+  }
+
+  /** Returns whether a text is printable ASCII, which is checked without allocations. */
+  private static boolean isPlain(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the room that this entry takes in the table, whatever its times are. */

@@ -37,6 +37,8 @@ public sealed interface LockMessage extends Message {
     void handle(Store store);
 
     void handle(Stored stored);
+
+    void handle(Part part);
   }
 
   /** What a request asks for. */
@@ -53,7 +55,7 @@ public sealed interface LockMessage extends Message {
     RELEASE,
     /** The end of a place in the queue, and of a grant that no program has seen. */
     WITHDRAW,
-    /** The locks. */
+    /** The locks whose names follow the one in the request; at most its maximum, unless 0. */
     LIST,
     /** The shards that this participant may own. Joins the group, or prolongs the lease. */
     SHARE,
@@ -84,7 +86,7 @@ public sealed interface LockMessage extends Message {
     TURN,
     /** The lease has ended. */
     GONE,
-    /** There is no room in the table or the queues. */
+    /** There is no room in the table or the queues, or for further locks in a list. */
     FULL
   }
 
@@ -217,6 +219,11 @@ public sealed interface LockMessage extends Message {
     }
 
     @Override
+    public Lane lane() {
+      return locks.isBulky() ? Lane.MEMBERS : Lane.VOTES;
+    }
+
+    @Override
     public void check(MessageCheck check) {
       check.count("seq", number);
       check.range("valid", validMillis, 0, LockEntry.MAX_MILLIS);
@@ -233,11 +240,18 @@ public sealed interface LockMessage extends Message {
     }
   }
 
-  /** A new commander asks for the receiver's table. */
-  record Fetch(long term) implements LockMessage {
+  /** A new commander asks for the receiver's table, if that is later than its own. */
+  record Fetch(long term, long ownTerm, long ownVersion) implements LockMessage {
+    /** Asks for any table. */
+    public Fetch(long term) {
+      this(term, 0, 0);
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.term("term", term);
+      check.term("own_term", ownTerm);
+      check.count("own_version", ownVersion);
     }
 
     @Override
@@ -264,6 +278,38 @@ public sealed interface LockMessage extends Message {
   record Store(LockChanges locks) implements LockMessage {
     @Override
     public void check(MessageCheck check) {
+      locks.check(check);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * Some entries of a whole table. All parts together stand for a {@link Copy} or a {@link Store}.
+   *
+   * @param fetch the term of the {@link Fetch} that is answered; 0 for a store
+   * @param offset how many entries come before these
+   * @param total how many the table has
+   */
+  record Part(long fetch, long offset, long total, LockChanges locks) implements LockMessage {
+    @Override
+    public Feature feature() {
+      return Feature.LARGE_TABLES;
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.MEMBERS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.term("fetch", fetch);
+      check.count("total", total);
+      check.range("offset", offset, 0, total - locks.entries().size());
       locks.check(check);
     }
 

@@ -62,7 +62,9 @@ public interface StateJournal {
       this(incarnation, vote, store, LockChanges.NONE);
     }
 
-    /** Returns this image with an entry applied. */
+    /**
+     * Returns this image with an entry applied, unless it is {@link Locks}: see {@code LockReplay}.
+     */
     public Image with(Entry entry) {
       if (entry instanceof Changes changes) {
         CausalStore<OverlayKey, Value.Dictionary> after = store;
@@ -74,8 +76,6 @@ public interface StateJournal {
         return new Image(incarnation, promised.vote(), store, locks);
       } else if (entry instanceof IncarnationChanged changed) {
         return new Image(Math.max(incarnation, changed.incarnation()), vote, store, locks);
-      } else if (entry instanceof Locks next) {
-        return new Image(incarnation, vote, store, locks.with(next.changes()));
       }
       return this;
     }

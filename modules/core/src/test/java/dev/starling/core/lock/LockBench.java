@@ -19,6 +19,7 @@ import dev.starling.core.topology.SeatsBench;
 import dev.starling.crdt.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -32,6 +33,9 @@ final class LockBench implements LockManager.Effects {
   final SeatsBench election;
   final LockManager locks;
   final long term;
+  boolean sendingParts;
+  @Nullable String roomProblem;
+  private final Set<String> earlier = new HashSet<>();
   private final String others;
   private final List<Sent> sent = new ArrayList<>();
   private boolean started;
@@ -74,12 +78,22 @@ final class LockBench implements LockManager.Effects {
     return election.now();
   }
 
+  /** A member starts again, with the release before large tables. */
+  void downgrade(String node) {
+    locks.handleDisconnected(now(), node);
+    earlier.add(node);
+    connect(node);
+  }
+
   void connect(String node) {
+    Set<Feature> features =
+        earlier.contains(node)
+            ? Set.of(Feature.LOCKS)
+            : Set.of(Feature.LOCKS, Feature.LARGE_TABLES);
     SessionMessage.Hello hello =
         new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(), "", null);
     ConnectedPeer peer = new ConnectedPeer(node, 1, true, true, 0);
-    locks.handleGreeted(
-        now(), new Greeting(peer, hello, Set.of(Right.WRITE), Set.of(Feature.LOCKS), Set.of()));
+    locks.handleGreeted(now(), new Greeting(peer, hello, Set.of(Right.WRITE), features, Set.of()));
     locks.settle(now());
   }
 
@@ -136,7 +150,19 @@ final class LockBench implements LockManager.Effects {
   }
 
   @Override
-  public void reportRoom(Now now, @Nullable String problem) {}
+  public boolean lacksLargeTables(String node) {
+    return earlier.contains(node);
+  }
+
+  @Override
+  public boolean isSendingParts(String node) {
+    return sendingParts;
+  }
+
+  @Override
+  public void reportRoom(Now now, @Nullable String problem) {
+    roomProblem = problem;
+  }
 
   @Override
   public boolean lacksLocks(String node) {
@@ -166,7 +192,7 @@ final class LockBench implements LockManager.Effects {
 
   @Override
   public List<String> voters() {
-    return List.of();
+    return election.written().names();
   }
 
   @Override

@@ -8,6 +8,9 @@ import { store } from "./store.js";
 const POLL_MS = 2000;
 const MAX_ROWS = 500;
 
+/** A longer list is asked for less often, so that it costs the node no more than one of this length. */
+const ROWS_PER_POLL = 2000;
+
 /** @typedef {string | {text: string, title: string}} Cell */
 /** @typedef {{key: string, cells: Cell[], isAlarming?: boolean}} Row */
 /** @typedef {{rows: Row[], summary: string, note: string}} Content `note` stands in place of no rows */
@@ -71,16 +74,19 @@ export class ListPanel {
     const unknown = (/** @type {string} */ note) => this.show({ rows: [], summary: "", note });
     for (;;) {
       const isWanted = store.topology && !document.hidden && (this.#panel.hidden || this.#isOnScreen);
+      let rows = 0;
       if (isWanted && needsCommander && !store.commander()) {
         unknown("Unknown, because there is no commander.");
       } else if (isWanted) {
         try {
-          this.show(describe(await getJson(path)));
+          const content = describe(await getJson(path));
+          rows = content.rows.length;
+          this.show(content);
         } catch (error) {
           unknown(`Unknown: ${error instanceof ApiError ? error.detail : error}`);
         }
       }
-      await new Promise((resolve) => setTimeout(resolve, isWanted ? POLL_MS : 200));
+      await new Promise((resolve) => setTimeout(resolve, isWanted ? POLL_MS * Math.max(1, rows / ROWS_PER_POLL) : 200));
     }
   }
 }

@@ -32,6 +32,7 @@ public final class GrantScenario implements DeploymentScenario.Service {
   private final DeploymentScenario deployment;
   private final World world;
   private final Weather weather;
+  private final Orders orders;
   private final Map<SimulatedProcess, GrantHolders> programs = new LinkedHashMap<>();
   private final Set<String> begun = new HashSet<>();
   private long needlessTerms;
@@ -47,6 +48,7 @@ public final class GrantScenario implements DeploymentScenario.Service {
     this.deployment = new DeploymentScenario(seed, printed, 1, this);
     this.world = deployment.world();
     this.weather = new Weather(deployment, random.split());
+    this.orders = new Orders(seed, deployment);
   }
 
   public GrantChecker checker() {
@@ -115,6 +117,7 @@ public final class GrantScenario implements DeploymentScenario.Service {
     GrantHolders program = new GrantHolders(process, random.split(), checker, begun);
     programs.put(process, program);
     program.start(carriesData);
+    orders.start(process);
     return new Observer() {
       @Override
       public void died() {
@@ -145,5 +148,6 @@ public final class GrantScenario implements DeploymentScenario.Service {
   @Override
   public void forgetState() {
     checker.forgive();
+    orders.forgive();
   }
 }

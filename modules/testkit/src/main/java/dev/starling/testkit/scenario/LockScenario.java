@@ -37,6 +37,7 @@ public final class LockScenario implements DeploymentScenario.Service {
   private final SplittableRandom random;
   private final LockChecker checker = new LockChecker();
   private final DeploymentScenario deployment;
+  private final Orders orders;
   private final Set<String> granted = new HashSet<>();
 
   /** Stands for the present step if it has no faults; otherwise null. */
@@ -50,6 +51,7 @@ public final class LockScenario implements DeploymentScenario.Service {
     random = new SplittableRandom(~seed);
     // Many short histories reach more different faults than a few long ones.
     deployment = new DeploymentScenario(seed, printed, random.nextInt(8) == 0 ? 3 : 1, this);
+    orders = new Orders(seed, deployment);
   }
 
   /** Returns the deployments and faults. */
@@ -83,6 +85,7 @@ public final class LockScenario implements DeploymentScenario.Service {
         extreme
             ? random.nextBoolean() ? 1 : LockChecker.FASTEST_CLOCK
             : random.nextDouble(1, LockChecker.FASTEST_CLOCK));
+    orders.start(process);
     List<Program> programs = new ArrayList<>();
     for (int i = 0; i < PROGRAMS_PER_PROCESS; i++) {
       Program program = new Program(process);
@@ -107,6 +110,7 @@ public final class LockScenario implements DeploymentScenario.Service {
   @Override
   public void forgetState() {
     checker.forgive();
+    orders.forgive();
   }
 
   /** Takes one lock after the other. */

@@ -1,5 +1,6 @@
 package dev.starling.testkit.world;
 
+import dev.starling.core.lock.LockReplay;
 import dev.starling.core.message.Vote;
 import dev.starling.core.port.StateJournal;
 import dev.starling.journal.JournalException;
@@ -24,7 +25,7 @@ public final class Disks {
   private final WorldSettings settings;
   private final SplittableRandom random;
   private final Map<String, DataDirectory> directories = new HashMap<>();
-  private final Map<String, StateJournal.Image> votes = new HashMap<>();
+  private final Map<String, Votes> votes = new HashMap<>();
   private final Map<String, StateJournal.Image> saved = new HashMap<>();
   private final List<Consumer<String>> lossListeners = new ArrayList<>();
   private boolean forgettingOld;
@@ -33,6 +34,20 @@ public final class Disks {
     this.world = world;
     this.settings = settings;
     this.random = random;
+  }
+
+  /** A disk that keeps only votes and locks. */
+  private static final class Votes {
+    final LockReplay locks = new LockReplay();
+    Vote vote = Vote.NONE;
+
+    void add(StateJournal.Entry entry) {
+      if (entry instanceof StateJournal.Voted voted) {
+        vote = voted.vote();
+      } else if (entry instanceof StateJournal.Locks next) {
+        locks.add(next.changes());
+      }
+    }
   }
 
   DataDirectory directory(String node) {
@@ -47,13 +62,10 @@ public final class Disks {
    */
   Content open(String node, StateJournal.Image image) throws JournalException {
     if (settings.persistentVotes()) {
-      StateJournal.Image kept = votes.computeIfAbsent(node, first -> StateJournal.Image.EMPTY);
+      Votes kept = votes.computeIfAbsent(node, first -> new Votes());
       return new Content(
-          new StateJournal.Image(image.incarnation(), kept.vote(), image.store(), kept.locks()),
-          new VoteJournal(
-              world,
-              random,
-              entry -> votes.computeIfPresent(node, (name, before) -> before.with(entry))));
+          new StateJournal.Image(image.incarnation(), kept.vote, image.store(), kept.locks.table()),
+          new VoteJournal(world, random, kept::add));
     }
     if (!settings.persistentState()) {
       return new Content(image, null);

@@ -104,7 +104,9 @@ public final class JournalRecords {
   }
 
   private List<byte[]> locks(LockChanges changes) {
-    return changes.term() == 0 ? List.of() : List.of(bytes(LockRecords.encode(changes)));
+    return changes.term() == 0
+        ? List.of()
+        : LockRecords.encode(changes).stream().map(this::bytes).toList();
   }
 
   private byte[] incarnation(long incarnation) {
@@ -320,6 +322,7 @@ public final class JournalRecords {
     private CausalStore.@Nullable SnapshotBuilder<OverlayKey, Value.Dictionary> assembly;
     private VersionVector vector = VersionVector.EMPTY;
     private final List<Delta<OverlayKey, Value.Dictionary>> parts = new ArrayList<>();
+    private final LockRecords locks = new LockRecords();
     private long records;
     private int refused;
     private @Nullable String refusal;
@@ -332,14 +335,15 @@ public final class JournalRecords {
     public void add(byte[] record) {
       TupleTerm tuple = pair(record);
       Term content = tuple.get(1);
-      LockChanges locks = LockRecords.decode(tuple);
+      if (locks.add(tuple)) {
+        records++;
+        return;
+      }
       if (tuple.get(0).equals(LIFE)
           && content instanceof IntegerTerm incarnation
           && incarnation.isLong()) {
         parts.clear();
         image = image.with(new StateJournal.IncarnationChanged(incarnation.small()));
-      } else if (locks != null) {
-        image = image.with(new StateJournal.Locks(locks));
       } else if (VoteRecords.reads(tuple.get(0))) {
         image =
             image.with(
@@ -374,9 +378,7 @@ public final class JournalRecords {
       }
       range.writes().forEach(target::add);
       if (range.next() == 0) {
-        image =
-            new StateJournal.Image(
-                image.incarnation(), image.vote(), target.toStore(), image.locks());
+        image = new StateJournal.Image(image.incarnation(), image.vote(), target.toStore());
         assembly = null;
         vector = VersionVector.EMPTY;
       }
@@ -390,7 +392,8 @@ public final class JournalRecords {
     }
 
     public StateJournal.Image image() {
-      return image;
+      return new StateJournal.Image(
+          image.incarnation(), image.vote(), image.store(), locks.table());
     }
 
     /** Returns the number of records that were added. */

@@ -7,6 +7,7 @@ import dev.starling.core.lock.LockClient;
 import dev.starling.core.lock.LockTerms;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.OffloadedFuture;
@@ -15,6 +16,7 @@ import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -84,12 +86,33 @@ public final class Locks {
   /** Implements {@link dev.starling.swarm.Swarm#locks}. */
   public CompletionStage<List<HeldLock>> list() {
     CompletableFuture<List<HeldLock>> all = calls.open();
-    input((client, now) -> client.list(now, caller(all, Locks::held)));
+    listAfter("", new ArrayList<>(), all);
     return all;
   }
 
-  private static List<HeldLock> held(@Nullable Answer answer) {
-    return Objects.requireNonNull(answer).locks().entries().stream()
+  private void listAfter(String name, List<HeldLock> found, CompletableFuture<List<HeldLock>> all) {
+    CompletableFuture<Answer> page = openInternal();
+    var unused =
+        page.whenComplete(
+            (answer, failure) -> {
+              if (failure != null) {
+                all.completeExceptionally(failure);
+                return;
+              }
+              List<LockEntry> entries = answer.locks().entries();
+              found.addAll(held(entries));
+              String last = entries.isEmpty() ? name : entries.get(entries.size() - 1).name();
+              if (answer.result() == Result.FULL && last.compareTo(name) > 0 && !all.isDone()) {
+                listAfter(last, found, all);
+              } else {
+                all.complete(List.copyOf(found));
+              }
+            });
+    input((client, now) -> client.list(now, name, caller(page, Objects::requireNonNull)));
+  }
+
+  private static List<HeldLock> held(List<LockEntry> entries) {
+    return entries.stream()
         .filter(entry -> entry.freeMillis() > 0)
         .map(
             entry ->

@@ -12,8 +12,8 @@ import java.util.List;
 final class LockCodec {
   private static final String TERM = "term";
   private static final String LOCKS = "locks";
+  private static final String CLOCK = "clock";
 
-  /** All in the lane of the elections, so that none overtakes the news of its term. */
   static final List<MessageType<?>> TYPES =
       List.of(
           MessageType.of(
@@ -26,20 +26,26 @@ final class LockCodec {
           MessageType.of(
               LockMessage.Fetch.class,
               "lock_fetch",
-              (fetch, out) -> out.put(TERM, fetch.term()),
-              in -> new LockMessage.Fetch(in.integer(TERM))),
+              (fetch, out) -> {
+                out.put(TERM, fetch.term());
+                putUnlessZero(out, "own_term", fetch.ownTerm());
+                putUnlessZero(out, "own_version", fetch.ownVersion());
+              },
+              in ->
+                  new LockMessage.Fetch(
+                      in.integer(TERM), orZero(in, "own_term"), orZero(in, "own_version"))),
           MessageType.of(
               LockMessage.Copy.class,
               "lock_copy",
               (copy, out) -> {
                 out.put(TERM, copy.term());
-                out.put(LOCKS, copy.locks().text());
+                put(out, copy.locks());
               },
               in -> new LockMessage.Copy(in.integer(TERM), locks(in))),
           MessageType.of(
               LockMessage.Store.class,
               "lock_store",
-              (store, out) -> out.put(LOCKS, store.locks().text()),
+              (store, out) -> put(out, store.locks()),
               in -> new LockMessage.Store(locks(in))),
           MessageType.of(
               LockMessage.Stored.class,
@@ -48,7 +54,19 @@ final class LockCodec {
                 out.put(TERM, stored.term());
                 out.put("version", stored.version());
               },
-              in -> new LockMessage.Stored(in.integer(TERM), in.integer("version"))));
+              in -> new LockMessage.Stored(in.integer(TERM), in.integer("version"))),
+          MessageType.of(
+              LockMessage.Part.class,
+              "lock_part",
+              (part, out) -> {
+                out.put("fetch", part.fetch());
+                out.put("offset", part.offset());
+                out.put("total", part.total());
+                put(out, part.locks());
+              },
+              in ->
+                  new LockMessage.Part(
+                      in.integer("fetch"), in.integer("offset"), in.integer("total"), locks(in))));
 
   private LockCodec() {}
 
@@ -94,7 +112,7 @@ final class LockCodec {
     out.put("seq", answer.number());
     out.put("result", answer.result());
     out.put("valid", answer.validMillis());
-    out.put(LOCKS, answer.locks().text());
+    put(out, answer.locks());
     Legacy legacy = answer.legacy();
     if (legacy != null) {
       out.put("failure", legacy.failure());
@@ -115,6 +133,22 @@ final class LockCodec {
   }
 
   private static LockChanges locks(FieldReader in) throws FieldException {
-    return LockChanges.parse(FieldReader.text(LOCKS, in.get(LOCKS), LockChanges.MAX_BYTES + 100));
+    return LockChanges.parse(FieldReader.text(LOCKS, in.get(LOCKS), LockChanges.MAX_BYTES + 100))
+        .at(orZero(in, CLOCK));
+  }
+
+  private static void put(FieldWriter out, LockChanges locks) {
+    out.put(LOCKS, locks.text());
+    putUnlessZero(out, CLOCK, locks.clockNanos());
+  }
+
+  private static void putUnlessZero(FieldWriter out, String key, long value) {
+    if (value != 0) {
+      out.put(key, value);
+    }
+  }
+
+  private static long orZero(FieldReader in, String key) throws FieldException {
+    return in.get(key) == null ? 0 : in.integer(key);
   }
 }

@@ -38,7 +38,21 @@ class LockCodecTest {
             "lock_store",
             new LockMessage.Store(CHANGE),
             "lock_stored",
-            new LockMessage.Stored(7, 2)));
+            new LockMessage.Stored(7, 2),
+            "lock_part",
+            new LockMessage.Part(
+                0, 1_999, 2_000, new LockChanges(7, 2, true, List.of(ENTRY), 9, true))));
+  }
+
+  @Test
+  void numbersOfLargeTablesTravelAndAreChecked() {
+    for (LockMessage message :
+        List.of(new LockMessage.Fetch(7, 6, 5), new LockMessage.Store(CHANGE.at(1L << 60)))) {
+      assertEquals(
+          new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));
+    }
+    assertNotNull(MessageCheck.fault(new LockMessage.Store(CHANGE.at(Long.MAX_VALUE)), 0));
+    assertNotNull(MessageCheck.fault(new LockMessage.Part(0, 1, 1, CHANGE), 0));
   }
 
   @Test
@@ -78,7 +92,7 @@ class LockCodecTest {
 
   @Test
   void aDamagedTableIsReadOrRefused() {
-    assertThrows(IllegalArgumentException.class, () -> LockChanges.parse("2\t7\t2\twhole\n"));
+    assertThrows(IllegalArgumentException.class, () -> LockChanges.parse("3\t7\t2\twhole\n"));
     SplittableRandom random = new SplittableRandom(1);
     String alphabet = "\t\n.-019aé\0";
     int refused = 0;
