@@ -95,8 +95,9 @@ public interface NamedLock {
 
   /**
    * Same as {@link #acquire} without blocking. Cancelling the future withdraws the request. So does
-   * a timeout or cancellation of all stages that are attached directly to it, unless one of their
-   * functions has begun, or a thread has asked the future for its result.
+   * a timeout, cancellation or other failure anywhere in each chain of stages that begins with it,
+   * unless one of their functions has begun, or a thread has got the lease. What happens to futures
+   * of other origin is not seen, such as a timeout of {@link CompletableFuture#allOf}.
    *
    * @return the lease; fails with a {@link LockException}
    */

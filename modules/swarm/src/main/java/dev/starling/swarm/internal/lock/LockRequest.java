@@ -127,9 +127,9 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
   public CompletableFuture<Lease> acquireAsync(Duration wait) {
     HeldLease lease = new HeldLease(locks, terms, null);
     CompletableFuture<Lease> granted = lease.acquire(millis("wait", wait, 0));
-    GrantFuture result = new GrantFuture(locks.calls.callbacks(), lease::withdraw);
-    var unused = granted.whenComplete(result::answer);
-    return result;
+    Grant grant = new Grant(locks.calls.callbacks(), lease, lease::withdraw);
+    var unused = granted.whenComplete((same, failure) -> grant.answer(failure));
+    return grant.future;
   }
 
   @Override
