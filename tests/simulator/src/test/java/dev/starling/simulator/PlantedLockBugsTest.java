@@ -41,10 +41,13 @@ class PlantedLockBugsTest {
 
     /** The lock of a holder that has died is never free again. */
     NEVER_FREE(
-        0, "lock/LockTable", "Math.max(0, entry.holdMillis() - passed)", "entry.holdMillis()"),
+        0,
+        "lock/LockServer",
+        "sweep(now, SWEEP_ENTRIES);",
+        "table.locks(now).forEach(lock -> table.renew(now, lock)); sweep(now, SWEEP_ENTRIES);"),
 
     /** A table that travels in parts loses those before the last. */
-    PARTS_LOST(0, "lock/Transfers", "part.locks().with(parts.entries)", "part.locks()"),
+    PARTS_LOST(39, "lock/Transfers", "part.locks().with(parts.entries)", "part.locks()"),
 
     /** A voter sends its table only to a commander whose own is from an earlier term. */
     VERSION_NOT_COMPARED(0, "lock/LockManager", "fetch.ownVersion()", "Long.MAX_VALUE"),
