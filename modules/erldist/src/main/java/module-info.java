@@ -21,7 +21,9 @@ module dev.starling.erldist {
       dev.starling.swarm;
   exports dev.starling.erldist.callback to
       dev.starling.server,
-      dev.starling.swarm;
+      dev.starling.spring,
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.erldist.codec;
   exports dev.starling.erldist.connection;
   exports dev.starling.erldist.epmd;

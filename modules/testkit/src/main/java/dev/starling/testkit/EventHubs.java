@@ -44,6 +44,7 @@ final class EventHubs {
         new MessageInbox(Runnable::run, Long.MAX_VALUE, new Ignored(), Duration.ofDays(1), () -> 0);
 
     final Queue<Runnable> due = new ArrayDeque<>();
+    final VirtualWaits waits;
     final VirtualCalls calls;
     final SharedIndex shared = new SharedIndex();
     final PendingCalls writes;
@@ -59,9 +60,10 @@ final class EventHubs {
 
     Listeners(SimulatedProcess process, EventHubs hubs, Runnable forget) {
       this.process = process;
-      this.calls = new VirtualCalls(process, hubs);
+      this.waits = new VirtualWaits(process);
+      this.calls = new VirtualCalls(process, hubs, waits);
       this.writes =
-          new PendingCalls(() -> new SwarmException(process.node() + " has ended"), Runnable::run);
+          new PendingCalls(() -> new SwarmException(process.node() + " has ended"), waits);
       this.ids = new SplittableRandom(process.creation());
       this.tasks =
           new CommanderTasks(
@@ -135,6 +137,7 @@ final class EventHubs {
      */
     @Override
     public void afterInput() {
+      waits.handleInput();
       shared.afterInput(process.core(), process.now());
       calls.checkConnections();
       if (tasks.isTimed()) {

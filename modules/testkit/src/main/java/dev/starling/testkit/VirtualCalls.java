@@ -1,6 +1,7 @@
 package dev.starling.testkit;
 
 import dev.starling.core.api.Value;
+import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.SwarmException;
@@ -23,6 +24,7 @@ final class VirtualCalls {
 
   private final SimulatedProcess process;
   private final EventHubs hubs;
+  private final VirtualWaits waits;
   private final Map<String, RemoteFunction> functions = new HashMap<>();
   private final List<Pending> connects = new ArrayList<>();
   private final List<Pending> calls = new ArrayList<>();
@@ -34,7 +36,8 @@ final class VirtualCalls {
     }
   }
 
-  VirtualCalls(SimulatedProcess process, EventHubs hubs) {
+  VirtualCalls(SimulatedProcess process, EventHubs hubs, VirtualWaits waits) {
+    this.waits = waits;
     this.process = process;
     this.hubs = hubs;
   }
@@ -48,7 +51,7 @@ final class VirtualCalls {
   }
 
   CompletableFuture<Void> connect(String node) {
-    CompletableFuture<Void> connected = new CompletableFuture<>();
+    CompletableFuture<Void> connected = new OffloadedFuture<>(waits);
     if (node.equals(process.node())) {
       connected.completeExceptionally(
           new SwarmException("connect: " + node + " is this node itself"));
@@ -68,7 +71,7 @@ final class VirtualCalls {
 
   CompletionStage<Value> call(
       String node, String function, List<Value> arguments, Duration timeout) {
-    CompletableFuture<Value> result = new CompletableFuture<>();
+    CompletableFuture<Value> result = new OffloadedFuture<>(waits);
     if (node.equals(process.node())) {
       add(calls, node, result, timeout);
       process.input(

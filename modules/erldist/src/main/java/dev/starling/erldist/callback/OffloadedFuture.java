@@ -19,6 +19,19 @@ import org.jspecify.annotations.Nullable;
  * directly. Without dependent stages, completion involves no other thread.
  */
 public class OffloadedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+  /** The executor of a simulation, in which a future completes only if its waiter makes it so. */
+  public interface Driver extends Executor {
+    /**
+     * Works until the future is complete or the time has passed.
+     *
+     * @return false if the current thread has to wait as usual
+     */
+    boolean drive(CompletableFuture<?> future, long timeoutNanos);
+
+    /** The program has got an incomplete future, for which it may wait in other ways. */
+    void handOut(CompletableFuture<?> future);
+  }
+
   private final Executor executor;
 
   /**
@@ -61,7 +74,32 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
    */
   @Override
   public CompletableFuture<T> toCompletableFuture() {
+    if (executor instanceof Driver driver && !isDone()) {
+      driver.handOut(this);
+    }
     return isDone() ? this : new AsyncCopy<>(this);
+  }
+
+  @Override
+  public T join() {
+    drive(Long.MAX_VALUE);
+    return super.join();
+  }
+
+  @Override
+  public T get() throws InterruptedException, ExecutionException {
+    drive(Long.MAX_VALUE);
+    return super.get();
+  }
+
+  @Override
+  public T get(long timeout, TimeUnit unit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return super.get(drive(unit.toNanos(timeout)) ? 0 : timeout, unit);
+  }
+
+  private boolean drive(long timeoutNanos) {
+    return executor instanceof Driver driver && !isDone() && driver.drive(this, timeoutNanos);
   }
 
   @Override
