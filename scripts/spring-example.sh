@@ -1,20 +1,22 @@
 #!/usr/bin/env bash
 # Builds and tests examples/invoices and examples/orders as a user would, against installed artifacts. Leaves Starling out of ~/.m2.
-# usage: scripts/spring-example.sh [--boot-3]
-#   --boot-3   also with Spring Boot 3.5: they must work with the documented Netty property, and name it without
+# usage: scripts/spring-example.sh [--boot-3 | --applications]
+#   --boot-3         also with Spring Boot 3.5: they must work with the documented Netty property, and name it without
+#   --applications   instead runs the programs of tests/spring with both versions; needs root
 set -euo pipefail
 
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 # shellcheck source=scripts/toolchain.sh
 . "$root/scripts/toolchain.sh"
 case ${1:-} in
-  "" | --boot-3) ;;
-  *) say "usage: scripts/spring-example.sh [--boot-3]"; exit 2 ;;
+  "" | --boot-3 | --applications) ;;
+  *) say "usage: scripts/spring-example.sh [--boot-3 | --applications]"; exit 2 ;;
 esac
 need_java && need_maven || exit 1
 work=$root/target/spring-example
 repository=$work/repository
 boot_3=3.5.16
+older="/spring-boot-starter-parent/{n;s:>.*<:>$boot_3<:}"
 
 maven() { mvn -B -q "-Dmaven.repo.local=$repository" "$@"; }
 property() { sed -n "s:.*<$1>\(.*\)</$1>.*:\1:p" "$root/pom.xml"; }
@@ -50,6 +52,13 @@ if [ ! -f "$work/installed" ] || [ -n "$(
   touch "$work/installed"
 fi
 
+if [ "${1:-}" = --applications ]; then
+  # shellcheck source=scripts/spring-applications.sh
+  . "$root/scripts/spring-applications.sh"
+  check_applications
+  exit 0
+fi
+
 for example in invoices orders; do
   say "building and testing examples/$example"
   build "$example-boot-4" "" || fail "$example-boot-4" "the example fails"
@@ -59,7 +68,6 @@ done
 [ "${1:-}" = --boot-3 ] || exit 0
 
 say "the same with Spring Boot $boot_3"
-older="/spring-boot-starter-parent/{n;s:>.*<:>$boot_3<:}"
 for example in invoices orders; do
   build "$example-boot-3" "$older;s:<properties>:&<netty.version>$(property netty.version)</netty.version>:" ||
     fail "$example-boot-3" "the example fails with Spring Boot $boot_3"

@@ -17,7 +17,7 @@ module dev.starling.swarm {
       dev.starling.testkit;
   exports dev.starling.swarm.internal.events to
       dev.starling.testkit;
-  exports dev.starling.swarm.internal.job to
+  exports dev.starling.swarm.internal.host to
       dev.starling.spring,
       dev.starling.testkit;
   exports dev.starling.swarm.internal.label to

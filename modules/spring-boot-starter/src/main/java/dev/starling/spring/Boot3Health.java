@@ -1,10 +1,8 @@
 package dev.starling.spring;
 
 import dev.starling.swarm.Swarm;
-import java.util.HashMap;
-import java.util.Map;
+import java.lang.reflect.Method;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
@@ -16,6 +14,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.MethodInvoker;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Adds the health indicators to Spring Boot 3. Its types are in another package than those of Boot
@@ -40,10 +39,12 @@ final class Boot3Health implements ImportBeanDefinitionRegistrar {
     if (!environment.getProperty("management.health.starling.enabled", Boolean.class, byDefault)) {
       return;
     }
+    boolean needsMajority = NodeHealth.needsMajority(environment);
     registry.registerBeanDefinition(
         NodeHealth.LOOP + "HealthIndicator", indicator(NodeHealth::ofLoop));
     registry.registerBeanDefinition(
-        NodeHealth.QUORUM + "HealthIndicator", indicator(NodeHealth::ofQuorum));
+        NodeHealth.QUORUM + "HealthIndicator",
+        indicator(swarm -> NodeHealth.ofQuorum(swarm, needsMajority)));
     registry.registerBeanDefinition(
         "starlingHealthGroups",
         bean("HealthEndpointGroupsPostProcessor", call -> withMembers(call.getArguments()[0])));
@@ -62,23 +63,10 @@ final class Boot3Health implements ImportBeanDefinitionRegistrar {
         });
   }
 
-  private static Object withMembers(Object groups) throws ReflectiveOperationException {
-    Map<Object, Object> all = new HashMap<>();
-    for (Object name : (Set<?>) invoke(groups, "getNames")) {
-      Set<String> more = NodeHealth.GROUPS.getOrDefault(name.toString(), Set.of());
-      MethodInterceptor larger =
-          call -> {
-            if (call.getMethod().getName().equals("isMember")
-                && more.contains(call.getArguments()[0])) {
-              return true;
-            }
-            return call.proceed();
-          };
-      ProxyFactory group = new ProxyFactory(type("HealthEndpointGroup"), larger);
-      group.setTarget(invoke(groups, "get", name));
-      all.put(name, group.getProxy());
-    }
-    return invoke(type("HealthEndpointGroups"), "of", invoke(groups, "getPrimary"), all);
+  private Object withMembers(Object groups) {
+    Method get = ClassUtils.getMethod(type("HealthEndpointGroups"), "get", String.class);
+    return ProbeGroups.extend(
+        groups, name -> ReflectionUtils.invokeMethod(get, groups, name), environment);
   }
 
   /** Defines a bean that answers each method of an interface with {@code implementation}. */

@@ -19,7 +19,8 @@ public final class CommanderGate {
   public static CommanderTerm term() {
     CommanderTerm term = TERM.get();
     if (term == null) {
-      throw new IllegalStateException("this thread runs no method with @CommanderOnly");
+      throw new IllegalStateException(
+          "this thread runs no method with @CommanderOnly, or not through the proxy of its bean; a unit test supplies a term with TestTerm.begin()");
     }
     return term;
   }

@@ -8,8 +8,8 @@ import dev.starling.spring.CommanderOnlyPostProcessor.Call;
 import dev.starling.spring.CommanderOnlyPostProcessor.ScheduledMethod;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.Swarm;
-import dev.starling.swarm.internal.job.JobBoard;
-import dev.starling.swarm.internal.job.JobView;
+import dev.starling.swarm.internal.host.JobBoard;
+import dev.starling.swarm.internal.host.JobView;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -60,6 +61,10 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
   private volatile boolean commanderLacksLocks;
 
   CommanderJobs(Swarm swarm, ConfigurableApplicationContext context) {
+    if (swarm.topology() == null) {
+      throw new IllegalStateException(
+          "the bean Swarm is a mock, on which no job or listener can run; set starling.enabled=false in this test");
+    }
     this.swarm = swarm;
     this.board = swarm.topology() instanceof JobBoard own ? own : null;
     this.context = context;
@@ -131,7 +136,7 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
   }
 
   private ScheduledJob schedule(Job job, ScheduledMethod method) {
-    String own = Job.lockName("cron:", job.name + "@" + method.name().split("\\.[^.]*$", 2)[0]);
+    String own = Job.lockName("cron:", job.name + "@" + method.name());
     String earlier = Job.lockName("cron:", method.name());
     return new ScheduledJob(
         () -> meetsEarlierRelease() ? List.of(own, earlier) : List.of(own),
@@ -198,7 +203,11 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     board.whileCommander(
         job.name,
         term -> {
-          awaitDeputy(job, term);
+          try {
+            awaitDeputy(job, term, board);
+          } finally {
+            board.reportLacked(job.name, null);
+          }
           open(job, term);
         });
   }
@@ -209,8 +218,10 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
   }
 
   /** Returns when no deputy runs the job, and this node has the data that the last one wrote. */
-  private void awaitDeputy(Job job, CommanderTerm term) throws InterruptedException {
+  private void awaitDeputy(Job job, CommanderTerm term, JobBoard board)
+      throws InterruptedException {
     // Beside an earlier release no deputy begins, and the locks may not work.
+    long startNanos = System.nanoTime();
     while (term.isCurrent() && (job.wasLacked || view.silent().isEmpty())) {
       try {
         if (job.wasLacked || isTaken(job.lock())) {
@@ -221,7 +232,12 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
         if (!(NestedExceptionUtils.getMostSpecificCause(e) instanceof LockException)) {
           throw e;
         }
-        LOG.log(Level.DEBUG, "cannot tell yet whether a deputy runs " + job.name, e);
+        if (System.nanoTime() - startNanos >= Deputy.LACKED_NANOS) {
+          board.reportLacked(
+              job.name,
+              "the job %s waits for the lock of its deputy: %s"
+                  .formatted(job.name, NestedExceptionUtils.getMostSpecificCause(e).getMessage()));
+        }
         job.wasLacked = false; // The list is enough for safety, and needs neither room nor a right.
         term.sleep(Duration.ofMillis(200));
       }
@@ -294,9 +310,12 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
                 });
   }
 
-  /** Waits until all jobs have a term on this instance, or the time has passed. */
+  /** Waits until this instance commands and all jobs have a term, or the time has passed. */
   void awaitOpen(Duration timeout) {
     long endNanos = System.nanoTime() + timeout.toNanos();
+    while (swarm.topology().role() != Role.COMMANDER && endNanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(1_000_000);
+    }
     jobs.values()
         .forEach(job -> job.gate.awaitOpen(Duration.ofNanos(endNanos - System.nanoTime())));
   }

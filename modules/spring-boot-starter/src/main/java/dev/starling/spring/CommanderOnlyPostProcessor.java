@@ -1,7 +1,7 @@
 package dev.starling.spring;
 
 import dev.starling.swarm.Swarm;
-import dev.starling.swarm.internal.job.JobBoard;
+import dev.starling.swarm.internal.host.JobBoard;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.IdentityHashMap;

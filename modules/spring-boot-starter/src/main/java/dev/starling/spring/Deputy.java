@@ -4,8 +4,8 @@ import dev.starling.core.api.Token;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
-import dev.starling.swarm.internal.job.JobBoard;
-import dev.starling.swarm.internal.job.JobView;
+import dev.starling.swarm.internal.host.JobBoard;
+import dev.starling.swarm.internal.host.JobView;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,8 @@ final class Deputy implements AutoCloseable {
   /** As long as the node waits for the task of a commander. */
   private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private static final long LACKED_NANOS = Duration.ofSeconds(15).toNanos();
+  /** How long a job may wait before that is reported. */
+  static final long LACKED_NANOS = Duration.ofSeconds(15).toNanos();
 
   /** What a deputy needs of the jobs of its application. */
   interface Host {
@@ -104,6 +105,8 @@ final class Deputy implements AutoCloseable {
         } catch (SwarmException e) {
           LOG.log(Level.DEBUG, "the node has been closed", e);
           return;
+        } catch (RuntimeException e) {
+          LOG.log(Level.WARNING, "cannot decide which jobs this instance runs; trying again", e);
         }
         var unused = news.tryAcquire(1, TimeUnit.SECONDS);
       }

@@ -1,17 +1,24 @@
 package dev.starling.spring;
 
+import dev.starling.swarm.Swarm;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Lets an application without a node run its jobs as if it were the only instance. */
-@AutoConfiguration
+// Last, so that no condition takes the solo node for a member of a swarm.
+@AutoConfiguration(after = {SwarmActuatorAutoConfiguration.class, SwarmHttpAutoConfiguration.class})
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @Conditional(NodeEnabled.Not.class)
 class DisabledAutoConfiguration {
   @Bean
@@ -31,8 +38,20 @@ class DisabledAutoConfiguration {
   }
 
   @Bean
-  TopicListeners starlingTopicListeners(ConfigurableApplicationContext context) {
-    return new TopicListeners(context, null);
+  SoloNode starlingSoloNode() {
+    return new SoloNode();
+  }
+
+  @Bean(destroyMethod = "close")
+  @Lazy
+  @ConditionalOnMissingBean
+  Swarm swarm(SoloNode node, ConfigurableEnvironment environment) {
+    return node.start(environment);
+  }
+
+  @Bean
+  TopicListeners starlingTopicListeners(ConfigurableApplicationContext context, SoloNode node) {
+    return new TopicListeners(context, node::subscribe);
   }
 
   @Bean

@@ -69,6 +69,10 @@ final class DiscoverySettings {
     return Map.copyOf(values);
   }
 
+  boolean uses(String strategy) {
+    return strategies.contains(strategy);
+  }
+
   void applyTo(SwarmBuilder builder) {
     strategies.forEach(strategy -> builder.discovery(strategy, values()));
   }

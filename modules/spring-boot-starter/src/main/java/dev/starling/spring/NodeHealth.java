@@ -3,16 +3,21 @@ package dev.starling.spring;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.Readiness;
+import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 
 /** The answer of a health indicator, without the types of a version of Spring Boot. */
 record NodeHealth(String status, Map<String, Object> details) {
   static final String LOOP = "starling";
   static final String QUORUM = "starlingQuorum";
+  static final String NEEDS_MAJORITY = "starling.ready-needs-majority";
 
   /** A restart cannot bring back a quorum, but it helps a node whose event loop is stalled. */
   static final Map<String, Set<String>> GROUPS =
@@ -35,14 +40,26 @@ record NodeHealth(String status, Map<String, Object> details) {
     return new NodeHealth(stalled.compareTo(MAX_STALL) < 0 ? "UP" : "DOWN", details);
   }
 
-  /** Is out of service while the node is not {@linkplain Swarm#readiness ready}. */
-  static NodeHealth ofQuorum(Swarm swarm) {
+  /**
+   * Is out of service until the node is {@linkplain Swarm#readiness ready}. A majority that is lost
+   * later shows in the details only: it is lost on all instances, which can still serve requests.
+   */
+  static NodeHealth ofQuorum(Swarm swarm, boolean needsMajority) {
     QuorumState quorum = swarm.topology().quorum();
     Readiness readiness = swarm.readiness();
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("needed", quorum.size());
     details.put("reachable", quorum.have());
-    details.put("waitingFor", readiness.waitingFor());
-    return new NodeHealth(readiness.isReady() ? "UP" : "OUT_OF_SERVICE", details);
+    details.put("majority", quorum.isMet());
+    details.put("missingVoters", swarm.topology().voters().missing());
+    details.put("waitingFor", readiness.waitingFor().stream().map(Advice::of).toList());
+    boolean serves =
+        readiness.isReady()
+            || (!needsMajority && swarm instanceof HostedNode node && node.keepsServing());
+    return new NodeHealth(serves ? "UP" : "OUT_OF_SERVICE", details);
+  }
+
+  static boolean needsMajority(Environment environment) {
+    return Binder.get(environment).bind(NEEDS_MAJORITY, Boolean.class).orElse(false);
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -66,6 +67,12 @@ final class PropertyCheck {
     discovery.options().forEach(option -> known.put(DiscoverySettings.property(option), false));
     known.put(ConfigurationPropertyName.of(TagSettings.PROPERTY), true);
     known.put(ConfigurationPropertyName.of(TestIsolation.PROPERTY), false);
+    known.put(ConfigurationPropertyName.of(NodeHealth.NEEDS_MAJORITY), false);
+  }
+
+  /** Returns the names of all properties. */
+  Set<String> names() {
+    return known.keySet().stream().map(Object::toString).collect(Collectors.toSet());
   }
 
   private void add(String prefix, Class<?> type) {

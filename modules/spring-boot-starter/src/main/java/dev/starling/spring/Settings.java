@@ -24,11 +24,10 @@ final class Settings {
     }
   }
 
-  static void apply(SwarmProperties properties, Environment environment, SwarmBuilder builder) {
+  static void apply(SwarmProperties properties, PodSettings pod, SwarmBuilder builder) {
+    Environment environment = pod.environment();
     String application = environment.getProperty("spring.application.name", "");
-    // Replaces the characters that a node name cannot have.
-    ifSet(application.strip().replaceAll("[^!-~\\xa0-\\xff]+", "-"), builder::name);
-    ifSet(properties.name(), builder::name);
+    ifSet(name(properties, pod), builder::name);
     if (properties.cookie() != null) {
       // Also if it is empty: the node refuses that instead of using another secret.
       builder.cookie(properties.cookie());
@@ -45,8 +44,39 @@ final class Settings {
     builder.handOverOnShutdown(
         !environment.getProperty("spring.main.register-shutdown-hook", Boolean.class, true));
     if (properties.leases() != null) {
-      builder.leases(KubernetesLeases.inCluster(leaseName(properties, application)));
+      KubernetesLeases leases = inCluster(leaseName(properties, application));
+      builder.leases(leases);
+      if (pod.discoversByLease()) {
+        builder.discovery(new LeaseDiscovery(leases));
+      }
     }
+  }
+
+  private static KubernetesLeases inCluster(String name) {
+    try {
+      return KubernetesLeases.inCluster(name);
+    } catch (IllegalStateException e) {
+      throw new IllegalStateException(
+          "starling.leases=kubernetes works only in a pod with a service account: "
+              + e.getMessage(),
+          e);
+    }
+  }
+
+  /** Returns the name of the node; empty for the default of the builder. */
+  static String name(SwarmProperties properties, PodSettings pod) {
+    String name = properties.name();
+    if (name == null || name.isEmpty()) {
+      // Replaces the characters that a node name cannot have.
+      name =
+          pod.environment()
+              .getProperty("spring.application.name", "")
+              .strip()
+              .replaceAll("[^!-~\\xa0-\\xff]+", "-");
+    }
+    return pod.namesByAddress() && !name.contains("@")
+        ? (name.isEmpty() ? "starling" : name) + "@" + pod.address()
+        : name;
   }
 
   static String leaseName(SwarmProperties properties, String application) {

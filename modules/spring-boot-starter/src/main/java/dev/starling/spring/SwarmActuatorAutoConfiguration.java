@@ -3,15 +3,13 @@ package dev.starling.spring;
 import dev.starling.server.metrics.SwarmMetrics;
 import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.HashMap;
-import java.util.Map;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroup;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPostProcessor;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
@@ -20,6 +18,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 /** Adds the node to Actuator: health indicators, metrics, and the endpoint {@code starling}. */
 // By name, because Spring warns of a class that is missing, as it is without Actuator.
@@ -44,8 +43,9 @@ public class SwarmActuatorAutoConfiguration {
     }
 
     @Bean(NodeHealth.QUORUM + "HealthIndicator")
-    HealthIndicator starlingQuorumHealthIndicator(Swarm swarm) {
-      return () -> health(NodeHealth.ofQuorum(swarm));
+    HealthIndicator starlingQuorumHealthIndicator(Swarm swarm, Environment environment) {
+      boolean needsMajority = NodeHealth.needsMajority(environment);
+      return () -> health(NodeHealth.ofQuorum(swarm, needsMajority));
     }
 
     private static Health health(NodeHealth node) {
@@ -53,15 +53,8 @@ public class SwarmActuatorAutoConfiguration {
     }
 
     @Bean
-    static HealthEndpointGroupsPostProcessor starlingHealthGroups() {
-      return groups -> {
-        Map<String, HealthEndpointGroup> all = new HashMap<>();
-        groups.getNames().forEach(name -> all.put(name, groups.get(name)));
-        NodeHealth.GROUPS.forEach(
-            (name, more) ->
-                all.computeIfPresent(name, (same, group) -> new LargerGroup(group, more)));
-        return HealthEndpointGroups.of(groups.getPrimary(), all);
-      };
+    static HealthEndpointGroupsPostProcessor starlingHealthGroups(Environment environment) {
+      return groups -> (HealthEndpointGroups) ProbeGroups.extend(groups, groups::get, environment);
     }
   }
 
@@ -79,6 +72,17 @@ public class SwarmActuatorAutoConfiguration {
     @ConditionalOnMissingBean
     SwarmMetrics swarmMetrics(Swarm swarm) {
       return new SwarmMetrics(swarm);
+    }
+  }
+
+  /** Without that module, the few that show a lost majority. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  @ConditionalOnMissingClass("dev.starling.server.metrics.SwarmMetrics")
+  static class QuorumMetricsConfiguration {
+    @Bean
+    MeterBinder starlingQuorumMetrics(Swarm swarm) {
+      return new QuorumMetrics(swarm);
     }
   }
 

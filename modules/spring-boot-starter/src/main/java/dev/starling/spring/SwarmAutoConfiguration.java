@@ -1,7 +1,9 @@
 package dev.starling.spring;
 
+import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.internal.host.HostedNode;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -37,18 +39,30 @@ public class SwarmAutoConfiguration {
     SwarmBuilder builder = Swarm.builder();
     DiscoverySettings discovery = new DiscoverySettings(properties.discovery(), environment);
     PropertyCheck check = new PropertyCheck(environment, discovery);
+    PodSettings pod = new PodSettings(environment, discovery);
     check.unknown().forEach(SwarmAutoConfiguration::warn);
     // A customizer may supply what a property needs, and a test takes it away on purpose.
     if (customizers.stream().findAny().isEmpty() && !TestIsolation.isActive(environment)) {
       check.ineffective().forEach(SwarmAutoConfiguration::warn);
+      pod.warning().ifPresent(SwarmAutoConfiguration::warn);
     }
-    node.applyTo(builder);
-    Settings.apply(properties, environment, builder);
-    TagSettings.read(environment).forEach(builder::tag);
-    tls.applyTo(builder, bundles::getObject);
-    discovery.applyTo(builder);
-    customizers.orderedStream().forEach(each -> each.customize(builder));
-    return builder.start();
+    PropertyAdvice advice = new PropertyAdvice(check.names());
+    Advice.reword(advice);
+    try {
+      node.applyTo(builder);
+      Settings.apply(properties, pod, builder);
+      TagSettings.read(environment).forEach(builder::tag);
+      tls.applyTo(builder, bundles::getObject);
+      if (!pod.discoversByLease()) {
+        discovery.applyTo(builder);
+      }
+      customizers.orderedStream().forEach(each -> each.customize(builder));
+      Swarm swarm = builder.start();
+      ((HostedNode) swarm).reportEarlyReads();
+      return swarm;
+    } catch (RuntimeException e) {
+      throw advice.explain(e);
+    }
   }
 
   @Bean
@@ -73,13 +87,18 @@ public class SwarmAutoConfiguration {
 
   @Bean
   TopicListeners starlingTopicListeners(Swarm swarm, ConfigurableApplicationContext context) {
-    return new TopicListeners(context, swarm);
+    return new TopicListeners(context, subscribe -> subscribe.apply(swarm));
   }
 
   @Bean
   ShardOwners starlingShardOwners(Swarm swarm, ConfigurableApplicationContext context) {
     return new ShardOwners(
         context, (name, count, task) -> swarm.shards(name, count).whileOwner(task));
+  }
+
+  @Bean
+  SchedulerCheck starlingSchedulerCheck(ConfigurableApplicationContext context) {
+    return new SchedulerCheck(context.getBeanFactory());
   }
 
   @Bean

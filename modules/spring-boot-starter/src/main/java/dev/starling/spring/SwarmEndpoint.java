@@ -4,24 +4,35 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.ShardGroup;
+import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.Swarm;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.core.NestedExceptionUtils;
 
-/** The endpoint {@code /actuator/starling}: the swarm as this node sees it. */
-@Endpoint(id = "starling")
+/**
+ * The endpoint {@code /actuator/starling}: the swarm as this node sees it. It is read-only unless
+ * the application grants more.
+ */
+@Endpoint(id = "starling", defaultAccess = Access.READ_ONLY)
 public final class SwarmEndpoint {
   private static final long SHARDS_SECONDS = 2;
+  private static final long RESET_SECONDS = 10;
 
   private final Swarm swarm;
 
@@ -98,10 +109,44 @@ public final class SwarmEndpoint {
                         each.connected(),
                         tags(each.node())))
             .toList(),
-        swarm.problems(),
+        swarm.problems().stream()
+            .map(
+                each ->
+                    new Problem(
+                        each.sinceMillis(), each.kind(), each.subject(), Advice.of(each.text())))
+            .toList(),
         tags(swarm.self().name()),
         ifSupported(swarm::topics, Map.of()),
         commander == null ? null : shards());
+  }
+
+  /**
+   * Performs the action {@code reset-voters}, see {@link dev.starling.swarm.Topology#resetVoters}.
+   *
+   * @return the status 409 and the reason if the swarm needs no reset, and 404 for another action
+   */
+  @WriteOperation
+  public WebEndpointResponse<Map<String, String>> perform(@Selector String action) {
+    if (!action.equals("reset-voters")) {
+      return new WebEndpointResponse<>(Map.of("error", "the only action is reset-voters"), 404);
+    }
+    try {
+      swarm
+          .topology()
+          .resetVoters()
+          .toCompletableFuture()
+          .orTimeout(RESET_SECONDS, TimeUnit.SECONDS)
+          .join();
+      return new WebEndpointResponse<>(Map.of("voter", swarm.self().name()));
+    } catch (CompletionException e) {
+      Throwable cause = NestedExceptionUtils.getMostSpecificCause(e);
+      String why =
+          cause instanceof TimeoutException
+              ? "the node has not answered; the reset may still take effect"
+              : String.valueOf(cause.getMessage());
+      return new WebEndpointResponse<>(
+          Map.of("error", Advice.of(why)), cause instanceof IllegalStateException ? 409 : 503);
+    }
   }
 
   private Map<String, String> tags(String node) {

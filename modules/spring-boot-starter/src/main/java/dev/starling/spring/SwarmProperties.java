@@ -13,9 +13,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The main properties {@code starling.*}. For settings of {@link dev.starling.swarm.SwarmBuilder}
  * that take an object, add a {@link SwarmBuilderCustomizer}.
  *
- * @param enabled Whether to start a node.
- * @param name Node name, NAME@HOST. Without @, the name of this host is added. Default: the value
- *     of spring.application.name.
+ * @param enabled Whether to join a swarm. If not, the instance works alone.
+ * @param name Node name, NAME@HOST. Without @, the name of this host is added, or in Kubernetes the
+ *     address of the pod. Default: the value of spring.application.name.
  * @param cookie Secret that all nodes of the swarm share.
  * @param cookieFile File with the cookie. Default: ~/.erlang.cookie.
  * @param voters Number of instances that elect the commander; a majority of them must agree.

@@ -14,13 +14,21 @@ import java.lang.annotation.Target;
  * void evict(String key) {
  *   cache.remove(key);
  * }
+ *
+ * @TopicListener("evictions")
+ * void clear(TopicEvent.Missed<?> gap) {
+ *   cache.clear();
+ * }
  * }</pre>
  *
  * <p>The method returns {@code void} and has one parameter: the value, a {@link
  * dev.starling.swarm.TopicEvent.Message} with its sender, or a {@link
  * dev.starling.swarm.TopicEvent}, which also reports missed messages. It gets one message at a
- * time, from before the web server starts until after it has stopped. With {@code
- * starling.enabled=false} it is never called.
+ * time, from before the web server starts until after it has stopped.
+ *
+ * <p>A method with a parameter {@link dev.starling.swarm.TopicEvent.Missed} is called whenever
+ * another listener of its bean for that topic may have missed messages. If the bean learns of gaps
+ * in neither way, they are logged as warnings.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

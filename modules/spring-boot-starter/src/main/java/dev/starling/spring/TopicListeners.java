@@ -2,18 +2,20 @@ package dev.starling.spring;
 
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.TypeRef;
+import dev.starling.core.api.Value;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.GenericArrayType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
@@ -25,21 +27,28 @@ final class TopicListeners extends MethodLifecycle<TopicListener> {
 
   private static final int MAX_DEPTH = 8;
 
-  private final @Nullable Swarm swarm;
+  private static final long WARNING_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Without a node, only checks the methods. */
-  TopicListeners(ConfigurableApplicationContext context, @Nullable Swarm swarm) {
+  /** Makes a subscription on the node, which may start later. */
+  interface Node {
+    Subscription subscribe(Function<Swarm, Subscription> subscribe);
+  }
+
+  private final Node node;
+  private final List<BeanMethod<TopicListener>> listeners = new ArrayList<>();
+
+  TopicListeners(ConfigurableApplicationContext context, Node node) {
     super(context, TopicListener.class);
-    this.swarm = swarm;
+    this.node = node;
   }
 
   @Override
   void prepare(BeanMethod<TopicListener> method) {
     method.require(
-        method.method().getParameterCount() == 1
-            && method.parameter(0).toClass() != TopicEvent.Missed.class,
-        "needs one parameter: the value, a TopicEvent.Message or a TopicEvent");
+        method.method().getParameterCount() == 1,
+        "needs one parameter: the value, a TopicEvent.Message, a TopicEvent.Missed or a TopicEvent");
     var unused = codec(method);
+    listeners.add(method);
   }
 
   private Codec<?> codec(BeanMethod<TopicListener> method) {
@@ -49,6 +58,9 @@ final class TopicListeners extends MethodLifecycle<TopicListener> {
           beans.containsBean(name) && beans.getBean(name) instanceof Codec,
           "no bean of type Codec is named " + name);
       return beans.getBean(name, Codec.class);
+    }
+    if (takes(method, TopicEvent.Missed.class)) {
+      return Codec.of(Value.class);
     }
     ResolvableType parameter = method.parameter(0);
     ResolvableType value =
@@ -78,25 +90,85 @@ final class TopicListeners extends MethodLifecycle<TopicListener> {
 
   @Override
   Subscription open(BeanMethod<TopicListener> method, Calls calls) {
-    if (swarm == null) {
-      return () -> {};
+    String topic = resolve(method.annotation().value());
+    List<BeanMethod<TopicListener>> siblings =
+        listeners.stream()
+            .filter(each -> each.beanName().equals(method.beanName()))
+            .filter(each -> resolve(each.annotation().value()).equals(topic))
+            .toList();
+    List<BeanMethod<TopicListener>> forGaps =
+        siblings.stream().filter(each -> takes(each, TopicEvent.Missed.class)).toList();
+    if (forGaps.contains(method) && forGaps.size() < siblings.size()) {
+      return () -> {}; // Each subscription has its own gaps, so those of its siblings call it.
     }
-    Class<?> wanted = method.parameter(0).toClass();
-    boolean takesEvents = TopicEvent.class.isAssignableFrom(wanted);
-    return swarm
-        .topic(resolve(method.annotation().value()), codec(method))
-        .listen(
-            event -> {
-              try {
-                if (takesEvents && wanted.isInstance(event)) {
-                  method.call(calls, event);
-                } else if (event instanceof TopicEvent.Message<?> message) {
-                  method.call(calls, message.value());
-                }
-              } catch (Exception e) {
-                ReflectionUtils.rethrowRuntimeException(e);
-              }
-            });
+    boolean seesGaps =
+        !forGaps.isEmpty() || siblings.stream().anyMatch(each -> takes(each, TopicEvent.class));
+    Receiver receiver =
+        new Receiver(
+            topic, method, forGaps.contains(method) ? List.of(method) : forGaps, !seesGaps, calls);
+    return node.subscribe(swarm -> swarm.topic(topic, codec(method)).listen(receiver::receive));
+  }
+
+  private static boolean takes(BeanMethod<TopicListener> method, Class<?> type) {
+    return method.parameter(0).toClass() == type;
+  }
+
+  /** Passes the events of one subscription on, one at a time. */
+  private static final class Receiver {
+    private final String topic;
+    private final BeanMethod<TopicListener> method;
+    private final Class<?> wanted;
+    private final List<BeanMethod<TopicListener>> forGaps;
+    private final boolean warns;
+    private final Calls calls;
+    private long nextWarningNanos = System.nanoTime();
+
+    Receiver(
+        String topic,
+        BeanMethod<TopicListener> method,
+        List<BeanMethod<TopicListener>> forGaps,
+        boolean warns,
+        Calls calls) {
+      this.topic = topic;
+      this.method = method;
+      this.wanted = method.parameter(0).toClass();
+      this.forGaps = forGaps;
+      this.warns = warns;
+      this.calls = calls;
+    }
+
+    void receive(TopicEvent<?> event) {
+      try {
+        if (event instanceof TopicEvent.Missed<?> gap) {
+          receiveGap(gap);
+        } else if (event instanceof TopicEvent.Message<?> message
+            && wanted != TopicEvent.Missed.class) {
+          method.call(calls, TopicEvent.class.isAssignableFrom(wanted) ? message : message.value());
+        }
+      } catch (Exception e) {
+        ReflectionUtils.rethrowRuntimeException(e);
+      }
+    }
+
+    private void receiveGap(TopicEvent.Missed<?> gap) throws Exception {
+      if (wanted == TopicEvent.class) {
+        method.call(calls, gap);
+      }
+      for (BeanMethod<TopicListener> each : forGaps) {
+        each.call(calls, gap);
+      }
+      if (warns && System.nanoTime() - nextWarningNanos >= 0) {
+        nextWarningNanos = System.nanoTime() + WARNING_GAP_NANOS;
+        LOG.log(
+            Level.WARNING,
+            "{0}.{1} may have missed messages of the topic {2}: {3}. To handle that, give the bean a"
+                + " second listener for the topic, with a parameter TopicEvent.Missed",
+            method.type().getName(),
+            method.method().getName(),
+            topic,
+            gap.detail());
+      }
+    }
   }
 
   /** The application then gets all that is published after its start. */

@@ -225,7 +225,8 @@ class PropertiesTest {
             .getBean(NodeProperties.class);
     assertEquals(DataSize.ofMegabytes(64), bound.storeMemory());
     assertEquals(
-        Map.of(), contexts.start("off", "starling.enabled=off").getBeansOfType(Swarm.class));
+        Map.of(),
+        contexts.start("off", "starling.enabled=off").getBeansOfType(NodeProperties.class));
   }
 
   @Test

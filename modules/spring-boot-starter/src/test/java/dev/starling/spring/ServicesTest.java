@@ -152,6 +152,7 @@ class ServicesTest {
   }
 
   @Test
+  @Tag("long")
   void aDeputyKeepsItsTermWhileVotersElectAnotherCommander() {
     String[] voters = {"starling.voters=3", "starling.lease=1s", "starling.leave-timeout=2s"};
     var first = contexts.start("shop1", voters);
@@ -166,6 +167,7 @@ class ServicesTest {
   }
 
   @Test
+  @Tag("long")
   void aJobThatARolloutAddsRunsAtOnce() {
     var old = start("old", "shop", List.of(Jobs.class));
     var next = start("new", "shop", List.of(Jobs.class, Added.class));
@@ -244,6 +246,7 @@ class ServicesTest {
   }
 
   @Test
+  @Tag("long")
   void aRenamedJobKeepsItsName() {
     var old = start("old", "shop", List.of(Jobs.class));
     var next = start("new", "store", List.of(Jobs.class, Named.class));
@@ -259,9 +262,15 @@ class ServicesTest {
     final List<String> runs = new CopyOnWriteArrayList<>();
 
     @Scheduled(cron = "${cron}", zone = "UTC")
-    @CommanderOnly
+    @CommanderOnly(name = "${spring.application.name}-nightly")
     void clean() {
-      runs.add("ran");
+      runs.add("cleaned");
+    }
+
+    @Scheduled(cron = "${cron}", zone = "UTC")
+    @CommanderOnly(name = "${spring.application.name}-nightly")
+    void report() {
+      runs.add("reported");
     }
 
     List<String> runs() {
@@ -279,7 +288,7 @@ class ServicesTest {
           .getBean(ScheduledTaskHolder.class)
           .getScheduledTasks()
           .forEach(task -> task.getTask().getRunnable().run());
-      await(service + " runs it", () -> context.getBean(Nightly.class).runs().size() == 1);
+      await(service + " runs it", () -> context.getBean(Nightly.class).runs().size() == 2);
     }
   }
 }

@@ -175,7 +175,8 @@ class TwoInstancesTest {
   @Test
   void aContextWithoutANodeStarts() {
     ConfigurableApplicationContext context = start("off", "starling.enabled=false");
-    assertFalse(context.getBeanProvider(Swarm.class).iterator().hasNext());
+    assertFalse(context.getBeanFactory().containsSingleton("swarm"), "no bean has asked for it");
+    assertFalse(context.containsBean("starlingHealthIndicator"));
     assertEquals("UP", health(context, "readiness"));
   }
 

@@ -316,6 +316,28 @@ public interface Swarm extends AutoCloseable {
   }
 
   /**
+   * Waits until this node has the shared data and the tags that the other nodes had when it joined
+   * them. Unlike {@link #awaitReady}, it needs no election. The first node of a swarm waits for
+   * {@link SwarmBuilder#discoveryGrace}.
+   *
+   * <pre>{@code
+   * prices = swarm.awaitData(Duration.ofMinutes(1)).map("prices", String.class, Long.class);
+   * }</pre>
+   *
+   * @return this node
+   * @throws SwarmException if the data have not arrived in time, or the thread is interrupted
+   */
+  default Swarm awaitData(Duration timeout) {
+    try {
+      awaitReady(timeout);
+      return this;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SwarmException("interrupted while waiting for the shared data", e);
+    }
+  }
+
+  /**
    * Same as {@link #close}, and returns what could not be handed over. If the node is being closed,
    * or is closed, waits for that result.
    */

@@ -287,6 +287,16 @@ public final class VirtualNode implements Swarm {
     }
   }
 
+  /** Advances the virtual time of the whole swarm until this node has the data. */
+  @Override
+  public Swarm awaitData(Duration timeout) {
+    if (!world.advanceUntil(() -> process().core().lifecycle().knowsSwarm(), timeout)) {
+      throw new SwarmException(
+          name + " lacks the shared data: " + String.join("; ", readiness().waitingFor()));
+    }
+    return this;
+  }
+
   /**
    * Hands over and ends, and advances the virtual time of the whole swarm meanwhile. Called by a
    * listener or task, or on a suspended node, it only begins the handover.
@@ -326,7 +336,8 @@ public final class VirtualNode implements Swarm {
   }
 
   private PendingCalls calls() {
-    return new PendingCalls(() -> new SwarmException(name + " has ended"), Runnable::run);
+    return new PendingCalls(
+        () -> new SwarmException(name + " has ended"), hubs.writesOf(process()).callbacks());
   }
 
   private SimulatedProcess process() {

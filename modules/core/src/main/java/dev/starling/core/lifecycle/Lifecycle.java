@@ -243,6 +243,11 @@ public final class Lifecycle implements Protocol {
     return !lacksData() && !awaitsLabels;
   }
 
+  /** Returns whether nothing but the election can keep this node from being ready. */
+  public boolean lacksAtMostVote() {
+    return leaving == null && manager.twinRefusal() == null && knowsSwarm();
+  }
+
   private boolean lacksData() {
     return !joined && (!hasData || awaitsElder);
   }

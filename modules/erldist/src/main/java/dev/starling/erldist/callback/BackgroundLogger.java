@@ -101,7 +101,7 @@ public final class BackgroundLogger implements System.Logger {
   }
 
   private static @Nullable String printable(@Nullable String text) {
-    return text == null ? null : Controls.masked(text);
+    return text == null ? null : Advice.of(Controls.masked(text));
   }
 
   private void write(Runnable entry) {

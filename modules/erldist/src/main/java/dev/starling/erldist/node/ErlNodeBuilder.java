@@ -1,5 +1,6 @@
 package dev.starling.erldist.node;
 
+import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.connection.DistEndpointBuilder;
 import dev.starling.erldist.connection.NodeName;
@@ -208,8 +209,9 @@ public final class ErlNodeBuilder {
     if (name.isLoopback()) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "this host is called {0}, so nodes on other hosts cannot reach {1}; start it with"
-              + " --name {2}@ADDRESS",
+          Advice.of(
+              "this host is called {0}, so nodes on other hosts cannot reach {1}; start it with"
+                  + " --name {2}@ADDRESS"),
           host,
           name,
           alive);

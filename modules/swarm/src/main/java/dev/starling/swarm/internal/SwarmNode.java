@@ -11,6 +11,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.LabelKind;
+import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.term.Term;
@@ -38,6 +39,7 @@ import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.beam.BeamErrors;
 import dev.starling.swarm.internal.beam.BeamView;
 import dev.starling.swarm.internal.disk.DiskJournal;
+import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.leader.Departure;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.security.CertificateWatch;
@@ -55,11 +57,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Swarm}: runs the protocol core on an Erlang node, together with discovery. */
-public final class SwarmNode implements Swarm {
+public final class SwarmNode implements Swarm, HostedNode {
   private static final System.Logger LOG = System.getLogger("dev.starling.swarm");
   private static final String MISSED = "this node could not hand over ";
 
@@ -366,6 +369,34 @@ public final class SwarmNode implements Swarm {
   @Override
   public Readiness readiness() {
     return loop.readiness();
+  }
+
+  @Override
+  public Swarm awaitData(Duration timeout) {
+    long startNanos = System.nanoTime();
+    while (!loop.shared().earlyReads().hasArrived()) {
+      views.calls.requireOpen();
+      if (Thread.currentThread().isInterrupted()) {
+        throw new SwarmException("interrupted while waiting for the shared data");
+      } else if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout) >= 0) {
+        throw new SwarmException(
+            self().name()
+                + " lacks the shared data: "
+                + Advice.of(String.join("; ", readiness().waitingFor())));
+      }
+      LockSupport.parkNanos(5_000_000);
+    }
+    return this;
+  }
+
+  @Override
+  public boolean keepsServing() {
+    return loop.keepsServing();
+  }
+
+  @Override
+  public void reportEarlyReads() {
+    loop.shared().earlyReads().report();
   }
 
   @Override

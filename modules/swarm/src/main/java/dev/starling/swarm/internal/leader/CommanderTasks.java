@@ -9,7 +9,7 @@ import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.FailureLog;
-import dev.starling.swarm.internal.job.JobView;
+import dev.starling.swarm.internal.host.JobView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;

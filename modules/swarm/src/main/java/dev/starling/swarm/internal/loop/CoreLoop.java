@@ -155,6 +155,11 @@ public final class CoreLoop implements CoreAccess {
     return snapshots.readiness;
   }
 
+  /** Returns whether this node has been ready, and now lacks at most its vote. */
+  public boolean keepsServing() {
+    return snapshots.keepsServing;
+  }
+
   public long incarnation() {
     return snapshots.incarnation;
   }

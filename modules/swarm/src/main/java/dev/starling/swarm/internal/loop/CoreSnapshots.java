@@ -44,6 +44,8 @@ final class CoreSnapshots {
   volatile OverlaySnapshot overlay;
   volatile TopologySnapshot topology;
   volatile Readiness readiness;
+  volatile boolean keepsServing;
+  private boolean wasReady;
   volatile List<NodeHealth> nodes = List.of();
   volatile List<Link> links = List.of();
   volatile List<LinkTraffic> traffic = List.of();
@@ -78,7 +80,10 @@ final class CoreSnapshots {
       commander = core.topology().commander();
       topology = core.topology().snapshot(now);
     }
-    readiness = core.lifecycle().readiness(now);
+    Readiness latest = core.lifecycle().readiness(now);
+    wasReady |= latest.isReady();
+    keepsServing = latest.isReady() || (wasReady && core.lifecycle().lacksAtMostVote());
+    readiness = latest;
   }
 
   /** Returns the nanoseconds until the rate allows {@link #update}; 0 or less if it does now. */

@@ -68,6 +68,7 @@ public final class SharedIndex {
   private volatile TextTree<Boolean> counterNames = TextTree.empty();
   private final OverlayIndex overlay = new OverlayIndex();
   private final DataFaults faults = new DataFaults();
+  private final EarlyReads early = new EarlyReads();
 
   /**
    * Gives drafts the order in which their writes reach the event loop. Taken before the monitor.
@@ -115,11 +116,22 @@ public final class SharedIndex {
   public void afterInput(SwarmCore core, Now now) {
     publish(core.overlay().snapshot());
     faults.advance(core.problems(), now);
+    if (core.lifecycle().knowsSwarm() != early.hasArrived()) {
+      early.update(!early.hasArrived(), core.overlay().hasMembers(), this::hasEntries);
+    }
   }
 
   /** The node has ended. */
   public void close() {
     faults.close();
+  }
+
+  public EarlyReads earlyReads() {
+    return early;
+  }
+
+  private boolean hasEntries(SharedKind kind, String name) {
+    return kind == SharedKind.COUNTER ? counters.containsKey(name) : tables(kind).get(name) != null;
   }
 
   public DataFaults faults() {
@@ -307,22 +319,26 @@ public final class SharedIndex {
 
   /** Returns the value of a key of a map, or of an element of a set. */
   public @Nullable Value get(SharedKind kind, String collection, String key) {
+    early.note(kind, collection);
     TextTable<Value> table = tables(kind).get(collection);
     return table == null ? null : table.get(key);
   }
 
   /** Returns the keys of a map or the elements of a set. */
   public TextTree<Boolean> keys(SharedKind kind, String collection) {
+    early.note(kind, collection);
     TextTable<Value> table = tables(kind).get(collection);
     return table == null ? TextTree.empty() : table.keys();
   }
 
   public int size(SharedKind kind, String collection) {
+    early.note(kind, collection);
     TextTable<Value> table = tables(kind).get(collection);
     return table == null ? 0 : table.size();
   }
 
   public long counterValue(String name) {
+    early.note(SharedKind.COUNTER, name);
     CounterTotal counter = counters.get(name);
     return counter == null ? 0 : counter.value();
   }

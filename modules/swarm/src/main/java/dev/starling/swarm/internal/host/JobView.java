@@ -1,4 +1,4 @@
-package dev.starling.swarm.internal.job;
+package dev.starling.swarm.internal.host;
 
 import dev.starling.core.api.Token;
 import java.util.List;

@@ -1,0 +1,55 @@
+package dev.starling.spring;
+
+import dev.starling.swarm.EpmdMode;
+import dev.starling.swarm.Subscription;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * The node of an application with {@code starling.enabled=false}. It starts only if a bean asks for
+ * it, and meets no other: it has a random cookie, and is registered nowhere.
+ */
+final class SoloNode {
+  private final List<Runnable> waiting = new ArrayList<>();
+  private @Nullable Swarm swarm;
+
+  synchronized Swarm start(ConfigurableEnvironment environment) {
+    SwarmBuilder builder =
+        Swarm.builder()
+            .name("solo@127.0.0.1")
+            .cookie(UUID.randomUUID().toString())
+            .epmd(EpmdMode.NONE)
+            .handOverOnShutdown(false);
+    TagSettings.read(environment).forEach(builder::tag);
+    Swarm started = builder.start().awaitData(Duration.ofSeconds(30));
+    swarm = started;
+    waiting.forEach(Runnable::run);
+    waiting.clear();
+    return started;
+  }
+
+  /** Subscribes now if the node runs, and otherwise when it starts. */
+  synchronized Subscription subscribe(Function<Swarm, Subscription> subscribe) {
+    if (swarm != null) {
+      return subscribe.apply(swarm);
+    }
+    AtomicReference<Subscription> actual = new AtomicReference<>(() -> {});
+    Runnable later = () -> actual.set(subscribe.apply(Objects.requireNonNull(swarm)));
+    waiting.add(later);
+    return () -> {
+      synchronized (this) {
+        waiting.remove(later);
+      }
+      Objects.requireNonNull(actual.get()).close();
+    };
+  }
+}

@@ -1,0 +1,99 @@
+package dev.starling.spring;
+
+import static dev.starling.spring.Contexts.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
+
+import dev.starling.core.api.Token;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.Swarm;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests of an application that join no swarm. */
+class WithoutSwarmTest {
+  @RegisterExtension final Contexts contexts = new Contexts();
+
+  record Service(Swarm swarm) {}
+
+  static class Listener {
+    final List<String> got = new CopyOnWriteArrayList<>();
+
+    @TopicListener("news")
+    void on(String text) {
+      got.add(text);
+    }
+  }
+
+  @Test
+  void aBeanThatNeedsTheSwarmGetsOneOfItsOwn() throws InterruptedException {
+    var context =
+        contexts.start(
+            "off",
+            all -> all.register(Service.class, Listener.class),
+            "starling.enabled=false",
+            "starling.voters=3");
+    Swarm swarm = context.getBean(Service.class).swarm();
+    try (Lease lease = swarm.lock("order").acquire(Duration.ofMinutes(1))) {
+      swarm.counter("orders").add(1).toCompletableFuture().join();
+      assertTrue(lease.isCurrent());
+    }
+    swarm.topic("news", String.class).publish("hello");
+    await("the listener", () -> context.getBean(Listener.class).got.equals(List.of("hello")));
+    assertEquals(List.of(), swarm.strategies());
+  }
+
+  @Test
+  void thatNodeStartsOnlyWhenItIsAskedFor() {
+    var context =
+        contexts.start("off", all -> all.register(Listener.class), "starling.enabled=false");
+    assertFalse(context.getBeanFactory().containsSingleton("swarm"));
+    context.getBean(Swarm.class).topic("news", String.class).publish("late");
+    await("the listener", () -> context.getBean(Listener.class).got.equals(List.of("late")));
+  }
+
+  @Test
+  void aMockOfTheSwarmNeedsTheStarterTurnedOff() {
+    Swarm mock =
+        (Swarm)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Swarm.class},
+                (self, method, arguments) -> method.getReturnType() == int.class ? 0 : null);
+    Exception e =
+        assertThrows(
+            RuntimeException.class,
+            () -> contexts.start("a", all -> all.registerBean(Swarm.class, () -> mock)));
+    assertTrue(getMostSpecificCause(e).toString().contains("starling.enabled=false"), e::toString);
+    contexts.start(
+        "off",
+        all -> {
+          all.registerBean(Swarm.class, () -> mock);
+          all.register(Listener.class);
+        },
+        "starling.enabled=false");
+  }
+
+  @Test
+  void aUnitTestSuppliesATerm() {
+    Token token = new Token(7, 0, "a@h");
+    List<String> closed = new ArrayList<>();
+    try (TestTerm term = TestTerm.begin(token)) {
+      assertEquals(token, CommanderGate.term().token());
+      CommanderGate.term().closeAtEnd(() -> closed.add("socket"));
+      term.end();
+      assertFalse(CommanderGate.term().isCurrent());
+      assertEquals(List.of("socket"), closed);
+    }
+    Exception e = assertThrows(IllegalStateException.class, CommanderGate::term);
+    assertTrue(e.toString().contains("TestTerm.begin()"));
+  }
+}

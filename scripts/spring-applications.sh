@@ -1,0 +1,49 @@
+# shellcheck shell=bash disable=SC2154 # A part of spring-example.sh, which sets the variables.
+# Runs the programs of tests/spring: whole applications in processes of their own.
+
+# applications NAME SED_SCRIPT: builds them, with a pom that the script edits.
+applications() {
+  rm -rf "${work:?}/$1"
+  mkdir "$work/$1"
+  cp -r "$root/tests/spring/src" "$work/$1"
+  sed "$2" "$root/tests/spring/pom.xml" >"$work/$1/pom.xml"
+  maven -f "$work/$1/pom.xml" compile dependency:build-classpath -Dmdep.outputFile=classpath >"$work/$1.log" 2>&1 ||
+    fail "$1" "the applications do not build"
+}
+
+# check NAME PROGRAM ARGUMENT...: they use fixed ports, so each has a network of its own.
+check() {
+  local folder=$work/$1
+  (cd "$folder" && unshare -n -m sh -c 'ip link set lo up && exec "$@"' sh \
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp "$folder/target/classes:$(<classpath)" "check.$2" "${@:3}") ||
+    { say "$2 fails; see the logs in $folder"; exit 1; }
+}
+
+# Prints the class path of the last release with its starter.
+released_starter() {
+  local commit source
+  commit=$(tail -n 1 "$root/tests/compat/releases.txt")
+  source=$work/released-$commit
+  if [ ! -f "$source/built" ]; then
+    mkdir -p "$source"
+    git -C "$root" archive "$commit" | tar -x -C "$source"
+    maven -f "$source/pom.xml" -pl modules/spring-boot-starter -am package -P-errorprone -DskipTests -Dspotless.check.skip=true >&2 || return 1
+    touch "$source/built"
+  fi
+  printf '%s:' "$source"/modules/{spring-boot-starter,swarm,discovery,core,crdt,erldist,journal}/target/classes
+}
+
+check_applications() {
+  local netty released
+  netty="s:<properties>:&<netty.version>$(property netty.version)</netty.version>:"
+  applications applications-4 "$netty"
+  applications applications-3 "$older;$netty"
+  released=$(released_starter)
+  for name in applications-4 applications-3; do
+    say "checking $name"
+    check $name SameAnswers
+    check $name LostMajority
+  done
+  check applications-4 Pods
+  check applications-4 Upgrade "$released"
+}
