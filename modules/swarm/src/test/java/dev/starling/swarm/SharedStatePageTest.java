@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compiles and runs the examples in {@code docs/guides/shared-state.md}. */
+/** Compiles and runs the examples in the guide to shared state and the page of its data types. */
 @Tag("slow")
 class SharedStatePageTest {
-  private static final Path PAGE = Path.of("..", "..", "docs", "guides", "shared-state.md");
+  private static final Path DOCS = Path.of("..", "..", "docs");
   private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
   private static final Pattern NAME = Pattern.compile("public class (\\w+)");
   private static final Pattern PRINTED = Pattern.compile("System\\.out\\.println\\(.*\\); // (.*)");
@@ -42,7 +42,10 @@ class SharedStatePageTest {
   @TempDir Path folder;
 
   private static List<String> sources() throws IOException {
-    return PROGRAM.matcher(Files.readString(PAGE)).results().map(each -> each.group(1)).toList();
+    String pages =
+        Files.readString(DOCS.resolve("guides/shared-state.md"))
+            + Files.readString(DOCS.resolve("reference/data-types.md"));
+    return PROGRAM.matcher(pages).results().map(each -> each.group(1)).toList();
   }
 
   private static String name(String source) {

@@ -3,6 +3,7 @@ package dev.starling.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -10,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compiles and runs the examples that use the test kit. */
 class TestkitPageTest {
+  private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
   private static final Pattern PRINTED = Pattern.compile("System\\.out\\.println\\(.*\\); // (.*)");
 
   /** Other tests run beside this one, so the example prints into a list. */
@@ -30,9 +33,28 @@ class TestkitPageTest {
     "slow-links.md, FullRadio"
   })
   void printsTheDocumentedOutput(String guide, String name, @TempDir Path folder) throws Exception {
+    String source =
+        javaBlocks(guide).stream()
+            .filter(block -> block.contains("public class " + name))
+            .findFirst()
+            .orElseThrow();
+    assertPrintsItsComments(name, source, folder);
+  }
+
+  @Test
+  void theStepsOfTheTutorialPrintTheDocumentedOutput(@TempDir Path folder) throws Exception {
+    List<String> blocks = javaBlocks("tutorial.md");
+    String steps = String.join("", blocks.subList(1, blocks.size()));
+    String source = blocks.get(0).replace("// Add each step here, after the one before.", steps);
+    assertPrintsItsComments("Tutorial", source, folder);
+  }
+
+  private static List<String> javaBlocks(String guide) throws IOException {
     String page = Files.readString(Path.of("..", "..", "docs", "guides", guide));
-    int start = page.lastIndexOf("```java\n", page.indexOf("public class " + name));
-    String source = page.substring(start + "```java\n".length()).split("```", -1)[0];
+    return JAVA.matcher(page).results().map(block -> block.group(1)).toList();
+  }
+
+  private void assertPrintsItsComments(String name, String source, Path folder) throws Exception {
     List<String> expected = PRINTED.matcher(source).results().map(line -> line.group(1)).toList();
     Path file = folder.resolve(name + ".java");
     Files.writeString(
