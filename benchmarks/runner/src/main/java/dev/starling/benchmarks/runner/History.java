@@ -3,17 +3,21 @@ package dev.starling.benchmarks.runner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The medians of earlier complete runs, one per line: date, commit, machine, metric, contender and
- * value, separated by tabs.
+ * The medians with which a run is compared, one per line: date, commit, machine, metric, contender
+ * and value, separated by tabs. For each machine, metric and other library, only the last complete
+ * run is kept.
  *
  * <p>Values of different machines cannot be compared. What counts is by which factor Starling is
  * better than another library in the same run. Even that factor depends on the processor, so runs
@@ -29,7 +33,12 @@ final class History {
 
   private record Run(String date, String commit, String machine) {}
 
-  private record Entry(Run run, String metric, String contender, double value) {}
+  private record Entry(Run run, String metric, String contender, double value) {
+    String line() {
+      String number = String.format(Locale.ROOT, "%.4g", value);
+      return String.join("\t", run.date, run.commit, run.machine, metric, contender, number) + "\n";
+    }
+  }
 
   private History(List<Entry> entries) {
     this.entries = entries;
@@ -48,23 +57,37 @@ final class History {
     return new History(entries);
   }
 
-  /** Appends the medians of a run. */
-  static void append(
+  /** Adds the medians of a run, and removes the lines with which no later run is compared. */
+  static void update(
       Path file, String date, String commit, String machine, Measurements measurements)
       throws IOException {
-    StringBuilder lines = new StringBuilder(Files.exists(file) ? "" : HEADER);
+    History history = read(file);
+    Run run = new Run(date, commit, machine);
     for (Metric metric : Metric.values()) {
       measurements
           .medians(metric)
           .forEach(
-              (contender, median) -> {
-                String value = String.format(Locale.ROOT, "%.4g", median);
-                lines
-                    .append(String.join("\t", date, commit, machine, id(metric)))
-                    .append("\t" + contender.id() + "\t" + value + "\n");
-              });
+              (contender, median) ->
+                  history.entries.add(new Entry(run, id(metric), contender.id(), median)));
     }
-    Files.writeString(file, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    Set<Entry> needed = history.needed();
+    Stream<String> lines =
+        history.entries.stream().filter(needed::contains).distinct().map(Entry::line);
+    Files.writeString(file, lines.collect(Collectors.joining("", HEADER, "")));
+  }
+
+  /** Returns both values of each lead that {@link #earlier} can return, on any machine. */
+  private Set<Entry> needed() {
+    Set<Entry> needed = new HashSet<>();
+    for (String machine : entries.stream().map(entry -> entry.run.machine).distinct().toList()) {
+      for (Metric metric : Metric.values()) {
+        for (Contender peer : Stream.of(Contender.values()).filter(Contender::isPeer).toList()) {
+          earlier(metric, peer, machine)
+              .ifPresent(lead -> needed.addAll(List.of(lead.ours, lead.theirs)));
+        }
+      }
+    }
+    return needed;
   }
 
   private static String id(Metric metric) {
@@ -96,7 +119,7 @@ final class History {
 
   private static String describe(
       Metric metric, Contender peer, double now, Lead earlier, String machine) {
-    Run run = earlier.run;
+    Run run = earlier.ours.run;
     return "worse than on %s (%s%s): %s: %s times as good as %s, was %s"
         .formatted(
             run.date,
@@ -108,31 +131,31 @@ final class History {
             Numbers.format(earlier.factor));
   }
 
-  /** By which factor Starling was better than another library. */
-  private record Lead(Run run, double factor) {}
+  /** By which factor Starling was better than another library in one run. */
+  private record Lead(Entry ours, Entry theirs, double factor) {}
 
   private Optional<Lead> earlier(Metric metric, Contender peer, String machine) {
-    Map<Run, Double> ours = values(metric, Contender.STARLING);
+    Map<Run, Entry> ours = entries(metric, Contender.STARLING);
     Lead last = null;
     Lead lastHere = null;
-    for (Map.Entry<Run, Double> theirs : values(metric, peer).entrySet()) {
-      Double own = ours.get(theirs.getKey());
+    for (Entry theirs : entries(metric, peer).values()) {
+      Entry own = ours.get(theirs.run);
       if (own != null) {
-        last = new Lead(theirs.getKey(), metric.timesBetter(own, theirs.getValue()));
-        lastHere = last.run.machine.equals(machine) ? last : lastHere;
+        last = new Lead(own, theirs, metric.timesBetter(own.value, theirs.value));
+        lastHere = own.run.machine.equals(machine) ? last : lastHere;
       }
     }
     return Optional.ofNullable(lastHere == null ? last : lastHere);
   }
 
-  /** Returns the value of each run, the oldest first. */
-  private Map<Run, Double> values(Metric metric, Contender contender) {
-    Map<Run, Double> values = new LinkedHashMap<>();
+  /** Returns the entry of each run, the oldest first. */
+  private Map<Run, Entry> entries(Metric metric, Contender contender) {
+    Map<Run, Entry> found = new LinkedHashMap<>();
     for (Entry entry : entries) {
       if (entry.metric.equals(id(metric)) && entry.contender.equals(contender.id())) {
-        values.put(entry.run, entry.value);
+        found.put(entry.run, entry);
       }
     }
-    return values;
+    return found;
   }
 }

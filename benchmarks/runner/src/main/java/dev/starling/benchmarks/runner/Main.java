@@ -101,7 +101,7 @@ final class Main implements Callable<Integer> {
       description =
           "Replaces the measured lines of "
               + Page.FILE
-              + ". Without --short, also appends all figures to benchmarks/history.tsv.")
+              + ". Without --short, also updates benchmarks/history.tsv.")
   private boolean write;
 
   @Option(
@@ -190,7 +190,7 @@ final class Main implements Callable<Integer> {
     Files.writeString(page, Page.update(Files.readString(page), lines, commit, setup));
     System.out.println("written, except for disturbed rows: " + Page.FILE);
     if (!brief) {
-      History.append(
+      History.update(
           root.resolve("benchmarks/history.tsv"),
           LocalDate.now(ZoneOffset.UTC).toString(),
           commit,
