@@ -1,11 +1,13 @@
 package dev.starling.spring;
 
 import dev.starling.core.api.Token;
-import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a {@link SwarmLock} method of its lock. In nested calls, that is the innermost one. */
+/**
+ * Tells a {@link SwarmLock} method of its lock. In nested calls, that is the innermost one. In a
+ * unit test, a {@link TestTerm} stands for the lock.
+ */
 public final class CurrentLock {
   private static final ThreadLocal<@Nullable Held> INNERMOST = new ThreadLocal<>();
 
@@ -32,28 +34,16 @@ public final class CurrentLock {
     return require().isCurrent().getAsBoolean();
   }
 
-  /**
-   * For a unit test without Spring: runs {@code work} so that {@link #token} returns this token.
-   * Takes no lock.
-   */
-  public static <T extends @Nullable Object> T callWith(Token token, Callable<T> work)
-      throws Exception {
-    Held held = enter("test", token, () -> true);
-    try {
-      return work.call();
-    } finally {
-      leave(held);
-    }
-  }
-
   private static Held require() {
     Held held = INNERMOST.get();
-    if (held == null) {
-      throw new IllegalStateException(
-          "this thread runs no method with @SwarmLock; call it on a bean, or in a unit test within"
-              + " CurrentLock.callWith");
+    if (held != null) {
+      return held;
+    } else if (CommanderGate.isInTerm() && CommanderGate.term() instanceof TestTerm term) {
+      return new Held("test", term.token(), term::isCurrent, null);
     }
-    return held;
+    throw new IllegalStateException(
+        "this thread runs no method with @SwarmLock; call it on a bean, or in a unit test within"
+            + " TestTerm.begin()");
   }
 
   static @Nullable Held innermost() {

@@ -128,7 +128,9 @@ class SwarmLockTest {
     assertTrue(isFree("order-7"));
     assertTrue(orders.ship(7, CurrentLock::token).compareTo(first) > 0);
     assertThrows(IllegalStateException.class, CurrentLock::token);
-    assertEquals(first, CurrentLock.callWith(first, CurrentLock::token));
+    try (TestTerm term = TestTerm.begin(first)) {
+      assertEquals(term.token(), new Orders().bill(CurrentLock::token));
+    }
   }
 
   @Test
@@ -271,5 +273,14 @@ class SwarmLockTest {
               registry.executeLocked(Long.valueOf(other.name()), Duration.ofMillis(20), () -> {}));
     }
     assertTrue(isFree("billing"));
+  }
+
+  @Test
+  void withoutANodeLocksHoldWithinTheContext() throws Exception {
+    var off = start("off", "starling.enabled=false");
+    Orders alone = off.getBean(Orders.class);
+    LockRegistry<?> registry = off.getBean(LockRegistry.class);
+    assertFalse(alone.bill(() -> supplyAsync(() -> registry.obtain("billing").tryLock()).join()));
+    assertTrue(alone.ship(1, CurrentLock::token).compareTo(alone.ship(1, CurrentLock::token)) < 0);
   }
 }
