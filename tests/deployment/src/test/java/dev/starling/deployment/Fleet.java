@@ -258,6 +258,16 @@ final class Fleet implements AutoCloseable {
     }
   }
 
+  /** Shards find an owner later than the command does. The next fault must not add to that time. */
+  void awaitShardOwners() {
+    Await.until(
+        "each shard has an owner",
+        PATIENCE,
+        () ->
+            all().stream().flatMap(instance -> instance.shards().stream()).distinct().count()
+                == DevicesExample.SHARDS);
+  }
+
   /** Gives the shards time to move after the last fault. The history then demands a balance. */
   void expectBalance() throws InterruptedException {
     Thread.sleep(3 * options.leaseMillis);

@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** One process of the {@link Service}, as the orchestrator sees it. Thread-safe. */
@@ -28,6 +30,7 @@ final class Instance {
   private final Thread reader;
   private final Map<String, CompletableFuture<String>> open = new HashMap<>();
   private final Map<String, String> probed = new HashMap<>();
+  private final Set<String> shards = ConcurrentHashMap.newKeySet();
   private long requestCount;
   private boolean ended;
   private volatile long ledAtMicros = -1;
@@ -61,6 +64,11 @@ final class Instance {
   /** Returns the last time at which the instance is known to have led, or -1. */
   long ledAtMicros() {
     return ledAtMicros;
+  }
+
+  /** Returns the shards of the {@link DevicesExample} that it works on. */
+  Set<String> shards() {
+    return Set.copyOf(shards);
   }
 
   boolean isAlive() {
@@ -137,6 +145,11 @@ final class Instance {
         answer.complete(String.join(" ", event.words().subList(1, event.words().size())));
       }
       return;
+    }
+    if (event.is("owns")) {
+      shards.add(event.word(0));
+    } else if (event.is("owned")) {
+      shards.remove(event.word(0));
     }
     history.add(event);
     if (event.is("leads")) {

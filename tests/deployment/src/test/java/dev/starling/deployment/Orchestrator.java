@@ -94,6 +94,9 @@ final class Orchestrator {
           if (shop != null) {
             fleet.turnTo(done++ % 2 == 0 ? SpringExample.ORDERS : SpringExample.INVOICES);
           }
+          if (options.devices) {
+            fleet.awaitShardOwners();
+          }
           System.out.println(history.nowMicros() / 1_000_000 + " s: " + step);
           step.run(new Stage(options, fleet, history, writers, new Random(seeds.nextLong())));
           if (shop != null) {

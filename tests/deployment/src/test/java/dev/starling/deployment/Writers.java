@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
  * unknown NUMBER ANSWER}.
  */
 final class Writers implements AutoCloseable {
+  /** A session that a majority has acknowledged gets this long to reach the other instances. */
+  private static final long SESSIONS_ARRIVE_MICROS = 3_000_000;
+
   private static final long INTERVAL_MILLIS = 200;
   private static final int MAX_OPEN_PER_INSTANCE = 2;
 
@@ -78,8 +81,12 @@ final class Writers implements AutoCloseable {
   void awaitAgreement() {
     pause(true);
     Await.until("all writes have an outcome", Fleet.PATIENCE.multipliedBy(2), open::isEmpty);
+    long calmMicros = history.nowMicros() + SESSIONS_ARRIVE_MICROS;
     try {
-      Await.until("all instances have the same data", Fleet.PATIENCE, this::recordIfAgreed);
+      Await.until(
+          "all instances have the same data",
+          Fleet.PATIENCE,
+          () -> recordIfAgreed(history.nowMicros() > calmMicros));
     } catch (AssertionError e) {
       fleet.all().forEach(instance -> instance.probe("read"));
       throw e;
@@ -90,12 +97,16 @@ final class Writers implements AutoCloseable {
     pause(false);
   }
 
-  private boolean recordIfAgreed() {
+  private boolean recordIfAgreed(boolean sessionsHaveArrived) {
     String begin = Event.seconds(history.nowMicros());
     List<String> reads = fleet.all().stream().map(one -> one.ask("read").join()).toList();
-    // Sessions expire meanwhile, so instances need not agree on them.
+    // Sessions expire meanwhile, so instances need not agree on them in the end.
     if (reads.stream().anyMatch(read -> read.startsWith(Service.FAILED))
-        || reads.stream().map(read -> read.replaceFirst(" \\S+$", "")).distinct().count() > 1) {
+        || reads.stream()
+                .map(read -> sessionsHaveArrived ? read.replaceFirst(" \\S+$", "") : read)
+                .distinct()
+                .count()
+            > 1) {
       return false;
     }
     reads.stream().distinct().forEach(read -> history.add("agreed", begin, read));
