@@ -231,7 +231,7 @@ public final class SwarmCore implements Timed {
         new SessionManager(
             self,
             config.rights(),
-            config.health().pingInterval(),
+            config.health(),
             swarm,
             links,
             peers,

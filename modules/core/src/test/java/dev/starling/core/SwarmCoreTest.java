@@ -113,28 +113,23 @@ class SwarmCoreTest {
   }
 
   @Test
-  void aSilentVisibleNodeBecomesAMemberAfterAPingInterval() {
+  void aMemberThatIsSilentOnANewConnectionKeepsItsKind() {
+    bench.join(B, 1);
+    bench.disconnected(B);
     bench.connect(B, 1);
+    bench.forgetCalls();
 
-    bench.advance(SECOND.minusNanos(1));
-    assertTrue(bench.health(B).isEmpty());
-    bench.advance(Duration.ofNanos(1));
-    assertEquals(PeerKind.BEAM, bench.member(B).kind());
-  }
-
-  @Test
-  void silenceOfANodeThatFailsAfterTheHandshakeStartsThere() {
-    bench.connect(B, 1);
-    bench.advance(Duration.ofMillis(4_500));
-    assertEquals(NodeStatus.HEALTHY, bench.member(B).status());
-    bench.advance(SECOND);
+    bench.advance(Duration.ofMillis(5_500));
+    assertEquals(PeerKind.STARLING, bench.member(B).kind());
     assertEquals(NodeStatus.SUSPECT, bench.member(B).status());
+    assertFalse(bench.beamPings.isEmpty() && bench.sentTo(B).isEmpty(), "it is pinged");
   }
 
   @Test
   void aDelayOfThisProcessAfterTheHandshakeDoesNotMakeNodesSuspect() {
     bench.connect(B, 1);
     bench.stall(Duration.ofSeconds(40));
+    bench.hello(B, 1_000, OptionalLong.empty());
 
     assertEquals(NodeStatus.HEALTHY, bench.member(B).status());
   }

@@ -75,6 +75,12 @@ public final class Membership implements MembershipView {
     return member != null && member.creation != creation && hasJoinedAfter(node, nanos);
   }
 
+  /** Returns whether this process of a node is a member, whatever its status. */
+  public boolean hasProcess(String node, long creation) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.creation == creation;
+  }
+
   /** Returns the highest incarnation known for the name of a member. */
   public OptionalLong incarnation(String node) {
     MonitoredNode member = members.get(node);

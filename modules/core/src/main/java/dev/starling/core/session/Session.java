@@ -18,8 +18,8 @@ public final class Session implements LinkPeer {
   /** What the peer may do on this node. */
   Set<Right> rights;
 
-  /** When a visible peer becomes a member at the latest, on the clock of {@code Now.nanos}. */
-  final long joinNanos;
+  /** Until when a visible peer may take to show its kind, on the clock of {@code Now.nanos}. */
+  long joinNanos;
 
   /** When the handshake began. The peer was running then, but may have ended since. */
   final long handshakeStartNanos;

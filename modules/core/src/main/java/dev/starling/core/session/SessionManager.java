@@ -1,6 +1,7 @@
 package dev.starling.core.session;
 
 import dev.starling.core.api.DownReason;
+import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
@@ -24,7 +25,6 @@ import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.view.PartialView;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +56,7 @@ public final class SessionManager implements Timed {
   private final PartialView view;
   private final ProtocolList protocols;
   private final long intervalNanos;
+  private final long downAfterNanos;
   private final String self;
   private Set<Right> ownRights;
   private boolean left;
@@ -64,7 +65,7 @@ public final class SessionManager implements Timed {
   public SessionManager(
       String self,
       Rights rights,
-      Duration pingInterval,
+      HealthConfig health,
       SwarmName swarm,
       LinkScheduler links,
       Sessions sessions,
@@ -95,7 +96,8 @@ public final class SessionManager implements Timed {
     this.admission = new Admission(rights, problems);
     this.ownRights = rights.of(self);
     this.twins = new Twins(self, monitor.members(), sessions, links, problems);
-    this.intervalNanos = pingInterval.toNanos();
+    this.intervalNanos = health.pingInterval().toNanos();
+    this.downAfterNanos = health.downAfter().toNanos();
   }
 
   /**
@@ -497,23 +499,40 @@ public final class SessionManager implements Timed {
     return left;
   }
 
-  /** Makes visible peers members that have not shown their kind in time. */
+  /**
+   * Handles visible peers that have been silent since the handshake. Silence does not show the kind
+   * of a node, so only a process that was a member before becomes one now.
+   */
   @Override
   public void advance(Now now) {
     Session first = sessions.firstPending();
     while (first != null && now.nanos() - first.joinNanos >= 0) {
-      if (!closeIfOutdated(now, first)) {
+      if (monitor.members().hasProcess(first.node(), first.peer.creation())) {
         join(now, first, now.nanos() - intervalNanos);
+      } else if (!closeIfOutdated(now, first)) {
+        first.joinNanos = now.nanos() + downAfterNanos;
+        sessions.becameOverdue(first);
       }
       first = sessions.firstPending();
+    }
+    first = sessions.firstOverdue();
+    while (first != null && now.nanos() - first.joinNanos >= 0) {
+      close(now, first.node());
+      first = sessions.firstOverdue();
     }
     twins.advance(now);
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    Session first = sessions.firstPending();
     return Math.min(
-        twins.untilNextNanos(now), first == null ? Long.MAX_VALUE : first.joinNanos - now.nanos());
+        twins.untilNextNanos(now),
+        Math.min(
+            untilDueNanos(now, sessions.firstPending()),
+            untilDueNanos(now, sessions.firstOverdue())));
+  }
+
+  private static long untilDueNanos(Now now, @Nullable Session session) {
+    return session == null ? Long.MAX_VALUE : session.joinNanos - now.nanos();
   }
 }

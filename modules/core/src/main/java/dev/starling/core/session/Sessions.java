@@ -7,15 +7,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connected peers. A visible peer becomes a member when it sends a hello, when it answers a
- * ping, or one ping interval after it was connected: its kind is known by then. A hidden peer
- * becomes a member only by a hello, since hidden BEAM nodes are tools such as remote shells.
+ * The connected peers. A visible peer becomes a member when it shows its kind: by a hello, or by
+ * the answer to a ping without one. A hidden peer becomes a member only by a hello, since hidden
+ * BEAM nodes are tools such as remote shells.
  */
 public final class Sessions {
   private final Map<String, Session> sessions = new LinkedHashMap<>();
 
-  /** Visible peers that are not members yet, in the order in which they have to join. */
+  /** Visible peers that are not members yet, in the order of their connections. */
   private final Map<String, Session> pending = new LinkedHashMap<>();
+
+  /** Those that have been pending for a ping interval, and that nothing waits for any more. */
+  private final Map<String, Session> overdue = new LinkedHashMap<>();
 
   /** Adds a session. It replaces an earlier one with the same node. */
   void add(Session session) {
@@ -29,6 +32,7 @@ public final class Sessions {
   /** Removes the session with a node. Returns false if there was none. */
   boolean remove(String node) {
     pending.remove(node);
+    overdue.remove(node);
     return sessions.remove(node) != null;
   }
 
@@ -55,9 +59,19 @@ public final class Sessions {
     return pending.isEmpty() ? null : pending.values().iterator().next();
   }
 
+  void becameOverdue(Session session) {
+    pending.remove(session.node());
+    overdue.put(session.node(), session);
+  }
+
+  @Nullable Session firstOverdue() {
+    return overdue.isEmpty() ? null : overdue.values().iterator().next();
+  }
+
   /** The peer of a session became a member. */
   void joined(Session session) {
     session.member = true;
     pending.remove(session.node());
+    overdue.remove(session.node());
   }
 }

@@ -1,0 +1,58 @@
+package dev.starling.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.SwarmEvent;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** A node is announced with the kind that it has shown, however long that takes. */
+class KindOfPeerTest {
+  private static final String B = "b@127.0.0.1";
+
+  private final CoreBench bench = new CoreBench();
+
+  @Test
+  void aLateHelloMakesAStarlingNode() {
+    bench.connect(B, 1);
+    bench.advance(Duration.ofSeconds(4));
+    assertEquals(List.of(), announced());
+
+    bench.hello(B, 1_000, OptionalLong.empty());
+    assertEquals(List.of(PeerKind.STARLING), announced());
+  }
+
+  @Test
+  void aLateAnswerWithoutAHelloMakesABeamNode() {
+    bench.connect(B, 1);
+    bench.advance(Duration.ofSeconds(4));
+    bench.input((core, now) -> core.sessions().handleBeamAnswer(now, B, 0));
+
+    assertEquals(List.of(PeerKind.BEAM), announced());
+  }
+
+  @Test
+  void aNodeThatShowsNothingDelaysNoElectionAndIsDisconnected() {
+    bench.connect(B, 1);
+    bench.advance(HealthConfig.DEFAULT.pingInterval());
+    bench.input((core, now) -> assertFalse(core.sessions().isJoining()));
+    assertTrue(bench.disconnects.isEmpty());
+
+    bench.advance(HealthConfig.DEFAULT.downAfter());
+    assertEquals(List.of(B), bench.disconnects);
+    assertEquals(List.of(), announced());
+  }
+
+  private List<PeerKind> announced() {
+    return bench.events.stream()
+        .filter(SwarmEvent.NodeUp.class::isInstance)
+        .map(event -> ((SwarmEvent.NodeUp) event).kind())
+        .toList();
+  }
+}
