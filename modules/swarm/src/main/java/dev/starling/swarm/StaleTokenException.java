@@ -1,9 +1,10 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.StarlingException;
 import dev.starling.core.api.Token;
 
 /** Thrown when a {@link Fence} refuses the token of an earlier commander. */
-public final class StaleTokenException extends RuntimeException {
+public final class StaleTokenException extends StarlingException {
   private static final long serialVersionUID = 1L;
 
   private final transient Token highest;

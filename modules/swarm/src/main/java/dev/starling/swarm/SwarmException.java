@@ -1,11 +1,12 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.StarlingException;
 import dev.starling.core.api.Value;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a node cannot start or a request fails. The message gives the cause. */
-public final class SwarmException extends RuntimeException {
+public final class SwarmException extends StarlingException {
   private static final long serialVersionUID = 1L;
 
   private final transient @Nullable Value reason;

@@ -1,7 +1,9 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.StarlingException;
+
 /** A {@link Topic} has refused a message or a subscription. The message gives the cause. */
-public final class TopicException extends RuntimeException {
+public final class TopicException extends StarlingException {
   private static final long serialVersionUID = 1L;
 
   /** Why a request was refused. */

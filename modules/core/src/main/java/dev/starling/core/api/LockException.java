@@ -1,7 +1,7 @@
 package dev.starling.core.api;
 
 /** A request about a named lock has failed. The message gives the cause. */
-public final class LockException extends RuntimeException {
+public final class LockException extends StarlingException {
   private static final long serialVersionUID = 1L;
 
   /** Why a request has failed. */
