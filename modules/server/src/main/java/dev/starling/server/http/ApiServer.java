@@ -153,6 +153,7 @@ public final class ApiServer implements AutoCloseable {
           HttpStatus.METHOD_NOT_ALLOWED,
           "%s takes %s only.".formatted(exchange.path(), String.join(" or ", methods)));
     }
+    there.forEach(Endpoint::checkOptions);
     exchange.status(HttpStatus.NO_CONTENT);
   }
 

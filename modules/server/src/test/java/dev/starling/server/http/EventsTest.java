@@ -218,6 +218,17 @@ class EventsTest {
   }
 
   @Test
+  void aClosedStreamIsFreeBeforeItsNextComment() throws Exception {
+    try (Api quiet = Api.started(null, Duration.ofHours(1))) {
+      try (Reader reader = new Reader(quiet, null)) {
+        reader.frame();
+        assertEquals(1, quiet.openStreams());
+      }
+      Await.until("the place is free", () -> quiet.openStreams() == 0);
+    }
+  }
+
+  @Test
   void limitsTheNumberOfReaders() throws Exception {
     List<Reader> readers = new ArrayList<>();
     try {

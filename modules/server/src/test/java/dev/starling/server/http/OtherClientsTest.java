@@ -58,6 +58,16 @@ class OtherClientsTest {
   }
 
   @Test
+  void aHealthCheckWithOptionsFailsLikeOneWithGet() throws Exception {
+    try (Api api = Api.started()) {
+      assertEquals(204, api.send("OPTIONS", "/health/ready").statusCode());
+      api.handle.leaving();
+      assertEquals(503, api.send("OPTIONS", "/health/ready").statusCode());
+      assertEquals(204, api.send("OPTIONS", "/health/live").statusCode());
+    }
+  }
+
+  @Test
   void answersAllKindsOfProbes() throws Exception {
     try (Api api = Api.started();
         Api guarded = Api.started("t0ken")) {

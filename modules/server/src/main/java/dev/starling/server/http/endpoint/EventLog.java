@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,7 @@ public final class EventLog {
     /** The next event of the reader is no longer kept. */
     record FellBehind() implements Batch {}
 
-    /** The log is closed. */
+    /** The log is closed, or the reader has ended. */
     record Closed() implements Batch {}
   }
 
@@ -108,15 +109,33 @@ public final class EventLog {
     }
   }
 
-  /** Returns events after {@code position}. Waits up to {@code timeout} for the first one. */
+  /** Lets waiting readers check whether they have ended. */
+  void wakeReaders() {
+    lock.lock();
+    try {
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   Batch after(long position, Duration timeout) throws InterruptedException {
+    return after(position, timeout, () -> false);
+  }
+
+  /**
+   * Returns events after {@code position}. Waits up to {@code timeout} for the first one.
+   *
+   * @param ended whether the reader has ended, see {@link #wakeReaders}
+   */
+  Batch after(long position, Duration timeout, BooleanSupplier ended) throws InterruptedException {
     long nanos = timeout.toNanos();
     lock.lock();
     try {
-      while (position == last && !closed && nanos > 0) {
+      while (position == last && !closed && !ended.getAsBoolean() && nanos > 0) {
         nanos = changed.awaitNanos(nanos);
       }
-      if (closed) {
+      if (closed || ended.getAsBoolean()) {
         return new Batch.Closed();
       }
       if (!isKept(position + 1)) {

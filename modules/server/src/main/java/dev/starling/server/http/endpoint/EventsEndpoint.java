@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +67,14 @@ public final class EventsEndpoint implements Endpoint {
     }
     EventLog log = node.events();
     Start start = start(log, exchange.header("Last-Event-ID"));
-    withPlace(() -> stream(log, start, exchange));
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    try {
+      var unused =
+          exchange.cancelledIfClientLeaves(ended).whenComplete((none, why) -> log.wakeReaders());
+      withPlace(() -> stream(log, start, exchange, ended::isDone));
+    } finally {
+      ended.complete(null);
+    }
   }
 
   /** Writes events until the client or the node ends. */
@@ -99,14 +108,14 @@ public final class EventsEndpoint implements Endpoint {
     return MAX_READERS - places.availablePermits();
   }
 
-  private void stream(EventLog log, Start start, Exchange exchange)
+  private void stream(EventLog log, Start start, Exchange exchange, BooleanSupplier ended)
       throws IOException, InterruptedException {
     exchange.contentType(produces()).header("Cache-Control", "no-store");
     OutputStream out = exchange.output();
     long position = start.position();
     write(out, start.reset() ? reset(log, position) : beginning(log, position));
     while (true) {
-      EventLog.Batch batch = log.after(position, keepAlive);
+      EventLog.Batch batch = log.after(position, keepAlive, ended);
       if (batch instanceof EventLog.Batch.Events events) {
         write(out, events.json().isEmpty() ? ":\n\n" : frames(log, events));
         position += events.json().size();

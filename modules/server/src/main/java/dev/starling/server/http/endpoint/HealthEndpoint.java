@@ -21,6 +21,12 @@ record HealthEndpoint(String path, String status, Runnable check) implements End
     return true;
   }
 
+  /** HAProxy checks with that method by default, and takes any success for health. */
+  @Override
+  public void checkOptions() {
+    check.run();
+  }
+
   @Override
   public void handle(Exchange exchange) {
     check.run();

@@ -39,5 +39,8 @@ public interface Endpoint {
     return false;
   }
 
+  /** Throws an {@link ApiError} if a request with the method OPTIONS must fail. */
+  default void checkOptions() {}
+
   void handle(Exchange exchange) throws Exception;
 }
