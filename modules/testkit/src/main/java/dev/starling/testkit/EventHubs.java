@@ -90,7 +90,7 @@ final class EventHubs {
               this::advanceUntilDone);
       this.locks =
           new Locks(new ProcessAccess(process, hubs), this::now, writes, this::advanceUntilDone);
-      this.shards = new ShardGroups(locks, tasks);
+      this.shards = new ShardGroups(locks, tasks, line -> {});
     }
 
     private Now now() {

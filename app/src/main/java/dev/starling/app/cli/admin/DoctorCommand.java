@@ -1,5 +1,6 @@
 package dev.starling.app.cli.admin;
 
+import dev.starling.app.cli.log.Logging;
 import dev.starling.app.cli.node.DiscoveryOptions;
 import dev.starling.app.cli.node.IdentityOptions;
 import dev.starling.app.cli.node.TlsOptions;
@@ -81,6 +82,7 @@ public final class DoctorCommand extends AppCommand {
   }
 
   private SwarmBuilder builder() {
+    Logging.omitChanges();
     SwarmBuilder builder = Swarm.builder();
     identity.applyTo(builder);
     tls.applyTo(builder);

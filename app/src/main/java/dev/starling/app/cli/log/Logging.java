@@ -30,7 +30,17 @@ public final class Logging {
   /** Silent unless debugging, because {@link SwarmLog} writes the same problems as events. */
   private static final Logger REACHING = Logger.getLogger("dev.starling.problems.reaching");
 
+  /** Likewise for the changes of members. */
+  private static final Logger MEMBERS = Logger.getLogger("dev.starling.changes.members");
+
+  private static final Logger CHANGES = Logger.getLogger("dev.starling.changes");
+
   private Logging() {}
+
+  /** For a command whose node only looks at the swarm. */
+  public static void omitChanges() {
+    CHANGES.setLevel(Level.OFF);
+  }
 
   static void configure(Level level, Formatter formatter) {
     LogManager.getLogManager().reset();
@@ -41,6 +51,7 @@ public final class Logging {
     boolean debugging = level.intValue() < Level.INFO.intValue();
     NETTY.setLevel(debugging ? null : Level.WARNING);
     REACHING.setLevel(debugging ? null : Level.OFF);
+    MEMBERS.setLevel(debugging ? null : Level.OFF);
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, error) ->
             LOG.log(

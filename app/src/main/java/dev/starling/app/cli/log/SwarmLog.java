@@ -51,6 +51,7 @@ public final class SwarmLog implements Consumer<SwarmEvent> {
     } else if (event instanceof OverlayChanged
         || event instanceof SharedChanged
         || event instanceof ConnectionRefused
+        || event instanceof SwarmEvent.CommanderChanged
         || event instanceof MessageReceived) {
       // Too frequent for the log, or already there.
       write(Level.DEBUG, event, others);

@@ -92,6 +92,14 @@ public final class Participation {
     return peer == null || !peer.connected ? null : peer.stage();
   }
 
+  /** Returns whether this node, or a connected member, has begun to leave. */
+  public boolean isLeaving(String node) {
+    PeerState peer = electorate.peers.get(node);
+    return node.equals(electorate.self)
+        ? electorate.isLeaving()
+        : peer != null && peer.connected && peer.isLeaving();
+  }
+
   /** Returns whether a connected member had the data of the swarm when it connected. */
   public boolean wasServing(String node) {
     PeerState peer = electorate.peers.get(node);

@@ -110,7 +110,8 @@ final class NodeParts {
     ErlTransport transport = new ErlTransport(node, bundles, new TransportOutcomes());
     this.leases = leaseCalls();
     this.loop =
-        new CoreLoop(node.eventLoop(), sink -> core(incarnation, transport, sink), this::emit);
+        new CoreLoop(
+            node.name(), node.eventLoop(), sink -> core(incarnation, transport, sink), this::emit);
     this.labels = new Labels(loop, loop.labels(), settings.tags(), CoreLoop.now());
     this.topics = new TopicHub(loop.topics(), labels, memory.share());
     this.reports = new DiscoveryReports(node, loop);

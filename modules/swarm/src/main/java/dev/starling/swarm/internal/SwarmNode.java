@@ -3,6 +3,7 @@ package dev.starling.swarm.internal;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.ShardGroup;
@@ -40,12 +41,14 @@ import dev.starling.swarm.internal.beam.BeamErrors;
 import dev.starling.swarm.internal.beam.BeamView;
 import dev.starling.swarm.internal.disk.DiskJournal;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.events.ChangeLog;
 import dev.starling.swarm.internal.leader.Departure;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.security.CertificateWatch;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.RightsInFile;
 import dev.starling.swarm.internal.wire.ValueCodec;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -133,6 +136,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     } catch (CompletionException e) {
       throw new SwarmException("cannot start " + parts.node.name() + ": " + Causes.describe(e), e);
     }
+    ChangeLog.writeOwnMembership(parts.node.name(), describeStart());
     loop.start(parts.inbox::expire);
     if (!settings.deployment().grantsCarryData()) {
       loop.input((core, now) -> core.locks().carryNoData(now));
@@ -158,6 +162,18 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (settings.deployment().handOverOnShutdown()) {
       changeHook(Runtime.getRuntime()::addShutdownHook);
     }
+  }
+
+  private String describeStart() {
+    Quorum quorum = settings.topology().quorum();
+    String election =
+        settings.deployment().leases() != null
+            ? "the lease is in a store"
+            : quorum.seats() > 0 ? "voters: " + quorum.seats() : "quorum size: " + quorum.size();
+    Path data = settings.dataDirectory();
+    return ("starts Starling " + Release.VERSION + " on port " + parts.node.port())
+        + ("; " + election)
+        + (data == null ? "; no data directory" : "; data in " + data);
   }
 
   /** Does not close the node, since other hooks of the program may still use it. */
@@ -423,6 +439,7 @@ public final class SwarmNode implements Swarm, HostedNode {
               });
       handover.missed().forEach(what -> LOG.log(System.Logger.Level.WARNING, MISSED + what));
       stop();
+      ChangeLog.writeOwnMembership(parts.node.name(), "has left the swarm");
     } finally {
       departure.handleLeft(handover);
       changeHook(Runtime.getRuntime()::removeShutdownHook);

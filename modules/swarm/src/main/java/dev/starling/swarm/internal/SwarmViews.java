@@ -5,6 +5,7 @@ import dev.starling.swarm.Monitor;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.beam.LocalSwarm;
+import dev.starling.swarm.internal.events.ChangeLog;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.label.Labels;
 import dev.starling.swarm.internal.label.MonitorView;
@@ -13,6 +14,7 @@ import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.leader.TopologyView;
 import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.lock.ShardGroups;
+import dev.starling.swarm.internal.loop.CoreChanges;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.CommsView;
@@ -55,13 +57,15 @@ final class SwarmViews {
     this.calls = calls;
     this.labels = labels;
     this.topics = topics;
-    this.monitor = new MonitorView(loop::nodes, events, new Tags(labels, events));
+    this.monitor =
+        new MonitorView(
+            loop::nodes, events, new Tags(labels, events), new CoreChanges(loop, calls));
     this.topology = new TopologyView(self, loop, System::nanoTime, events, calls, tasks);
     this.overlay = new OverlayView(loop, events, calls);
     this.shared = new SharedData(loop, events, calls);
     this.comms = new CommsView(loop, self, inbox, calls);
     this.locks = new Locks(loop, CoreLoop::now, calls, Locks.Waiting.REAL);
-    this.shards = new ShardGroups(locks, tasks);
+    this.shards = new ShardGroups(locks, tasks, line -> ChangeLog.write(self, line));
   }
 
   /**

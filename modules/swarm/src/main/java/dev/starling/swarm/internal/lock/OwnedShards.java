@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ final class OwnedShards implements CommanderTasks.Duty {
   private final String name;
   private final Locks locks;
   private final CommanderTasks tasks;
+  private final Consumer<String> log;
   private final List<Registration> registrations = new ArrayList<>();
   private volatile Ownership ownership = Ownership.NONE;
 
@@ -56,7 +58,8 @@ final class OwnedShards implements CommanderTasks.Duty {
   /** Belongs to the event loop. */
   private @Nullable ShardClaim claim;
 
-  OwnedShards(String name, int count, Locks locks, CommanderTasks tasks) {
+  OwnedShards(String name, int count, Locks locks, CommanderTasks tasks, Consumer<String> log) {
+    this.log = log;
     this.name = name;
     this.count = count;
     this.locks = locks;
@@ -92,6 +95,7 @@ final class OwnedShards implements CommanderTasks.Duty {
     Map<Integer, Token> kept = new TreeMap<>(next.owned());
     kept.entrySet().retainAll(ownership.owned().entrySet());
     ownership = new Ownership(kept, next.stopping(), next.end());
+    ShardChanges.describe(name, count, announced, next).forEach(log);
     announced = next;
     locks.core.afterInput(
         () -> {

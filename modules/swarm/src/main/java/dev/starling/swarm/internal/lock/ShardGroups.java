@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +30,17 @@ public final class ShardGroups {
   private final CommanderTasks tasks;
 
   /** The groups with a task that is not closed. */
+  private final Consumer<String> log;
+
   private final Map<String, OwnedShards> joined = new HashMap<>();
 
-  public ShardGroups(Locks locks, CommanderTasks tasks) {
+  /**
+   * Creates the groups of one node.
+   *
+   * @param log takes a line for each change of the shards that the node owns
+   */
+  public ShardGroups(Locks locks, CommanderTasks tasks, Consumer<String> log) {
+    this.log = log;
     this.locks = locks;
     this.tasks = tasks;
   }
@@ -87,7 +96,7 @@ public final class ShardGroups {
         throw new IllegalStateException(
             "this node already takes part in " + MAX_GROUPS + " groups of shards");
       }
-      own = joined.computeIfAbsent(name, absent -> new OwnedShards(name, count, locks, tasks));
+      own = joined.computeIfAbsent(name, absent -> new OwnedShards(name, count, locks, tasks, log));
       if (own.count != count) {
         throw otherCount(name, own.count, count);
       }

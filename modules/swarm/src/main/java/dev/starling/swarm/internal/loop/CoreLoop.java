@@ -19,6 +19,7 @@ import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.crdt.HybridClock;
+import dev.starling.swarm.internal.events.ChangeLog;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
@@ -71,6 +72,7 @@ public final class CoreLoop implements CoreAccess {
 
   private final SharedIndex shared = new SharedIndex();
   private final CoreSnapshots snapshots;
+  private final ChangeLog changes;
 
   /** Whether one of the {@link #events} waits for the next update of all snapshots. */
   private boolean eventsWait;
@@ -80,11 +82,16 @@ public final class CoreLoop implements CoreAccess {
   /**
    * Creates the core and its loop.
    *
+   * @param self the name of the node, for the log
    * @param core creates the core, which sends its events to the given sink
    * @param listeners receives each event once {@link #nodes} includes its effects
    */
   public CoreLoop(
-      EventExecutor eventLoop, Function<EventSink, SwarmCore> core, EventSink listeners) {
+      String self,
+      EventExecutor eventLoop,
+      Function<EventSink, SwarmCore> core,
+      EventSink listeners) {
+    this.changes = new ChangeLog(self, System::nanoTime);
     this.eventLoop = eventLoop;
     this.backlog = Backlog.of(eventLoop);
     this.fromOtherThreads = new InputQueue<>(eventLoop, this::handle);
@@ -281,6 +288,7 @@ public final class CoreLoop implements CoreAccess {
     guard(() -> core.handle(now, input));
     guard(() -> snapshots.updateUrgent(now));
     guard(() -> shared.afterInput(core, now));
+    guard(() -> changes.handleInput(core, now, snapshots.readiness));
   }
 
   /** Runs a step. If it throws, even an error, the following steps still run. */
@@ -298,6 +306,7 @@ public final class CoreLoop implements CoreAccess {
       guard(() -> listeners.emit(event));
     } else {
       shared.apply(event);
+      changes.handleEvent(event);
       events.add(event);
       eventsWait |=
           !(event instanceof SwarmEvent.OverlayChanged

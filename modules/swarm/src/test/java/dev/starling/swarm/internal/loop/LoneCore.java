@@ -36,6 +36,7 @@ public final class LoneCore {
             ViewConfig.DEFAULT,
             rights);
     return new CoreLoop(
+        "a@h",
         executor,
         sink ->
             new SwarmCore(
