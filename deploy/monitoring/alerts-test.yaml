@@ -175,3 +175,21 @@ tests:
             exp_annotations:
               summary: Nodes of other report a lasting problem of the kind peer.
               runbook: docs/operations/alerts.md#starlingproblem
+
+  - name: a node is lost, and another one takes its place
+    interval: 1m
+    input_series:
+      - series: starling_node_healthy{job="fleet", instance="a", node="app@b", kind="starling"}
+        values: 1 0x30
+      - series: starling_nodes_missing{job="fleet", instance="a"}
+        values: 0 1x10 0x20
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: StarlingNodeDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet, node: app@b}
+            exp_annotations:
+              summary: No other node reaches app@b.
+              runbook: docs/operations/alerts.md#starlingnodedown
+      - eval_time: 15m
+        alertname: StarlingNodeDown

@@ -80,7 +80,9 @@ groups:
 
       # BEAM nodes are left out, because they cannot report that they leave for good.
       - alert: StarlingNodeDown
-        expr: max by (namespace, job, node) (starling_node_healthy{kind="starling"}) == 0
+        expr: |
+          max by (namespace, job, node) (starling_node_healthy{kind="starling"}) == 0
+            unless on (namespace, job) max by (namespace, job) (starling_nodes_missing) == 0
         for: 5m
         labels:
           severity: warning

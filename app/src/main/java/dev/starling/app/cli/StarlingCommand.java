@@ -4,6 +4,7 @@ import dev.starling.app.cli.admin.CertsCommand;
 import dev.starling.app.cli.admin.ConnectCommand;
 import dev.starling.app.cli.admin.DoctorCommand;
 import dev.starling.app.cli.admin.EventsCommand;
+import dev.starling.app.cli.admin.ForgetCommand;
 import dev.starling.app.cli.admin.LinksCommand;
 import dev.starling.app.cli.admin.NodesCommand;
 import dev.starling.app.cli.admin.PromoteCommand;
@@ -59,6 +60,7 @@ final class StarlingCommand extends CommandGroup {
           NodesCommand.class,
           TagCommand.class,
           ConnectCommand.class,
+          ForgetCommand.class,
           DoctorCommand.class,
           TopologyCommand.class,
           VotersCommand.class,

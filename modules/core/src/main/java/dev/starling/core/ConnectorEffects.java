@@ -3,6 +3,7 @@ package dev.starling.core;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.monitor.Connector;
+import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Transport;
@@ -13,8 +14,10 @@ final class ConnectorEffects implements Connector.Effects {
   private final Transport transport;
   private final EventSink events;
   private final Problems problems;
+  private final Membership members;
 
-  ConnectorEffects(Transport transport, EventSink events, Problems problems) {
+  ConnectorEffects(Transport transport, EventSink events, Problems problems, Membership members) {
+    this.members = members;
     this.transport = transport;
     this.events = events;
     this.problems = problems;
@@ -35,6 +38,11 @@ final class ConnectorEffects implements Connector.Effects {
   public void noLongerFailing(String node) {
     problems.solved(Problem.Kind.PEER, node);
     problems.solved(Problem.Kind.CANDIDATE, node);
+  }
+
+  @Override
+  public boolean isReplaced(String node) {
+    return members.isReplaced(node);
   }
 
   @Override

@@ -148,7 +148,9 @@ public final class SwarmCore implements Timed {
     this.vote = kept.vote();
     this.discovery = new DiscoveryStatus(problems, events);
     this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
-    this.connector = new Connector(self, random, new ConnectorEffects(transport, events, problems));
+    this.connector =
+        new Connector(
+            self, random, new ConnectorEffects(transport, events, problems, monitor.members()));
     this.silentConnections =
         new SilentConnections(monitor.unansweredAfterNanos(), transport, problems);
     this.durability = new Durability(journal, this::image);

@@ -5,6 +5,7 @@ import dev.starling.core.api.SwarmEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -46,6 +47,17 @@ public interface Monitor {
    * events and receives one {@link SwarmEvent.EventsMissed} in their place.
    */
   Subscription subscribe(Consumer<? super SwarmEvent> listener);
+
+  /**
+   * Makes all nodes forget a member that is down and will not return, without waiting for {@link
+   * SwarmBuilder#forgetAfter}. The voters do not change. A node that returns joins as usual.
+   *
+   * @return fails with an {@link IllegalStateException} if the member is not down here, or if this
+   *     node lacks the right {@code lead}
+   */
+  default CompletionStage<Void> forget(String node) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot forget a member");
+  }
 
   /** Returns the tags of a node, sorted by key; empty if it has none, is down or is unknown. */
   default Map<String, String> tags(String node) {

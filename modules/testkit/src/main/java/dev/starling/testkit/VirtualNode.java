@@ -31,6 +31,7 @@ import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.label.MonitorView;
 import dev.starling.swarm.internal.label.Tags;
 import dev.starling.swarm.internal.leader.TopologyView;
+import dev.starling.swarm.internal.loop.CoreChanges;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.CommsView;
 import dev.starling.swarm.internal.state.OverlayView;
@@ -103,7 +104,8 @@ public final class VirtualNode implements Swarm {
     return new MonitorView(
         () -> process.core().monitor().members().snapshot(process.now()),
         hubs.of(process),
-        new Tags(hubs.labelsOf(process), hubs.of(process)));
+        new Tags(hubs.labelsOf(process), hubs.of(process)),
+        new CoreChanges(new ProcessAccess(process, hubs), calls()));
   }
 
   /**

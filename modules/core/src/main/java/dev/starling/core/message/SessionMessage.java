@@ -37,6 +37,8 @@ public sealed interface SessionMessage extends Message {
     void handle(Started started);
 
     void handle(Twin twin);
+
+    void handle(Forget forget);
   }
 
   /**
@@ -154,6 +156,22 @@ public sealed interface SessionMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** An operator has given up {@code target}. Earlier releases ignore this. */
+  record Forget(String target) implements SessionMessage {
+    @Override
+    public void check(MessageCheck check) {}
+
+    @Override
+    public Right right() {
+      return Right.LEAD;
     }
 
     @Override

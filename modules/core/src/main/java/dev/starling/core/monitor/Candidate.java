@@ -88,7 +88,12 @@ final class Candidate {
 
   /** Returns whether there is a reason to dial it. */
   boolean isWanted(long nowNanos) {
-    return !isStranger() || sightedForever || (sighted && sightedUntilNanos - nowNanos > 0);
+    return !isStranger() || isReported(nowNanos);
+  }
+
+  /** Returns whether a strategy or a member says that it exists. */
+  boolean isReported(long nowNanos) {
+    return sightedForever || (sighted && sightedUntilNanos - nowNanos > 0);
   }
 
   /**

@@ -83,6 +83,11 @@ public final class Connector implements Timed {
     /** A node that was reported to {@link #failing} is connected now, or is no longer dialed. */
     void noLongerFailing(String node);
 
+    /** Returns whether a member is down, and another node has taken its place. */
+    default boolean isReplaced(String node) {
+      return false;
+    }
+
     void emit(SwarmEvent event);
   }
 
@@ -327,7 +332,9 @@ public final class Connector implements Timed {
     }
     candidate.lastFailure = failure;
     boolean isStranger = candidate.isStranger() && !candidate.sightedForever;
-    if (!expected
+    if (!candidate.isReported(now.nanos()) && effects.isReplaced(node)) {
+      effects.noLongerFailing(node);
+    } else if (!expected
         && !candidate.remembered
         && !candidate.unneeded
         && (!isStranger || candidate.attempts >= LASTING_FAILURES)) {

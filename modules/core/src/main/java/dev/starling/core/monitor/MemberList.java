@@ -1,6 +1,7 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,6 +89,15 @@ final class MemberList {
       connected = sorted().stream().filter(member -> member.connected).toList();
     }
     return connected;
+  }
+
+  /** Returns the number of members of a kind that are not down. */
+  int live(PeerKind kind) {
+    int live = 0;
+    for (MonitoredNode member : inOrder) {
+      live += member.kind == kind && !member.isDown() ? 1 : 0;
+    }
+    return live;
   }
 
   /** Returns the member that has been down for longest; null if none is down. */

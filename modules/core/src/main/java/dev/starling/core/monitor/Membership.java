@@ -1,6 +1,7 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.OptionalLong;
@@ -73,6 +74,23 @@ public final class Membership implements MembershipView {
   public boolean hasOtherProcessJoinedAfter(String node, long creation, long nanos) {
     MonitoredNode member = members.get(node);
     return member != null && member.creation != creation && hasJoinedAfter(node, nanos);
+  }
+
+  /** Returns whether a member is down, and as many of its kind are live as before that. */
+  public boolean isReplaced(String node) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.isDown() && members.live(member.kind) >= member.liveBeforeDown;
+  }
+
+  /**
+   * Returns the number of Starling nodes that are down and not {@linkplain #isReplaced replaced}.
+   */
+  public long missing() {
+    int live = members.live(PeerKind.STARLING);
+    return members.sorted().stream()
+        .filter(
+            each -> each.kind == PeerKind.STARLING && each.isDown() && live < each.liveBeforeDown)
+        .count();
   }
 
   /** Returns whether this process of a node is a member, whatever its status. */

@@ -90,6 +90,9 @@ final class MonitoredNode {
   long nextProbeNanos;
   long downSinceNanos;
 
+  /** How many members of its kind were live when it went down, including itself. */
+  int liveBeforeDown;
+
   /** Its position in the {@link DeadlineQueue}: nothing is due for it earlier. */
   long placeNanos;
 

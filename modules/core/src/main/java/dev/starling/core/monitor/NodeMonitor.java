@@ -243,6 +243,14 @@ public final class NodeMonitor implements Timed {
     }
   }
 
+  /** Removes a member that is down from the list. */
+  public void forgetDown(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    if (member != null && member.isDown()) {
+      forget(now, member);
+    }
+  }
+
   /** A node answered the ping with that sequence number, on time or late. */
   public void handleAnswered(Now now, String node, long sequence) {
     MonitoredNode member = members.get(node);
@@ -456,6 +464,7 @@ public final class NodeMonitor implements Timed {
       return;
     }
     member.downSinceNanos = now.nanos();
+    member.liveBeforeDown = members.live(member.kind);
     member.firstHop = null;
     member.via = null;
     member.probers.clear();

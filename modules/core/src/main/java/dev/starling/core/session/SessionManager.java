@@ -48,6 +48,7 @@ public final class SessionManager implements Timed {
   private final Problems problems;
   private final Admission admission;
   private final Twins twins;
+  private final Forgetting forgetting;
   private final Connector connector;
   private final NodeMonitor monitor;
   private final TacticalOverlay overlay;
@@ -96,6 +97,7 @@ public final class SessionManager implements Timed {
     this.admission = new Admission(rights, problems);
     this.ownRights = rights.of(self);
     this.twins = new Twins(self, monitor.members(), sessions, links, problems);
+    this.forgetting = new Forgetting(sessions, monitor, connector, links);
     this.intervalNanos = health.pingInterval().toNanos();
     this.downAfterNanos = health.downAfter().toNanos();
   }
@@ -310,6 +312,11 @@ public final class SessionManager implements Timed {
     }
 
     @Override
+    public void handle(SessionMessage.Forget forget) {
+      forgetting.handleForgotten(now, forget.target());
+    }
+
+    @Override
     public void handle(SessionMessage.Leave leave) {
       topology.handleLeft(now, from);
       links.disconnect(from);
@@ -473,6 +480,21 @@ public final class SessionManager implements Timed {
   /** Returns why the members refuse this process; null unless {@link #isRefusedTwin}. */
   public @Nullable String twinRefusal() {
     return twins.isRefused() ? twins.refusal() : null;
+  }
+
+  /**
+   * An operator gives up a member that is down.
+   *
+   * @throws IllegalStateException if it is not down, or this node lacks the right
+   */
+  public void forget(Now now, String node) {
+    if (node.equals(self)) {
+      throw new IllegalStateException(node + " is this node");
+    }
+    if (!ownRights.contains(Right.LEAD)) {
+      throw new IllegalStateException("this node lacks the right lead");
+    }
+    forgetting.forget(now, node);
   }
 
   /** The monitor has forgotten a member. */

@@ -31,6 +31,7 @@ final class MetricHelp {
       case "lock_waits" -> "Number of requests for locks that were granted, refused or withdrawn";
       case "locks_waiting" -> "Number of requests of this node that wait for a lock";
       case "locks_held" -> "Number of locks that this node holds, also for HTTP and BEAM clients";
+      case "nodes_missing" -> "Number of Starling nodes that are down and not replaced";
       case "locks_lost" -> "Number of locks of this node that ended before they were released";
       case "loop_overrun_millis" ->
           "Duration of the steps of the event loop above 1 ms, in milliseconds";

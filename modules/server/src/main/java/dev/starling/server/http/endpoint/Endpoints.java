@@ -27,6 +27,7 @@ public final class Endpoints {
     endpoints.add(
         new JsonEndpoint(PREFIX + "/nodes", () -> PeerView.all(node.swarm(), node.processes())));
     endpoints.add(new ConnectEndpoint(PREFIX + "/connect", node));
+    endpoints.add(new ForgetEndpoint(PREFIX + "/forget", node));
     endpoints.add(
         new JsonEndpoint(PREFIX + "/topology", () -> TopologyJson.of(node.swarm().topology())));
     endpoints.add(new PromoteEndpoint(PREFIX + "/topology/promote", node));

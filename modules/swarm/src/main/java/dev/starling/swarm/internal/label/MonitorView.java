@@ -8,9 +8,11 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TagUpdate;
 import dev.starling.swarm.TaggedMember;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.loop.CoreChanges;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,8 +22,11 @@ public final class MonitorView implements Monitor {
   private final Supplier<List<NodeHealth>> nodes;
   private final EventHub events;
   private final Tags tags;
+  private final CoreChanges changes;
 
-  public MonitorView(Supplier<List<NodeHealth>> nodes, EventHub events, Tags tags) {
+  public MonitorView(
+      Supplier<List<NodeHealth>> nodes, EventHub events, Tags tags, CoreChanges changes) {
+    this.changes = changes;
     this.nodes = nodes;
     this.events = events;
     this.tags = tags;
@@ -56,6 +61,15 @@ public final class MonitorView implements Monitor {
                 || event instanceof SwarmEvent.NodeForgotten
                 || event instanceof SwarmEvent.StatusChange,
         listener);
+  }
+
+  @Override
+  public CompletionStage<Void> forget(String node) {
+    return changes.apply(
+        (core, now, outcome) -> {
+          core.sessions().forget(now, node);
+          outcome.accept(null);
+        });
   }
 
   @Override

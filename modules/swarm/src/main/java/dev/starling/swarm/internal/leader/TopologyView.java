@@ -1,13 +1,11 @@
 package dev.starling.swarm.internal.leader;
 
-import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Voters;
-import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.KnownJobs;
 import dev.starling.swarm.CommanderTask;
@@ -17,11 +15,11 @@ import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.host.JobBoard;
 import dev.starling.swarm.internal.host.JobView;
 import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.CoreChanges;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -113,39 +111,8 @@ public final class TopologyView implements Topology, JobBoard {
         });
   }
 
-  /** An input that reports null, or why it has failed. */
-  private interface Change {
-    void apply(SwarmCore core, Now now, Consumer<@Nullable String> outcome);
-  }
-
-  private CompletionStage<Void> change(Change change) {
-    CompletableFuture<Void> done = calls.open();
-    Consumer<@Nullable String> outcome =
-        why ->
-            loop.afterInput(
-                () -> {
-                  if (why == null) {
-                    done.complete(null);
-                  } else {
-                    done.completeExceptionally(new IllegalStateException(why));
-                  }
-                });
-    boolean accepted =
-        loop.input(
-            (core, now) -> {
-              if (done.isDone()) {
-                return;
-              }
-              try {
-                change.apply(core, now, outcome);
-              } catch (Throwable e) {
-                done.completeExceptionally(e);
-              }
-            });
-    if (!accepted) {
-      calls.fail(done);
-    }
-    return done;
+  private CompletionStage<Void> change(CoreChanges.Change change) {
+    return new CoreChanges(loop, calls).apply(change);
   }
 
   @Override

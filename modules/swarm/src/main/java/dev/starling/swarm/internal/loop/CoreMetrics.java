@@ -35,6 +35,7 @@ final class CoreMetrics {
 
   private final long[] counts = new long[COUNTERS.length];
   private final long candidates;
+  private final long missingNodes;
   private final long unsettledMembers;
   private final long lockTablePercent;
   private final long shardsOwned;
@@ -45,6 +46,7 @@ final class CoreMetrics {
   CoreMetrics(SwarmCore core, Readiness readiness) {
     voters = core.topology().voters();
     ready = readiness.isReady();
+    missingNodes = core.monitor().members().missing();
     candidates = core.connector().candidates();
     shardsOwned = core.locks().ownedShards();
     unsettledMembers = core.overlay().unsettledMembers();
@@ -78,27 +80,18 @@ final class CoreMetrics {
   /** Returns values that rise and fall. */
   Map<String, Long> gauges() {
     long seats = voters.seats().size();
-    return Map.of(
-        "ready",
-        ready ? 1L : 0L,
-        "voters",
-        seats,
-        "voters_present",
-        seats - voters.missing().size(),
-        "voters_wanted",
-        (long) voters.wanted(),
-        "candidates",
-        candidates,
-        "overlay_unsettled_members",
-        unsettledMembers,
-        "lock_table_used_percent",
-        lockTablePercent,
-        "shards_owned",
-        shardsOwned,
-        "store_bytes",
-        memory.usedBytes(),
-        "store_limit_bytes",
-        memory.limits().limitBytes());
+    return Map.ofEntries(
+        Map.entry("ready", ready ? 1L : 0L),
+        Map.entry("voters", seats),
+        Map.entry("voters_present", seats - voters.missing().size()),
+        Map.entry("voters_wanted", (long) voters.wanted()),
+        Map.entry("nodes_missing", missingNodes),
+        Map.entry("candidates", candidates),
+        Map.entry("overlay_unsettled_members", unsettledMembers),
+        Map.entry("lock_table_used_percent", lockTablePercent),
+        Map.entry("shards_owned", shardsOwned),
+        Map.entry("store_bytes", memory.usedBytes()),
+        Map.entry("store_limit_bytes", memory.limits().limitBytes()));
   }
 
   /** Returns how often something has happened since the start. */

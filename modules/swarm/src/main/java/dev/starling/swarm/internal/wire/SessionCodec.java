@@ -53,6 +53,11 @@ final class SessionCodec {
               "twin",
               (twin, out) -> {},
               in -> new SessionMessage.Twin()),
+          MessageType.of(
+              SessionMessage.Forget.class,
+              "forget",
+              (forget, out) -> out.put("target", forget.target()),
+              in -> new SessionMessage.Forget(in.text("target"))),
           MessageType.of(Leave.class, "leave", (leave, out) -> {}, in -> new Leave()));
 
   private SessionCodec() {}

@@ -52,6 +52,8 @@ class MessageCodecTest {
           new SessionMessage.Leave(),
           "started",
           new SessionMessage.Started(1795358138000000L),
+          "forget",
+          new SessionMessage.Forget("c@127.0.0.1"),
           "twin",
           new SessionMessage.Twin());
 

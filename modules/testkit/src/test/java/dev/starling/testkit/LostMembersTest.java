@@ -1,0 +1,100 @@
+package dev.starling.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Problem;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A member that has ended without leaving is a problem until it is replaced or given up. */
+class LostMembersTest {
+  private static final Duration WHILE = Duration.ofSeconds(90);
+
+  private final VirtualSwarm swarm = new VirtualSwarm(1);
+
+  @BeforeEach
+  void loseAMember() {
+    swarm.add("a", "b", "lost", "d", "e");
+    swarm.start("a", "b", "lost");
+    swarm.advance(Duration.ofSeconds(10));
+    swarm.kill("lost");
+    swarm.advance(WHILE);
+    assertEquals(List.of("lost"), problemsOf("a"));
+  }
+
+  @Test
+  void aReplacedMemberIsNoProblem() {
+    swarm.start("d");
+    swarm.advance(WHILE);
+
+    assertEquals(List.of(), problemsOf("a"));
+    assertEquals(List.of(), problemsOf("b"));
+  }
+
+  @Test
+  void oneNewMemberReplacesOnlyOne() {
+    swarm.kill("b");
+    swarm.advance(WHILE);
+    swarm.start("d");
+    swarm.advance(WHILE);
+    assertEquals(1, problemsOf("a").size());
+
+    swarm.start("e");
+    swarm.advance(WHILE);
+    assertEquals(List.of(), problemsOf("a"));
+  }
+
+  @Test
+  void aRolloutReplacesNothing() {
+    swarm.leave("b");
+    swarm.start("d");
+    swarm.advance(WHILE);
+
+    assertEquals(List.of("lost"), problemsOf("a"));
+  }
+
+  @Test
+  void allNodesForgetAMemberThatMayStillReturn() {
+    swarm.node("a").monitor().forget("lost").toCompletableFuture().join();
+    swarm.advance(Duration.ofSeconds(1));
+    assertTrue(swarm.node("b").monitor().health("lost").isEmpty());
+    swarm.advance(Duration.ofMinutes(4));
+    assertEquals(List.of(), problemsOf("a"));
+    assertEquals(List.of(), problemsOf("b"));
+
+    swarm.start("lost");
+    assertTrue(swarm.advanceUntil(() -> swarm.node("b").monitor().healthy().size() == 2, WHILE));
+  }
+
+  @Test
+  void aNodeThatNeverKnewTheMemberPassesTheRequestOn() {
+    swarm.start("d");
+    swarm.advance(Duration.ofSeconds(10));
+    swarm.node("d").monitor().forget("lost").toCompletableFuture().join();
+    swarm.advance(Duration.ofSeconds(1));
+
+    assertTrue(swarm.node("a").monitor().health("lost").isEmpty());
+  }
+
+  @Test
+  void aMemberThatAnswersIsNotForgotten() {
+    for (String node : List.of("a", "b")) {
+      CompletionException refusal =
+          assertThrows(
+              CompletionException.class,
+              () -> swarm.node("a").monitor().forget(node).toCompletableFuture().join());
+      assertInstanceOf(IllegalStateException.class, refusal.getCause());
+    }
+    assertTrue(swarm.node("a").monitor().health("b").isPresent());
+  }
+
+  private List<String> problemsOf(String node) {
+    return swarm.node(node).problems().stream().map(Problem::subject).toList();
+  }
+}
