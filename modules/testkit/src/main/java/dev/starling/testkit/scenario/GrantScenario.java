@@ -1,5 +1,6 @@
 package dev.starling.testkit.scenario;
 
+import dev.starling.core.monitor.Membership;
 import dev.starling.testkit.check.GrantChecker;
 import dev.starling.testkit.check.LockChecker;
 import dev.starling.testkit.world.Observer;
@@ -105,10 +106,14 @@ public final class GrantScenario implements DeploymentScenario.Service {
   private boolean suffice(SimulatedProcess reader, Predicate<SimulatedProcess> has) {
     return programs.keySet().stream()
         .filter(has)
-        .anyMatch(
-            keeper ->
-                !deployment.hasLeaseStore()
-                    || reader.core().monitor().members().isReachable(keeper.node()));
+        .anyMatch(keeper -> !deployment.hasLeaseStore() || hears(reader, keeper));
+  }
+
+  /** A twin that has the keeper's name does not count. */
+  private static boolean hears(SimulatedProcess reader, SimulatedProcess keeper) {
+    Membership members = reader.core().monitor().members();
+    return members.isReachable(keeper.node())
+        && members.hasProcess(keeper.node(), keeper.creation());
   }
 
   @Override
