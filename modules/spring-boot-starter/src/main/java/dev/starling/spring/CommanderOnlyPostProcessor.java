@@ -1,6 +1,7 @@
 package dev.starling.spring;
 
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.JobBoard;
 import java.lang.reflect.Method;
 import java.util.Collections;
@@ -137,7 +138,9 @@ final class CommanderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingP
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String beanName) {
-    if (bean instanceof Swarm swarm && swarm.topology() instanceof JobBoard board) {
+    if (bean instanceof HostedNode
+        && bean instanceof Swarm swarm
+        && swarm.topology() instanceof JobBoard board) {
       // The node may command long before all beans, and so all jobs, are known.
       board.setStarting(true);
     }

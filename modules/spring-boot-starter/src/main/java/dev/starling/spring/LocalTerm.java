@@ -68,7 +68,10 @@ final class LocalTerm implements CommanderTerm, AutoCloseable {
   public <T extends AutoCloseable> T closeAtEnd(T resource) {
     resources.push(resource);
     if (!isCurrent()) {
-      close();
+      // Only this one: closing the others may be waiting for the current thread.
+      if (resources.remove(resource)) {
+        close(resource);
+      }
       throw new IllegalStateException("the term has ended");
     }
     return resource;
@@ -83,14 +86,18 @@ final class LocalTerm implements CommanderTerm, AutoCloseable {
   public synchronized void close() {
     end();
     for (AutoCloseable resource = resources.poll(); resource != null; resource = resources.poll()) {
-      try {
-        resource.close();
-      } catch (Exception e) {
-        LOG.log(Level.WARNING, "cannot close a resource at the end of a term", e);
-      }
+      close(resource);
     }
     if (whole != null) {
       whole.resources.remove(this);
+    }
+  }
+
+  private static void close(AutoCloseable resource) {
+    try {
+      resource.close();
+    } catch (Exception e) {
+      LOG.log(Level.WARNING, "cannot close a resource at the end of a term", e);
     }
   }
 }

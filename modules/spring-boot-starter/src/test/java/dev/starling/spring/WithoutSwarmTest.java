@@ -14,7 +14,9 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -80,6 +82,23 @@ class WithoutSwarmTest {
           all.register(Listener.class);
         },
         "starling.enabled=false");
+  }
+
+  @Test
+  void aJobCanAddAResourceWhileTheEndOfItsTermWaitsForIt() {
+    LocalTerm term = new LocalTerm(LocalTerm.LOWEST);
+    List<String> closed = new CopyOnWriteArrayList<>();
+    Runnable job =
+        () ->
+            assertThrows(
+                IllegalStateException.class, () -> term.closeAtEnd(() -> closed.add("late")));
+    term.closeAtEnd(
+        () -> {
+          CompletableFuture.runAsync(job).get(20, TimeUnit.SECONDS);
+          closed.add("gate");
+        });
+    term.close();
+    assertEquals(List.of("late", "gate"), closed);
   }
 
   @Test
