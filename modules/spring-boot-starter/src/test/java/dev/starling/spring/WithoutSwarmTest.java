@@ -19,6 +19,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /** Tests of an application that join no swarm. */
 class WithoutSwarmTest {
@@ -99,6 +102,21 @@ class WithoutSwarmTest {
         });
     term.close();
     assertEquals(List.of("late", "gate"), closed);
+  }
+
+  @Test
+  void aSliceTestLearnsHowToGetASwarm() {
+    Exception e =
+        assertThrows(
+            RuntimeException.class, () -> new AnnotationConfigApplicationContext(Service.class));
+    FailureAnalyzer first =
+        SpringFactoriesLoader.forDefaultResourceLocation()
+            .load(FailureAnalyzer.class, (type, name, needsArguments) -> {})
+            .stream()
+            .filter(each -> each.analyze(e) != null)
+            .findFirst()
+            .orElseThrow();
+    assertTrue(first.analyze(e).getAction().contains("@ImportAutoConfiguration"));
   }
 
   @Test
