@@ -27,12 +27,13 @@ public final class Dns implements DiscoveryStrategy {
 
   static final String NAME = "dns";
 
-  /** Timeout of one question to one server. */
-  private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
+  /** Timeout of one question to one server, as in glibc. */
+  private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(5);
 
   /** Enough to wait for all servers twice, for a search domain and for the name, with a reserve. */
   private static final Duration POLL_TIMEOUT =
-      QUESTION_TIMEOUT.multipliedBy(2L * NameServers.MAX_SERVERS + 1);
+      QUESTION_TIMEOUT.multipliedBy(
+          2L * NameServers.MAX_SERVERS * ResolvConf.Asking.DEFAULT.attempts() + 1);
 
   private final List<DnsQuery> queries;
   private final @Nullable String nodeBasename;

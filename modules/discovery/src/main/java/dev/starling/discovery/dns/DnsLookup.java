@@ -8,6 +8,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.dns.DefaultDnsQuestion;
+import io.netty.handler.codec.dns.DnsQuestion;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
@@ -41,7 +42,7 @@ final class DnsLookup implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("starling-dns-io", true), NioIoHandler.newFactory());
 
-  private final long timeoutMillis;
+  private final long defaultTimeoutMillis;
 
   /** Asks for the records of one type that a name has. */
   record Question(String name, DnsRecordType type) {}
@@ -69,14 +70,14 @@ final class DnsLookup implements AutoCloseable {
   }
 
   /**
-   * @param timeout of one question to one server, UDP and TCP together
+   * @param timeout of one question to one server, UDP and TCP together, unless the system sets one
    */
   DnsLookup(Duration timeout) {
-    timeoutMillis = timeout.toMillis();
+    defaultTimeoutMillis = timeout.toMillis();
   }
 
   /** For one server: a resolver of Netty confuses servers at different loopback addresses. */
-  private DnsNameResolver resolverFor(InetSocketAddress server) {
+  private DnsNameResolver resolverFor(InetSocketAddress server, long timeoutMillis) {
     return new DnsNameResolverBuilder(loop.next())
         .datagramChannelType(NioDatagramChannel.class)
         .socketChannelType(NioSocketChannel.class)
@@ -91,31 +92,56 @@ final class DnsLookup implements AutoCloseable {
   }
 
   /**
-   * Sends all questions to the first server, and those without a final result to the next ones.
+   * Asks the servers in turn, and again for the questions to which the last one has not responded.
    *
    * @param servers a server that does not respond is moved to the end, for further calls
    */
-  Map<Question, Outcome> query(List<InetSocketAddress> servers, List<Question> questions)
+  Map<Question, Outcome> query(
+      List<InetSocketAddress> servers, ResolvConf.Asking asking, List<Question> questions)
       throws InterruptedException {
+    Map<Question, Outcome> outcomes = new LinkedHashMap<>();
+    List<Question> open = questions;
+    for (int attempt = 0; attempt < asking.attempts(); attempt++) {
+      outcomes.putAll(askInTurn(servers, asking, open));
+      open =
+          open.stream()
+              .filter(
+                  question ->
+                      outcomes.get(question) instanceof Outcome.Failed failed
+                          && failed.reason == Reason.NO_RESPONSE)
+              .toList();
+    }
+    return outcomes;
+  }
+
+  /** Sends all questions to the first server, and those without a final result to the next ones. */
+  private Map<Question, Outcome> askInTurn(
+      List<InetSocketAddress> servers, ResolvConf.Asking asking, List<Question> questions)
+      throws InterruptedException {
+    long timeoutMillis =
+        asking.timeoutSeconds() == 0 ? defaultTimeoutMillis : 1_000L * asking.timeoutSeconds();
     Map<Question, Outcome> outcomes = new LinkedHashMap<>();
     List<Question> open = questions;
     for (InetSocketAddress server : List.copyOf(servers)) {
       if (open.isEmpty()) {
         break;
       }
-      DnsNameResolver resolver = resolverFor(server);
+      DnsNameResolver resolver = resolverFor(server, timeoutMillis);
       Map<Question, Future<AddressedEnvelope<DnsResponse, InetSocketAddress>>> answers =
           new LinkedHashMap<>();
       for (Question question : open) {
+        DnsQuestion sent = new DefaultDnsQuestion(question.name + ".", question.type);
         answers.put(
             question,
-            resolver.query(server, new DefaultDnsQuestion(question.name + ".", question.type)));
+            asking.onlyTcp()
+                ? TcpQuery.ask(loop.next(), server, sent, timeoutMillis)
+                : resolver.query(server, sent));
       }
       open = new ArrayList<>();
       try {
         for (var each = answers.entrySet().iterator(); each.hasNext(); each.remove()) {
           var asked = each.next();
-          Outcome outcome = await(asked.getKey(), server, asked.getValue());
+          Outcome outcome = await(asked.getKey(), server, timeoutMillis, asked.getValue());
           outcomes.put(asked.getKey(), outcome);
           if (outcome instanceof Outcome.Failed failed && failed.reason != Reason.NO_SUCH_NAME) {
             open.add(asked.getKey());
@@ -143,9 +169,10 @@ final class DnsLookup implements AutoCloseable {
         });
   }
 
-  private Outcome await(
+  private static Outcome await(
       Question question,
       InetSocketAddress server,
+      long timeoutMillis,
       Future<AddressedEnvelope<DnsResponse, InetSocketAddress>> asked)
       throws InterruptedException {
     String what = question.name + " " + question.type.name() + ": ";

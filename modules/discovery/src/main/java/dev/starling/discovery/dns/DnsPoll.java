@@ -52,7 +52,7 @@ final class DnsPoll implements Poller.Source {
 
     ResolvConf settings = servers.applyTo(system.resolvConf());
     List<Search> searches = queries.stream().map(query -> new Search(query, settings)).toList();
-    run(searches, new ArrayList<>(settings.servers()), found);
+    run(searches, settings, found);
 
     List<String> failures =
         searches.stream()
@@ -66,8 +66,9 @@ final class DnsPoll implements Poller.Source {
   }
 
   /** Runs the searches side by side. Each goes as far as it can before the servers are asked. */
-  private void run(List<Search> searches, List<InetSocketAddress> order, Consumer<String> found)
+  private void run(List<Search> searches, ResolvConf settings, Consumer<String> found)
       throws InterruptedException {
+    List<InetSocketAddress> order = new ArrayList<>(settings.servers());
     long nowNanos = nanoClock.getAsLong();
     cache.values().removeIf(answer -> answer.untilNanos - nowNanos <= 0);
     Map<Question, Outcome> known = new HashMap<>();
@@ -84,7 +85,7 @@ final class DnsPoll implements Poller.Source {
       if (open.isEmpty()) {
         return;
       }
-      for (var asked : lookup.query(order, List.copyOf(open)).entrySet()) {
+      for (var asked : lookup.query(order, settings.asking(), List.copyOf(open)).entrySet()) {
         known.put(asked.getKey(), asked.getValue());
         if (asked.getValue() instanceof Outcome.Answered answered) {
           long ttlNanos = TimeUnit.SECONDS.toNanos(answered.answer().ttlSeconds());

@@ -62,7 +62,7 @@ sealed interface NameServers {
     public ResolvConf applyTo(ResolvConf system) throws IOException {
       try {
         InetSocketAddress server = new InetSocketAddress(InetAddress.getByName(host), port);
-        return new ResolvConf(List.of(server), system.search(), 0, "");
+        return new ResolvConf(List.of(server), system.search(), 0, "", ResolvConf.Asking.DEFAULT);
       } catch (UnknownHostException e) {
         throw new IOException("resolver " + host + " has no address", e);
       }

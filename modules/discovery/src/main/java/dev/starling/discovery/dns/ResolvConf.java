@@ -13,7 +13,18 @@ import java.util.Set;
  * @param ndots a name with at least this many dots is first tried as it is written
  * @param hint what to add to the description of a failure; may be empty
  */
-record ResolvConf(List<InetSocketAddress> servers, List<String> search, int ndots, String hint) {
+record ResolvConf(
+    List<InetSocketAddress> servers, List<String> search, int ndots, String hint, Asking asking) {
+  /**
+   * How to ask.
+   *
+   * @param timeoutSeconds of one question to one server; 0 if none is set
+   * @param attempts how often the servers are asked in turn while they do not respond
+   */
+  record Asking(int timeoutSeconds, int attempts, boolean onlyTcp) {
+    static final Asking DEFAULT = new Asking(0, 2, false);
+  }
+
   /** Returns the complete names that a query can mean, in the order in which glibc tries them. */
   List<String> candidates(DnsQuery query) {
     String name = query.name();

@@ -38,7 +38,8 @@ record SystemFiles(Path root, Map<String, String> environment, int port) {
   static final int MAX_SEARCH_DOMAINS = 32;
 
   private static final int MAX_NDOTS = 15;
-  private static final Pattern NDOTS = Pattern.compile("ndots:(\\d{1,9})");
+  private static final int MAX_TIMEOUT_SECONDS = 30;
+  private static final int MAX_ATTEMPTS = 5;
   private static final Pattern BLANKS = Pattern.compile("\\s+");
   private static final Pattern COMMENT = Pattern.compile("[#;]");
 
@@ -72,10 +73,14 @@ record SystemFiles(Path root, Map<String, String> environment, int port) {
                 .limit(MAX_SEARCH_DOMAINS)
                 .map(domain -> domain.replaceAll("^\\.|\\.$", ""))
                 .toList(),
-        ndots(options),
+        number(options, "ndots", 0, MAX_NDOTS, 1),
         servers.isEmpty()
             ? "; /etc/resolv.conf is missing or has no usable name server, and --resolver sets one"
-            : "");
+            : "",
+        new ResolvConf.Asking(
+            number(options, "timeout", 1, MAX_TIMEOUT_SECONDS, 0),
+            number(options, "attempts", 1, MAX_ATTEMPTS, ResolvConf.Asking.DEFAULT.attempts()),
+            options.contains("use-vc")));
   }
 
   /** Returns the addresses in {@code hosts} of those queries that have any. */
@@ -117,12 +122,12 @@ record SystemFiles(Path root, Map<String, String> environment, int port) {
         .toList();
   }
 
-  private static int ndots(List<String> options) {
+  private static int number(List<String> options, String name, int least, int most, int absent) {
     return options.stream()
-        .map(NDOTS::matcher)
+        .map(Pattern.compile(name + ":(\\d{1,9})")::matcher)
         .filter(Matcher::matches)
-        .map(option -> Math.min(Integer.parseInt(option.group(1)), MAX_NDOTS))
-        .reduce(1, (earlier, later) -> later);
+        .map(option -> Math.max(least, Math.min(Integer.parseInt(option.group(1)), most)))
+        .reduce(absent, (earlier, later) -> later);
   }
 
   /** The answer to a question for 0.0.0.0 would come from another address, and be dropped. */

@@ -102,7 +102,7 @@ class DnsOptionsTest {
     "localhost:55, 127.0.0.1, 55"
   })
   void parsesAResolver(String text, String address, int port) throws Exception {
-    ResolvConf system = new ResolvConf(List.of(), List.of(), 1, "");
+    ResolvConf system = new ResolvConf(List.of(), List.of(), 1, "", ResolvConf.Asking.DEFAULT);
     InetSocketAddress server = NameServers.parse(text).applyTo(system).servers().get(0);
     assertEquals(address, server.getAddress().getHostAddress());
     assertEquals(port, server.getPort());

@@ -140,11 +140,12 @@ class DnsTest {
       List<InetSocketAddress> both = new ArrayList<>(List.of(broken.address(), server.address()));
       try (DnsLookup lookup = new DnsLookup(TIMEOUT)) {
         var question = new DnsLookup.Question(NAME, DnsRecordType.A);
-        var outcome = lookup.query(both, List.of(question)).get(question);
+        var outcome =
+            lookup.query(both, ResolvConf.Asking.DEFAULT, List.of(question)).get(question);
         assertEquals(new DnsLookup.Outcome.Answered(new DnsAnswer(Set.of("10.0.0.1"), 5)), outcome);
         broken.code = DnsResponseCode.NXDOMAIN;
         assertTrue(
-            lookup.query(both, List.of(question)).get(question)
+            lookup.query(both, ResolvConf.Asking.DEFAULT, List.of(question)).get(question)
                     instanceof DnsLookup.Outcome.Failed failed
                 && failed.reason() == DnsLookup.Reason.NO_SUCH_NAME);
       }

@@ -69,6 +69,9 @@ final class FakeDns implements AutoCloseable {
   /** Names for which there is no response. */
   final Set<String> ignored = ConcurrentHashMap.newKeySet();
 
+  /** So many of the next datagrams are lost. */
+  final AtomicInteger losing = new AtomicInteger();
+
   /** The name in each query over UDP. */
   final List<String> asked = new CopyOnWriteArrayList<>();
 
@@ -176,7 +179,8 @@ final class FakeDns implements AutoCloseable {
                 protected void channelRead0(ChannelHandlerContext context, DatagramDnsQuery query) {
                   overUdp.incrementAndGet();
                   asked.add(nameIn(query));
-                  switch (ignored.contains(nameIn(query)) ? Manner.SILENT : manner) {
+                  boolean lost = losing.getAndDecrement() > 0 || ignored.contains(nameIn(query));
+                  switch (lost ? Manner.SILENT : manner) {
                     case SILENT -> {}
                     case GARBAGE ->
                         context.writeAndFlush(

@@ -156,6 +156,33 @@ class SystemResolverTest {
   }
 
   @Test
+  void asksAgainAfterALostDatagram() throws Exception {
+    write("etc/resolv.conf", "options timeout:1 attempts:5");
+    server.set("app", address("app", 0, "10.0.0.2"));
+    server.losing.set(1);
+
+    assertEquals(Set.of("n@10.0.0.2"), poll(PATIENT, "a:app."));
+  }
+
+  @Test
+  void readsHowToAskWithinTheLimitsOfGlibc() throws IOException {
+    assertEquals(ResolvConf.Asking.DEFAULT, system().resolvConf().asking());
+    write("etc/resolv.conf", "options timeout:99 attempts:0\noptions use-vc");
+    assertEquals(new ResolvConf.Asking(30, 1, true), system().resolvConf().asking());
+  }
+
+  @Test
+  void usesOnlyTcpIfAskedTo() throws Exception {
+    write("etc/resolv.conf", "options use-vc");
+    server.set("app", address("app", 0, "10.0.0.2"));
+
+    assertEquals(Set.of("n@10.0.0.2"), poll(PATIENT, "a:app."));
+    assertEquals(0, server.overUdp.get());
+    server.manner = FakeDns.Manner.CUT_OFF_WITHOUT_TCP;
+    assertThrows(IOException.class, () -> poll(PATIENT, "a:app."));
+  }
+
+  @Test
   void addsTheHostsFile() throws Exception {
     write("etc/hosts", "10.0.0.1 one APP # two\nfd00::1\tapp\nbad app\n\n10.0.0.9 other # app");
     server.set("app", address("app", 0, "10.0.0.2"));
