@@ -145,6 +145,29 @@ class DataDirectoryTest {
     }
   }
 
+  @Test
+  void hidesAnEntryThatExpiredWhileTheNodeWasStopped() throws Exception {
+    Path data = directory.resolve("sessions");
+    Duration life = Duration.ofSeconds(2);
+    long writtenMillis;
+    try (Swarm a = start("a", data)) {
+      SharedMap<String, String> sessions = a.map("sessions", String.class, String.class);
+      await(sessions.put("kept", "x", Duration.ofHours(1)));
+      await(sessions.put("ended", "x", life));
+      await(sessions.put("renewed", "x", life));
+      writtenMillis = System.currentTimeMillis();
+    }
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    long leftMillis = writtenMillis + life.toMillis() - System.currentTimeMillis();
+    await(over.completeOnTimeout(null, leftMillis + 10, TimeUnit.MILLISECONDS));
+
+    try (Swarm a = start("a", data)) {
+      SharedMap<String, String> sessions = a.map("sessions", String.class, String.class);
+      await(sessions.put("renewed", "x"));
+      assertEquals(Set.of("kept", "renewed"), sessions.asMap().keySet());
+    }
+  }
+
   /** Earlier releases accepted such data from peers and could not read it at the next start. */
   @Test
   void repairsInvalidDataOfEarlierReleases() throws Exception {

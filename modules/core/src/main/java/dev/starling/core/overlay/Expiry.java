@@ -15,9 +15,11 @@ import dev.starling.crdt.Write;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Expiry is an ordinary removal, so it does not affect a concurrent write. The node that wrote
  * the entry removes it on time. The others wait a little longer, each for a random time, so that
  * hardly ever more than a few of them remove the same entry.
+ *
+ * <p>An entry that has expired by wall clocks alone is kept until the members could correct that,
+ * but <i>hidden</i> from readers. A correction shows it again.
  */
 final class Expiry {
   /** Maximum number of entries that are removed in one step. */
@@ -75,7 +80,13 @@ final class Expiry {
     /** How long after {@link #dueNanos} this node removes the entry. */
     long delayNanos;
 
+    /** When to hide or remove the entry. */
     long removalNanos;
+
+    /** Until when an estimated entry is not removed. */
+    long keptUntilNanos;
+
+    boolean hidden;
 
     Deadline(OverlayKey key, long stamp) {
       this.key = key;
@@ -90,6 +101,9 @@ final class Expiry {
   private final TreeSet<Deadline> byRemoval = new TreeSet<>(Expiry::compare);
 
   private final Map<OverlayKey, Announcement> announced = new LinkedHashMap<>();
+
+  /** The keys that were hidden or shown again since {@link #takeToggled}. */
+  private Set<OverlayKey> toggled = new LinkedHashSet<>();
 
   Expiry(RandomGenerator random) {
     this.random = random;
@@ -130,6 +144,7 @@ final class Expiry {
     }
     if (old != null) {
       byRemoval.remove(deadlines.remove(key));
+      setHidden(old, false);
     }
     long ttlMillis =
         write == null || !SharedKey.isShared(key) ? 0 : SharedEntry.ttlMillis(write.value());
@@ -137,6 +152,7 @@ final class Expiry {
       return;
     }
     Deadline deadline = new Deadline(key, write.stamp());
+    deadline.keptUntilNanos = now.nanos();
     Announcement announcement = announced.remove(key);
     if (announcement != null && announcement.stamp() == write.stamp()) {
       deadline.dueNanos = announcement.dueNanos();
@@ -167,12 +183,40 @@ final class Expiry {
 
   /** Sets the time of the removal. The deadline must not be in {@link #byRemoval}. */
   private void schedule(Now now, Deadline deadline) {
-    long earliestNanos = now.nanos() + (deadline.estimated ? CORRECTION_NANOS : 0);
+    if (!deadline.estimated) {
+      deadline.keptUntilNanos = now.nanos();
+    } else if (deadline.keptUntilNanos - now.nanos() <= 0) {
+      deadline.keptUntilNanos = now.nanos() + CORRECTION_NANOS;
+    }
+    long earliestNanos = deadline.keptUntilNanos;
     deadline.removalNanos = deadline.dueNanos + deadline.delayNanos;
+    setHidden(deadline, deadline.estimated && deadline.dueNanos - now.nanos() <= 0);
     if (deadline.removalNanos - earliestNanos < 0) {
-      deadline.removalNanos = earliestNanos;
+      deadline.removalNanos =
+          deadline.estimated && !deadline.hidden ? deadline.dueNanos : earliestNanos;
     }
     byRemoval.add(deadline);
+  }
+
+  private void setHidden(Deadline deadline, boolean hidden) {
+    if (deadline.hidden != hidden) {
+      deadline.hidden = hidden;
+      toggled.add(deadline.key);
+    }
+  }
+
+  boolean isHidden(OverlayKey key) {
+    Deadline deadline = deadlines.get(key);
+    return deadline != null && deadline.hidden;
+  }
+
+  Set<OverlayKey> takeToggled() {
+    if (toggled.isEmpty()) {
+      return Set.of();
+    }
+    Set<OverlayKey> taken = toggled;
+    toggled = new LinkedHashSet<>();
+    return taken;
   }
 
   /** A member has sent how long entries live that it sends next, or that this node may have. */
@@ -266,6 +310,12 @@ final class Expiry {
         }
         if (deadline.dueNanos - now.nanos() > 0) {
           schedule(now, deadline);
+          continue;
+        }
+        if (deadline.keptUntilNanos - now.nanos() > 0) {
+          setHidden(deadline, true);
+          deadline.removalNanos = deadline.keptUntilNanos;
+          byRemoval.add(deadline);
           continue;
         }
         due.add(deadline.key);

@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -396,6 +397,18 @@ public final class TacticalOverlay implements Protocol {
         handover = handover.with(replica.self(), replica.staged().vector().get(replica.self()));
       }
       synchronizer.hurryAll(now, handover);
+    }
+  }
+
+  /**
+   * Reports the keys that readers must no longer see, or see again, although they have not changed.
+   * They are kept for a while after their life has ended by the wall clock.
+   *
+   * @param shown gets the key, and its value; null if it is hidden or removed
+   */
+  public void takeHidden(BiConsumer<OverlayKey, Value.@Nullable Dictionary> shown) {
+    for (OverlayKey key : expiry.takeToggled()) {
+      shown.accept(key, expiry.isHidden(key) ? null : replica.store().get(key));
     }
   }
 

@@ -114,10 +114,19 @@ public final class SharedIndex {
 
   /** Shows what an input has changed. Only for the event loop. */
   public void afterInput(SwarmCore core, Now now) {
+    core.overlay().takeHidden(this::showOrHide);
     publish(core.overlay().snapshot());
     faults.advance(core.problems(), now);
     if (core.lifecycle().knowsSwarm() != early.hasArrived()) {
       early.update(!early.hasArrived(), core.overlay().hasMembers(), this::hasEntries);
+    }
+  }
+
+  private synchronized void showOrHide(OverlayKey stored, Value.@Nullable Dictionary value) {
+    SharedKey key = SharedKey.of(stored);
+    SharedEntry entry = value == null ? null : SharedEntry.of(value);
+    if (key != null && key.kind() != SharedKind.COUNTER) {
+      setStored(key, entry == null ? null : entry.value());
     }
   }
 
