@@ -3,7 +3,6 @@ x-node: &node
   build:
     context: ../..
     dockerfile: deploy/Dockerfile
-  image: starling
   restart: unless-stopped
   # Longer than the 25 s in which a node hands over.
   stop_grace_period: 35s

@@ -46,6 +46,11 @@ final class LeaseStoreScenario {
   public static void main(String[] args) throws Exception {
     try (Lan lan = new Lan();
         var api = new KubeApiServer(Path.of(args[0]), Path.of(args[1]), lan.address())) {
+      api.kubectl(
+          "label",
+          "namespace",
+          KubeApiServer.NAMESPACE,
+          "pod-security.kubernetes.io/warn=restricted");
       for (String manifest : List.of("../../deploy/kubernetes/starling.yaml", DEPLOYMENT)) {
         api.kubectl("apply", "--validate=strict", "--warnings-as-errors", "-f", manifest);
       }
@@ -54,6 +59,7 @@ final class LeaseStoreScenario {
       scenario.oneOfSeveralWritersWins();
       scenario.deletedLeaseIsNotWrittenAgain();
       scenario.leaseOfAManifestKeepsItsFields();
+      scenario.leaseRequestsGetThePriorityOfElections();
       scenario.refusalsNameTheCure();
     }
   }
@@ -125,6 +131,21 @@ final class LeaseStoreScenario {
     assertEquals("a", store.read(BOUND).holder());
     take(store.read(BOUND).version(), "");
     assertEquals("", store.read(BOUND).holder());
+  }
+
+  private void leaseRequestsGetThePriorityOfElections() throws IOException {
+    api.create(
+        Files.readString(Path.of("../../deploy/kubernetes/lease-priority.yaml"))
+            .replace("default", KubeApiServer.NAMESPACE));
+    String labels = "flow_schema=\"" + NAME + "-lease\",priority_level=\"leader-election\"";
+    Await.until(
+        "the API server counts a request at that level",
+        BOUND,
+        () -> {
+          store.read(BOUND);
+          return api.kubectl("get", "--raw=/metrics")
+              .contains("apiserver_flowcontrol_dispatched_requests_total{" + labels);
+        });
   }
 
   private void refusalsNameTheCure() throws IOException {
