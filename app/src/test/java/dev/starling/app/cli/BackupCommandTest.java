@@ -135,6 +135,16 @@ class BackupCommandTest {
   }
 
   @Test
+  void namesWhatIsWrongWithThePathBeforeItAsksTheNode() {
+    Run toFolder = Run.of("backup", folder + "/", "--url", "http://127.0.0.1:1");
+    assertEquals(1, toFolder.exitCode());
+    assertTrue(toFolder.err().contains(folder + " is a folder; name a file"), toFolder.err());
+
+    Run nowhere = Run.of("backup", folder + "/no/file", "--url", "http://127.0.0.1:1");
+    assertTrue(nowhere.err().contains("there is no folder " + folder + "/no"), nowhere.err());
+  }
+
+  @Test
   void valuesAloneLeaveTheOldWritersBehind() throws Exception {
     String file = folder.resolve("saved").toString();
     try (SwarmServer a = node("a")) {

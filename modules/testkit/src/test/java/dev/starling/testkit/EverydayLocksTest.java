@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
@@ -52,6 +53,26 @@ class EverydayLocksTest {
     CompletableFuture<T> future = stage.toCompletableFuture();
     assertTrue(swarm.advanceUntil(future::isDone, ofSeconds(30)));
     return future.join();
+  }
+
+  @Test
+  void aRequestThatMeetsAnElectionSaysSo() {
+    String commander = swarm.node("a").topology().commander().orElseThrow().node();
+    String other = commander.equals("c") ? "b" : "c";
+    swarm.kill(commander);
+    swarm.advance(ofMillis(100));
+
+    for (int attempt = 0; attempt < 100; attempt++) {
+      try {
+        on(other).acquire(ofMillis(200)).close();
+        assertTrue(attempt > 0);
+        return;
+      } catch (LockException | InterruptedException e) {
+        String why = String.valueOf(e.getMessage());
+        assertTrue(why.matches(".*(elect|there is none).*") && !why.contains("right"), why);
+      }
+    }
+    fail("the lock is never granted");
   }
 
   @Test

@@ -14,6 +14,8 @@ import dev.starling.server.backup.BackupWriter;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -39,9 +41,7 @@ public final class BackupCommand extends AppCommand {
   @Override
   public Integer call() throws NotReachableException, ApiException {
     try {
-      Path folder = file.toAbsolutePath().getParent();
-      // Readable by its owner only.
-      Path temporary = Files.createTempFile(folder, file.getFileName() + ".", ".part");
+      Path temporary = createTemporary();
       try {
         ProgressLine progress = new ProgressLine(err(), System::nanoTime);
         // Earlier releases ignore the parameter, and answer in format 1.
@@ -65,6 +65,34 @@ public final class BackupCommand extends AppCommand {
     }
     out().flush();
     return ExitCode.DONE;
+  }
+
+  /** Creates a file beside the final one that only its owner can read. */
+  private Path createTemporary() throws IOException {
+    Path folder = file.toAbsolutePath().getParent();
+    if (folder == null || Files.isDirectory(file)) {
+      throw new IOException(
+          file + " is a folder; name a file, such as " + file.resolve("starling.backup"));
+    }
+    if (!Files.isDirectory(folder)) {
+      throw new IOException("cannot write " + file + ": there is no folder " + folder);
+    }
+    try {
+      return Files.createTempFile(folder, "starling-backup.", ".part");
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot write " + file + ": no file can be created in " + folder + reasonOf(e));
+    }
+  }
+
+  /** Leaves out the name of the temporary file. */
+  private static String reasonOf(IOException failure) {
+    if (failure instanceof AccessDeniedException) {
+      return " (permission denied)";
+    }
+    return failure instanceof FileSystemException known && known.getReason() != null
+        ? " (" + known.getReason() + ")"
+        : "";
   }
 
   /** Reads the file as a restore would, forces it to the disk, and describes its content. */

@@ -18,6 +18,9 @@ final class CommanderLink {
   /** The commander that has the last request of each claim. */
   private @Nullable Commander asked;
 
+  /** When this node last saw no commander; null if it never has. */
+  private @Nullable Long vacantNanos;
+
   CommanderLink(Mandate mandate, LockManager.Effects effects, BiConsumer<String, Request> send) {
     this.mandate = mandate;
     this.effects = effects;
@@ -32,8 +35,11 @@ final class CommanderLink {
   }
 
   /** Returns whether all requests must be sent again since the last call. */
-  boolean takeChange() {
+  boolean takeChange(Now now) {
     Commander commander = mandate.commander();
+    if (commander == null) {
+      vacantNanos = now.nanos();
+    }
     boolean changed = !Objects.equals(commander, asked);
     asked = commander;
     return changed;
@@ -46,14 +52,27 @@ final class CommanderLink {
     send.accept(commander.node(), request);
   }
 
-  String whyUnanswered() {
+  String whyUnanswered(Now now) {
     Commander commander = mandate.commander();
-    return commander == null
-        ? "locks need a commander, and there is none: " + mandate.whyNoCommander()
-        : ("the commander %s has not answered in time. It needs a connection to this node, which"
-                + " must have the right \"write\" there, and a majority of voters that can store"
-                + " locks, or its lease store")
-            .formatted(commander.node());
+    if (commander == null) {
+      return "locks need a commander, and there is none: " + mandate.whyNoCommander();
+    }
+    String node = commander.node();
+    if (vacantNanos != null && now.nanos() - vacantNanos < 2 * mandate.leaseNanos()) {
+      return "the request has waited for an election. "
+          + node
+          + " has only just won it, and first reads the locks of the last term; wait for longer";
+    }
+    if (mandate.ownTerm(now) == 0 && !mandate.hears(node)) {
+      return "the commander "
+          + node
+          + " is out of reach. If it has failed, another one is elected once its lease has run"
+          + " out; wait for longer";
+    }
+    return ("the commander %s has not answered in time. If it has failed, an election follows."
+            + " Otherwise it lacks a majority of voters that can store locks, or its lease store, or"
+            + " does not give this node the right \"write\"")
+        .formatted(node);
   }
 
   /** Returns which nodes must be upgraded before a request can be answered; null if none. */

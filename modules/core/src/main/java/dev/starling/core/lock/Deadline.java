@@ -19,6 +19,11 @@ public record Deadline(long nanos, long epochMillis) {
     return millis <= 0 ? 0 : Math.max(0, Math.min(nanos - now.nanos(), millis * NANOS_PER_MILLI));
   }
 
+  /** Returns whether it is over by the wall clock, and not even nearly by the monotonic one. */
+  boolean isOverByWallClockAlone(Now now) {
+    return now.epochMillis() >= epochMillis && nanos - now.nanos() > 100 * NANOS_PER_MILLI;
+  }
+
   Deadline orEarlier(Now now, Deadline other) {
     return other.leftNanos(now) < leftNanos(now) ? other : this;
   }

@@ -402,7 +402,7 @@ public final class LockClient {
     }
     return claim.action == Action.WAIT && claim.taken != null && !mandate.isHopeless()
         ? new LockException(Reason.TAKEN, claim.taken)
-        : new LockException(Reason.UNAVAILABLE, link.whyUnanswered());
+        : new LockException(Reason.UNAVAILABLE, link.whyUnanswered(now));
   }
 
   private LockException withoutData(Claim claim, String why) {
@@ -425,7 +425,7 @@ public final class LockClient {
       claim.answerCallers(null);
       return false;
     }
-    lose(claim, whyOver(claim));
+    lose(claim, whyOver(now, claim));
     freeIfUnconfirmed(now, claim);
     return true;
   }
@@ -440,17 +440,21 @@ public final class LockClient {
     }
   }
 
-  private String whyOver(Claim claim) {
+  private String whyOver(Now now, Claim claim) {
+    if (claim.end != null && claim.end.isOverByWallClockAlone(now)) {
+      return "the wall clock has jumped past its end: the machine was suspended, or the clock was"
+          + " set forward";
+    }
     return claim.terms.maxMillis() > 0
         ? "it has reached its maximum holding time"
-        : "it could not be renewed: " + link.whyUnanswered();
+        : "it could not be renewed: " + link.whyUnanswered(now);
   }
 
   /** The program has seen a lease run out, perhaps just before its renewal. Returns the cause. */
   public String lapse(Now now, Claim claim) {
     forget(claim);
     freeIfUnconfirmed(now, claim);
-    return whyOver(claim);
+    return whyOver(now, claim);
   }
 
   private void forget(Claim claim) {

@@ -389,7 +389,7 @@ public final class LockManager implements Protocol, LockKeeper {
           new LockServer(now, replication, table, lock -> room.fits(mandate, lock), this::send);
       inheritCommand(now);
     }
-    boolean changed = clients(now).link().takeChange();
+    boolean changed = clients(now).link().takeChange(now);
     client(now).update(now, changed);
     shards(now).update(now, changed);
     do {

@@ -227,7 +227,7 @@ public final class ShardClient {
       report(now, claim, refusal);
     } else if (commander != null && sent != null) {
       if (now.nanos() - sent.nanos() > leaseMillis() * NANOS_PER_MILLI) {
-        report(now, claim, link.whyUnanswered());
+        report(now, claim, link.whyUnanswered(now));
       }
       ask(now, commander, claim, claim.number + 1, Action.PING, null);
     } else if (commander != null) {

@@ -82,10 +82,11 @@ class LeaseRulesTest implements Claim.Holder {
   /** The monotonic clock stops while a machine is suspended. */
   @Test
   void aLeaseAlsoEndsByTheWallClock() {
-    hold(0);
+    Claim claim = hold(0);
     Now woken = new Now(bench.now().nanos(), bench.now().epochMillis() + 15_000);
 
     assertEquals(0, Objects.requireNonNull(end).leftNanos(woken));
+    assertTrue(client.lapse(woken, claim).contains("the wall clock has jumped"));
   }
 
   @Test

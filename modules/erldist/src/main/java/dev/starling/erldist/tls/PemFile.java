@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
  * names the file, and the command that converts it if it has another format.
  */
 final class PemFile {
+  private static final System.Logger LOG = System.getLogger("dev.starling.tls");
+
   /** A block starts a line, or follows a file that did not end its last line. */
   private static final Pattern BEGIN =
       Pattern.compile("(?m)(?:^\\h*[\"']?|(?<=-----)\uFEFF?)-----BEGIN ([A-Z0-9 #]{1,40})-----");
@@ -116,8 +118,18 @@ final class PemFile {
     } catch (CertificateException e) {
       throw new IOException(file + " holds an unreadable certificate: " + Causes.describe(e), e);
     }
+    long withTrust =
+        blocks.stream().filter(block -> block.label().equals("TRUSTED CERTIFICATE")).count();
+    if (withTrust > 0 && !certificates.isEmpty()) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0} holds certificates with trust settings (BEGIN TRUSTED CERTIFICATE), which are not"
+              + " used: {1}. Convert each with: openssl x509 -in FILE",
+          file.toString(),
+          withTrust);
+    }
     if (certificates.isEmpty()) {
-      throw blocks.stream().anyMatch(block -> block.label().equals("TRUSTED CERTIFICATE"))
+      throw withTrust > 0
           ? convertible("holds a certificate with trust settings", "openssl x509")
           : lacks("certificate");
     }
