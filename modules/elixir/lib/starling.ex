@@ -1,26 +1,38 @@
 defmodule Starling do
   @moduledoc """
-  Uses the shared data, locks, tags, topics and shards of a Starling swarm, through one of its JVM nodes.
+  Uses the shared data, locks, tags, topics and shards of a Starling swarm, through its JVM nodes.
 
-  The first argument of each function is a JVM node, or a list of them. A request goes to the first
-  one that is connected, or else to the first one that can be connected. Each node reads its own
-  writes at once; another one may see them a moment later.
+      {:ok, _} = Starling.Client.start_link(name: MyApp.Swarm, nodes: [:"jvm@127.0.0.1"])
+      :ok = Starling.Map.put(MyApp.Swarm, "sessions", "s1", %{user: "eve"})
 
-  A failure is `{:error, reason}`, see `t:reason/0`. No request is repeated.
+  The first argument of each function is the name of a `Starling.Client`. A JVM node or a list of
+  them works too: the package then keeps a client for that list.
+
+  A failure is `{:error, reason}`, see `t:reason/0`. If a node fails, a read goes to the next one.
+  A write does so only if it is certain to have had no effect.
   """
 
-  @typedoc "A JVM node, or several in the order of preference."
-  @type nodes :: node() | [node()]
+  @typedoc "The name of a `Starling.Client`, a JVM node, or several in the order of preference."
+  @type nodes :: atom() | node() | [node()]
 
   @typedoc """
   Why a request has failed:
 
-    * `:noconnection`: no node can be connected. Nothing was sent.
+    * `:noconnection`: no node answers. Nothing was sent.
     * `:noproc`: the node is still starting, or is not a Starling node.
+    * `{:no_client, name}`: no client of that name runs.
+    * `{:not_ready, text}`: for five seconds, all nodes lacked the data or were leaving. The request
+      has had no effect.
     * `{:outcome_unknown, text}`: there was no answer in time. A write may still take effect.
     * text: the node has refused the request.
   """
-  @type reason :: :noconnection | :noproc | {:outcome_unknown, String.t()} | String.t() | term()
+  @type reason ::
+          :noconnection
+          | :noproc
+          | {:no_client, atom()}
+          | {:not_ready | :outcome_unknown, String.t()}
+          | String.t()
+          | term()
 
   @typedoc """
   `:ack` says how many JVM nodes must have a write (default: `:local`), and `:timeout` how many
@@ -29,13 +41,24 @@ defmodule Starling do
   @type write_option :: {:ack, :local | :one | :majority | :all} | {:timeout, pos_integer()}
 
   @doc """
+  Returns the JVM node that leads the swarm, with its fencing token, or `nil` if none does.
+  `subscribe/2` with `:commander` reports changes.
+  """
+  @spec commander(nodes()) ::
+          {:ok, %{node: node(), token: Starling.Lock.token()} | nil} | {:error, reason()}
+  def commander(nodes), do: Starling.Request.read(nodes, :commander)
+
+  @doc """
   Sends the events of a topic to the calling process as `{:starling, event}`, until that process
   ends or calls `unsubscribe/1`.
 
   The subscription outlasts the loss of its node, and can start before any node runs. If events
   were lost, the process receives `{:starling, {:missed, count}}` and should read the data again.
-  The count is `:unknown` after a time without a node. See also `Starling.Topic.subscribe/2` and
-  `Starling.Tags.watch/2`.
+  The count is `:unknown` after a change of the node.
+
+  All subscribers of a client to one topic share one place on the JVM node. If a node refuses the
+  subscription, the result is an error; if a later one does, that is logged, and the process
+  receives `:missed`. See also `Starling.Topic.subscribe/2` and `Starling.Tags.watch/2`.
   """
   @spec subscribe(nodes(), :data | :commander | :nodes | :messages) ::
           {:ok, pid()} | {:error, reason()}

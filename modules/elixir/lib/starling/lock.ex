@@ -2,14 +2,25 @@ defmodule Starling.Lock do
   @moduledoc """
   A named lock that one process of the swarm holds at a time, in Elixir or in Java.
 
-  The lock is freed when its holder ends. The holder is linked to the lock: if it loses the lock or
-  the JVM node, it gets an exit signal with `{:lock_lost, name, text}` or `:noconnection`.
+      Starling.Lock.run(MyApp.Swarm, "invoice-42", [wait: 5_000], fn token -> bill(token) end)
 
-  A holder that is cut off silently learns that late. Let the protected resource refuse tokens that
-  are lower than one it has seen, or pass `:at_most` and finish within that time.
+  The holder is linked to the lock. If it loses the lock or the JVM node, it gets an exit signal with
+  `{:lock_lost, name, text}` or `:noconnection`. If that node goes silent, the signal comes before
+  the lock can pass to another holder. If it leaves, the holder has about three seconds to finish.
+
+  A process that traps exits must stop by itself when it gets the signal. Inside `run/4` it is
+  killed if it has not returned by the end of its lease.
+
+  The lock is freed when its holder ends. If the holder's VM ends or is cut off, that takes up to a
+  lease, 15 s by default. A suspended VM learns of its loss only when it resumes, so let the
+  protected resource refuse tokens that are lower than one it has seen.
   """
 
-  alias Starling.Request
+  alias Starling.Lock.Guard
+  alias Starling.{Client, Request, Wire}
+
+  # The node itself may wait for an election first.
+  @election_ms 10_000
 
   @enforce_keys [:node, :name, :token]
   defstruct [:node, :name, :token]
@@ -32,29 +43,25 @@ defmodule Starling.Lock do
   @doc "Takes a lock for the calling process. Returns `{:error, {:taken, text}}` if another has it."
   @spec acquire(Starling.nodes(), String.t(), [option()]) ::
           {:ok, t()} | {:error, Starling.reason()}
-  def acquire(nodes, name, options \\ []) do
-    options = Map.new(Keyword.validate!(options, [:at_least, :at_most, :owner, :data, wait: 0]))
-
-    with {:ok, node} <- Request.connect(nodes) do
-      # The node itself may wait for an election first.
-      case Request.call(node, {:lock, name, options}, options.wait + 15_000) do
-        {:ok, token} ->
-          {:ok, %__MODULE__{node: node, name: name, token: token}}
-
-        {:error, {:outcome_unknown, _}} = error ->
-          # Withdraws the request, or it could be granted without the caller's knowledge.
-          Request.call(node, {:unlock, name})
-          error
-
-        error ->
-          error
-      end
-    end
-  end
+  def acquire(nodes, name, options \\ []), do: take(nodes, name, options, false)
 
   @doc "Frees a lock. Only the process that has taken it can do that."
   @spec release(t()) :: :ok | {:error, Starling.reason()}
-  def release(%__MODULE__{node: node, name: name}), do: Request.call(node, {:unlock, name})
+  def release(%__MODULE__{node: node, name: name}) do
+    case Process.delete({__MODULE__, node, name}) do
+      nil ->
+        {:error, "this process does not hold that lock"}
+
+      hold ->
+        Guard.stop(hold.guard)
+
+        with {:error, reason} = error when not is_binary(reason) <-
+               Request.give_back(hold.client, hold.route, {:unlock, name}) do
+          withdraw(node, name, hold.links)
+          error
+        end
+    end
+  end
 
   @doc """
   Returns a token as Java, HTTP and the command line write it: `"<term>.<birth>.<node>"`. Java reads
@@ -68,12 +75,81 @@ defmodule Starling.Lock do
           {:ok, result} | {:error, Starling.reason()}
         when result: term()
   def run(nodes, name, options \\ [], fun) when is_function(fun, 1) do
-    with {:ok, lock} <- acquire(nodes, name, options) do
+    with {:ok, lock} <- take(nodes, name, options, true) do
       try do
         {:ok, fun.(lock.token)}
       after
         release(lock)
       end
     end
+  end
+
+  @spec take(Starling.nodes(), String.t(), [option()], boolean()) ::
+          {:ok, t()} | {:error, Starling.reason()}
+  defp take(nodes, name, options, kill?) do
+    options = Map.new(Keyword.validate!(options, [:at_least, :at_most, :owner, :data, wait: 0]))
+    until = Wire.now() + options.wait
+
+    Request.run(nodes, :lock, options.wait, fn client, route ->
+      wait = min(options.wait, max(Wire.left(until), 1))
+      take_on(client, route, name, %{options | wait: wait}, kill?)
+    end)
+  end
+
+  # The process dictionary of the holder has what `release/1` needs.
+  @spec take_on(Client.t(), Client.Peer.route(), String.t(), map(), boolean()) :: term()
+  defp take_on(client, %{node: node} = route, name, options, kill?) do
+    before = links_to(node)
+    earlier = Process.get({__MODULE__, node, name})
+
+    with {:ok, token} <- Request.ask(route, {:lock, name, options}, options.wait + @election_ms),
+         lock = %__MODULE__{node: node, name: name, token: token},
+         {:ok, guard} <-
+           guard(route, lock, earlier, %{kill: kill?, expires: options[:at_most] != nil}) do
+      hold = %{client: client, route: route, guard: guard, links: links_to(node) -- before}
+      Process.put({__MODULE__, node, name}, hold)
+      {:ok, lock}
+    else
+      {:unconfirmed, error} ->
+        withdraw(node, name, links_to(node) -- before)
+        {:next, error}
+
+      # It could be granted without the caller's knowledge. A lock that is held already stays.
+      {:error, {:outcome_unknown, _}} = error ->
+        if !(earlier && Process.alive?(earlier.guard)),
+          do: withdraw(node, name, links_to(node) -- before)
+
+        {:next, error}
+
+      {:error, {:unavailable, _}} = error ->
+        {:next, error}
+
+      error ->
+        error
+    end
+  end
+
+  @spec guard(Client.Peer.route(), t(), map() | nil, Guard.options()) ::
+          {:ok, pid()} | {:unconfirmed, {:error, Starling.reason()}}
+  defp guard(route, lock, lost, options) do
+    if lost, do: Guard.stop(lost.guard)
+    with {:error, _} = error <- Guard.start(route, lock, options), do: {:unconfirmed, error}
+  end
+
+  # For a node that does not answer. The end of its connection must no longer end the caller.
+  @spec withdraw(node(), String.t(), [pid()]) :: :ok
+  defp withdraw(node, name, links) do
+    caller = self()
+
+    with {:error, :busy} <- Wire.tell(node, {:unlock, name}),
+         do: spawn(fn -> Wire.insist(node, caller, {:unlock, name}) end)
+
+    Enum.each(links, &Process.unlink/1)
+  end
+
+  @spec links_to(node()) :: [pid()]
+  defp links_to(node) do
+    {:links, links} = Process.info(self(), :links)
+    Enum.filter(links, &(is_pid(&1) and node(&1) == node))
   end
 end

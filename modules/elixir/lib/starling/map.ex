@@ -18,7 +18,7 @@ defmodule Starling.Map do
   @doc "Returns the value of a key, or `:error` if there is none."
   @spec fetch(Starling.nodes(), name(), String.t()) ::
           {:ok, term()} | :error | {:error, Starling.reason()}
-  def fetch(nodes, name, key), do: Request.call(nodes, {:get, name, key})
+  def fetch(nodes, name, key), do: Request.query(nodes, {:get, name, key})
 
   @doc "Returns all entries."
   @spec all(Starling.nodes(), name()) ::

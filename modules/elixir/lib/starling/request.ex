@@ -1,67 +1,60 @@
 defmodule Starling.Request do
   @moduledoc false
-  # Sends requests to the registered process `starling` of a JVM node.
+  # Sends requests to the nodes of a client, in the caller's process.
+  #
+  # A request goes on to the next node only if it has had no effect or has none by nature. Before
+  # it goes to another node than earlier ones did, that node catches up with theirs.
+
+  alias Starling.Client.Peer
+  alias Starling.{Client, Telemetry, Wire}
 
   # Time for the answer to arrive, beyond what the request itself may take.
   @margin_ms 5_000
 
-  @spec connect(Starling.nodes()) :: {:ok, node()} | {:error, :noconnection}
-  def connect(nodes) do
-    nodes = List.wrap(nodes)
-    connected = Node.list([:this, :connected])
+  # How long a caller waits for a node that has the data.
+  @not_ready_ms 5_000
 
-    case Enum.find(nodes, &(&1 in connected)) || Enum.find(nodes, &(Node.connect(&1) == true)) do
-      nil -> {:error, :noconnection}
-      node -> {:ok, node}
-    end
+  # After this time beyond its own duration, a request goes to no further node.
+  @patience_ms 12_000
+
+  @catch_up_ms 2_000
+  @busy_pause_ms 5
+
+  @typedoc "With `:next`, the request may go to another node."
+  @type attempt :: (Client.t(), Peer.route() -> {:next, {:error, term()}} | term())
+
+  @doc "Sends a request that changes nothing, and returns the answer as it is."
+  @spec query(Starling.nodes(), term(), non_neg_integer()) :: term()
+  def query(nodes, request, duration_ms \\ 0) do
+    run(nodes, name(request), duration_ms, fn _client, route ->
+      with {:error, {:outcome_unknown, _}} = lost <- ask(route, request, duration_ms),
+           do: {:next, lost}
+    end)
   end
 
-  # Uses one node, and the next if its release is too old for the request.
-  @spec on_any(Starling.nodes(), (node() -> term())) :: term()
-  def on_any(nodes, fun) do
-    with {:ok, node} <- connect(nodes),
-         {:error, {:unknown_request, _}} = too_old <- fun.(node) do
-      case on_any(List.delete(List.wrap(nodes), node), fun) do
-        {:error, :noconnection} -> too_old
-        answer -> answer
-      end
-    end
-  end
-
-  @spec call(Starling.nodes(), term(), non_neg_integer()) :: term()
-  def call(nodes, request, duration_ms \\ 0),
-    do: on_any(nodes, &ask(&1, request, duration_ms + @margin_ms))
-
-  @spec ask(node(), term(), non_neg_integer()) :: term()
-  defp ask(node, request, timeout) do
-    case {request, GenServer.call({:starling, node}, request, timeout)} do
-      # The first release knows only atoms there.
-      {{:subscribe, topic, _}, {:error, "argument 1 is one of data" <> _}} when is_tuple(topic) ->
-        {:error, {:unknown_request, request}}
-
-      {_, answer} ->
-        answer
-    end
-  catch
-    :exit, {:noproc, _} -> {:error, :noproc}
-    :exit, {why, _} -> {:error, {:outcome_unknown, "no answer from #{node}: #{inspect(why)}"}}
-  end
-
+  @doc "Same as `query/3`, for answers that are not tagged with `:ok`."
   @spec read(Starling.nodes(), term()) :: {:ok, term()} | {:error, Starling.reason()}
   def read(nodes, request) do
-    case call(nodes, request) do
+    case query(nodes, request) do
       {:error, _} = error -> error
       answer -> {:ok, answer}
     end
   end
 
+  @doc "Sends a request that must not take effect twice."
+  @spec command(Starling.nodes(), tuple(), non_neg_integer()) :: term()
+  def command(nodes, request, duration_ms),
+    do:
+      run(nodes, name(request), duration_ms, fn _, route -> ask(route, request, duration_ms) end)
+
+  @doc "Writes shared data."
   @spec write(Starling.nodes(), tuple(), keyword()) :: :ok | {:error, Starling.reason()}
   def write(nodes, request, options) do
     options = Keyword.validate!(options, ack: :local, timeout: 4_000)
-    call(nodes, {:ack, options[:ack], options[:timeout], request}, options[:timeout])
+    command(nodes, {:ack, options[:ack], options[:timeout], request}, options[:timeout])
   end
 
-  # Same as `write/3`, for requests whose last element can be the option `:ttl`.
+  @doc "Same as `write/3`, for requests whose last element can be the option `:ttl`."
   @spec insert(Starling.nodes(), tuple(), keyword()) :: :ok | {:error, Starling.reason()}
   def insert(nodes, request, options) do
     case Keyword.pop(options, :ttl) do
@@ -69,4 +62,213 @@ defmodule Starling.Request do
       {ttl, rest} -> write(nodes, Tuple.insert_at(request, tuple_size(request), ttl), rest)
     end
   end
+
+  @doc "Same as `on_any/3` for a function of the package, which it reports to telemetry."
+  @spec run(Starling.nodes(), atom(), non_neg_integer(), attempt()) :: term()
+  def run(nodes, name, duration_ms, attempt) do
+    began = System.monotonic_time()
+
+    {client, answer} =
+      case Client.find(nodes) do
+        {:ok, client} -> {client.name, on_any(client, duration_ms, attempt)}
+        error -> {nodes, error}
+      end
+
+    Telemetry.emit([:request, :stop], %{duration: System.monotonic_time() - began}, %{
+      client: client,
+      request: name,
+      result: if(match?({:error, _}, answer), do: :error, else: :ok)
+    })
+
+    answer
+  end
+
+  @doc "Makes an attempt on one node after the other, until one has a final answer."
+  @spec on_any(Client.t(), non_neg_integer(), attempt()) :: term()
+  def on_any(client, duration_ms, attempt) do
+    now = Wire.now()
+
+    call = %{
+      client: client,
+      attempt: attempt,
+      began: now,
+      until: now + duration_ms + @patience_ms
+    }
+
+    next(call, [], nil)
+  end
+
+  @spec next(map(), [pid()], {:error, term()} | nil) :: term()
+  defp next(call, tried, failure) do
+    case {Enum.find(Client.routes(call.client), &(&1.watcher not in tried)), failure} do
+      {nil, {:error, {:not_ready, _}}} ->
+        Process.sleep(50)
+        if Wire.now() - call.began < @not_ready_ms, do: next(call, [], failure), else: failure
+
+      {nil, {:error, {reason, _}}} when reason != :outcome_unknown ->
+        failure
+
+      {nil, _} ->
+        case Client.await(call.client, tried) do
+          {:ok, route} -> try_on(call, route, tried, failure)
+          error -> failure || error
+        end
+
+      {route, _} ->
+        try_on(call, route, tried, failure)
+    end
+  end
+
+  @spec try_on(map(), Peer.route(), [pid()], {:error, term()} | nil) :: term()
+  defp try_on(call, route, tried, earlier) do
+    if route.state != :joining, do: catch_up(call.client, route)
+
+    case call.attempt.(call.client, route) |> classify() do
+      {:next, failure} ->
+        # A node that will have the data is worth waiting for, whatever the others have said.
+        failure = if match?({:error, {:not_ready, _}}, earlier), do: earlier, else: failure
+
+        if Wire.now() < call.until,
+          do: next(call, [route.watcher | tried], failure),
+          else: failure
+
+      answer ->
+        used(call.client, route.node)
+        answer
+    end
+  end
+
+  @spec classify(term()) :: term()
+  defp classify({:error, :noconnection} = unsent), do: {:next, unsent}
+
+  defp classify({:error, {why, _}} = no) when why in [:not_ready, :unknown_request],
+    do: {:next, no}
+
+  defp classify(answer), do: answer
+
+  @doc "Sends a request to one node. Gives up as soon as the client does."
+  @spec ask(Peer.route(), term(), integer()) :: term()
+  def ask(route, request, duration_ms \\ 0),
+    do: exchange(route, request, Wire.now() + duration_ms + @margin_ms)
+
+  @doc """
+  Gives something back to the node of a lease, whose connection may have another watcher by now.
+  That node first gets what the client has written elsewhere, since the next holder gets what it has.
+  """
+  @spec give_back(Client.t(), Peer.route(), term()) :: term()
+  def give_back(client, route, request) do
+    route = refresh(client, route)
+    catch_up(client, route)
+
+    with {:error, :noconnection} = unsent <- ask(route, request) do
+      # The client may have stopped, or have given up a node that is only slow.
+      Wire.tell(route.node, request)
+      unsent
+    end
+  end
+
+  @doc "Returns the client's present route to the same node, if it has one."
+  @spec refresh(Client.t(), Peer.route()) :: Peer.route()
+  def refresh(client, route),
+    do: Enum.find(Client.routes(client), route, &(&1.node == route.node))
+
+  @spec exchange(Peer.route(), term(), integer()) :: term()
+  defp exchange(route, request, deadline) do
+    case Process.alive?(route.watcher) && Wire.post(route.node, request) do
+      {:ok, id} ->
+        route |> await(id, deadline) |> translate(request)
+
+      {:error, :busy} ->
+        Process.sleep(@busy_pause_ms)
+
+        if Wire.now() < deadline,
+          do: exchange(route, request, deadline),
+          else: {:error, :noconnection}
+
+      _unsent ->
+        {:error, :noconnection}
+    end
+  end
+
+  @spec await(Peer.route(), reference(), integer()) :: term()
+  defp await(route, id, deadline) do
+    monitor = Process.monitor(route.watcher)
+
+    answer =
+      receive do
+        {[:alias | ^id], answer} -> answer
+        {:DOWN, ^monitor, _, _, _} -> unanswered(route, id, "it is gone or silent")
+      after
+        Wire.left(deadline) -> unanswered(route, id, "timeout")
+      end
+
+    Process.demonitor(monitor, [:flush])
+    answer
+  end
+
+  @spec unanswered(Peer.route(), reference(), String.t()) :: term()
+  defp unanswered(route, id, why) do
+    :erlang.unalias(id)
+
+    receive do
+      {[:alias | ^id], answer} -> answer
+    after
+      0 -> {:error, {:outcome_unknown, "no answer from #{route.node}: #{why}"}}
+    end
+  end
+
+  # The first release knows only atoms as topics.
+  @spec translate(term(), term()) :: term()
+  defp translate({:error, "argument 1 is one of data" <> _}, {:subscribe, {_, _}, _} = request),
+    do: {:error, {:unknown_request, request}}
+
+  defp translate(answer, _request), do: answer
+
+  @doc "Notes that later requests must see what this node has now."
+  @spec used(Client.t(), node()) :: term()
+  def used(client, node),
+    do: on_table(fn -> :ets.insert(client.table, {{:used, node}, make_ref()}) end)
+
+  @doc """
+  Waits until a node has the data of those that the client has used before. That takes a moment
+  unless they cannot reach each other; then, and for nodes that are gone or too old, it gives up.
+  """
+  @spec catch_up(Client.t(), Peer.route()) :: :ok
+  def catch_up(client, to) do
+    for {{:used, node}, _} = row when node != to.node <-
+          on_table(fn -> :ets.match_object(client.table, {{:used, :_}, :_}) end) do
+      deadline = Wire.now() + @catch_up_ms
+
+      with %{} = from <- Enum.find(Client.routes(client), &(&1.node == node)),
+           %{} = version <- exchange(from, :data_version, deadline),
+           do: await_version(to, version, deadline)
+
+      used(client, to.node)
+      # Keeps the note of a request that was answered meanwhile.
+      on_table(fn -> :ets.delete_object(client.table, row) end)
+    end
+
+    :ok
+  end
+
+  @spec await_version(Peer.route(), map(), integer()) :: term()
+  defp await_version(route, version, deadline) do
+    if exchange(route, {:has_version, version}, deadline) == false and Wire.now() < deadline do
+      Process.sleep(10)
+      await_version(route, version, deadline)
+    end
+  end
+
+  # The table ends with its client.
+  @spec on_table((() -> term())) :: term()
+  defp on_table(fun) do
+    fun.()
+  rescue
+    ArgumentError -> []
+  end
+
+  @spec name(term()) :: atom()
+  defp name({:ack, _level, _millis, write}), do: name(write)
+  defp name(request) when is_tuple(request), do: elem(request, 0)
+  defp name(request), do: request
 end

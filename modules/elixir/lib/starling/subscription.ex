@@ -1,16 +1,22 @@
 defmodule Starling.Subscription do
   @moduledoc false
-  # Passes events on to its owner, and subscribes again when the JVM node is lost.
+  # Passes the events of a feed on to its owner, and finds the next feed if the client restarts.
 
   use GenServer
 
-  alias Starling.Request
+  require Logger
 
-  @retry_ms 1_000
+  alias Starling.{Client, Feed}
 
+  @retry_ms 500
+
+  @doc "Subscribes `owner`, and waits until a node has confirmed that or none can."
   @spec start(Starling.nodes(), atom() | tuple(), pid()) ::
           {:ok, pid()} | {:error, Starling.reason()}
   def start(nodes, topic, owner) do
+    # Raises in the caller if these are no nodes.
+    Client.find(nodes)
+
     with {:error, {:shutdown, reason}} <- GenServer.start(__MODULE__, {nodes, topic, owner}),
          do: {:error, reason}
   end
@@ -19,12 +25,12 @@ defmodule Starling.Subscription do
   @spec init({Starling.nodes(), atom() | tuple(), pid()}) :: {:ok, map()} | {:stop, term()}
   def init({nodes, topic, owner}) do
     Process.monitor(owner)
-    state = %{nodes: nodes, topic: topic, owner: owner}
+    state = %{nodes: nodes, topic: topic, owner: owner, problem: nil}
 
-    case subscribe(state) do
+    case attach(state, false) do
       :ok -> {:ok, state}
-      {:error, refusal} when is_binary(refusal) -> {:stop, {:shutdown, refusal}}
-      {:error, _} -> {:ok, retry(state)}
+      {:error, :noconnection} -> {:ok, state}
+      {:error, refusal} -> {:stop, {:shutdown, refusal}}
     end
   end
 
@@ -36,32 +42,37 @@ defmodule Starling.Subscription do
   end
 
   def handle_info({:DOWN, _, _, owner, _}, %{owner: owner} = state), do: {:stop, :normal, state}
-  def handle_info({:DOWN, _, _, _, _}, state), do: handle_info(:retry, state)
+  def handle_info({:DOWN, _, _, _feed, _}, state), do: {:noreply, retry(state)}
 
   def handle_info(:retry, state) do
-    case subscribe(state) do
-      :ok -> handle_info({:starling, missed(state.topic)}, state)
-      {:error, _} -> {:noreply, retry(state)}
+    case attach(state, true) do
+      :ok -> {:noreply, %{state | problem: nil}}
+      {:error, reason} -> {:noreply, state |> report(reason) |> retry()}
     end
   end
 
   def handle_info(_other, state), do: {:noreply, state}
 
-  @spec missed(atom() | tuple()) :: tuple()
-  defp missed(topic) when is_atom(topic), do: {:missed, :unknown}
-  defp missed(topic), do: {:missed, topic, :unknown}
+  @spec attach(map(), boolean()) :: :ok | {:error, Starling.reason()}
+  defp attach(state, gap?) do
+    with {:ok, client} <- Client.find(state.nodes),
+         {:ok, feed} <- Client.feed(client, state.topic),
+         :ok <- Feed.attach(feed, gap?) do
+      Process.monitor(feed)
+      :ok
+    else
+      :ended -> attach(state, gap?)
+      error -> error
+    end
+  end
 
-  @spec subscribe(map()) :: :ok | {:error, Starling.reason()}
-  defp subscribe(state) do
-    Request.on_any(state.nodes, fn node ->
-      # Monitors first: a connection that is replaced after the request must not go unnoticed.
-      monitor = Process.monitor({:starling, node})
+  @spec report(map(), term()) :: map()
+  defp report(%{problem: reason} = state, reason), do: state
 
-      with {:error, _} = error <- Request.call(node, {:subscribe, state.topic, self()}) do
-        Process.demonitor(monitor, [:flush])
-        error
-      end
-    end)
+  defp report(state, reason) do
+    Logger.warning("the subscription to #{inspect(state.topic)} is down: #{inspect(reason)}")
+    send(state.owner, Feed.missed(state.topic))
+    %{state | problem: reason}
   end
 
   @spec retry(map()) :: map()

@@ -25,7 +25,7 @@ defmodule Starling.Tags do
   change, until `Starling.unsubscribe/1`. The filter is a map there. The update has the lists
   `:members`, `:removed`, `:added` and `:changed`.
 
-  After a time without a node, `{:starling, {:missed, {:tags, filter}, :unknown}}` precedes an
+  After a change of the node, `{:starling, {:missed, {:tags, filter}, :unknown}}` precedes an
   update in which all members count as added.
   """
   @spec watch(Starling.nodes(), filter()) :: {:ok, pid()} | {:error, Starling.reason()}

@@ -17,7 +17,7 @@ defmodule Starling.Topic do
           {:ok, receipt()} | {:error, Starling.reason()}
   def publish(nodes, name, value, options \\ []) do
     options = Keyword.validate!(options, priority: :high, timeout: 60_000)
-    Request.call(nodes, {:publish, name, value, options[:priority]}, options[:timeout])
+    Request.command(nodes, {:publish, name, value, options[:priority]}, options[:timeout])
   end
 
   @doc """
@@ -25,7 +25,7 @@ defmodule Starling.Topic do
   ends or calls `Starling.unsubscribe/1`. `from` is the JVM node of the publisher.
 
   In place of lost messages it receives `{:starling, {:missed, {:topic, name}, count}}`. The count
-  is `:unknown` if nobody can tell, as after a time without a node or the crash of a member.
+  is `:unknown` if nobody can tell, as after a change of the node or the crash of a member.
   """
   @spec subscribe(Starling.nodes(), String.t()) :: {:ok, pid()} | {:error, Starling.reason()}
   def subscribe(nodes, name), do: Starling.Subscription.start(nodes, {:topic, name}, self())

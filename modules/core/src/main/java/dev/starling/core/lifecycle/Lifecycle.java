@@ -248,6 +248,11 @@ public final class Lifecycle implements Protocol {
     return leaving == null && manager.twinRefusal() == null && knowsSwarm();
   }
 
+  /** Returns whether this node has begun to leave. */
+  public boolean isLeaving() {
+    return leaving != null;
+  }
+
   private boolean lacksData() {
     return !joined && (!hasData || awaitsElder);
   }

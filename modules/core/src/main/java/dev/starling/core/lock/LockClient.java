@@ -29,6 +29,9 @@ public final class LockClient {
   /** A renewal lasts for this many leases of the commander, which is enough for an election. */
   static final int LEASES = 3;
 
+  /** The cause of the loss of a lease that its node still renews until it is closed. */
+  public static final String LEAVING = "this node is leaving the swarm";
+
   static final int MAX_CLAIMS = 4_096;
   private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
@@ -491,7 +494,7 @@ public final class LockClient {
         fail(now, claim, leavingFailure());
         advance(now, claim);
       } else if (claim.isHeld() && claim.terms.maxMillis() == 0) {
-        claim.lose("this node is leaving the swarm");
+        claim.lose(LEAVING);
       }
     }
   }

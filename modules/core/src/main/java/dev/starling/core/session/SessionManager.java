@@ -477,6 +477,11 @@ public final class SessionManager implements Timed {
     return twins.isRefused();
   }
 
+  /** Returns the name of the swarm, configured or adopted; empty if it has none. */
+  public String swarmName() {
+    return swarm.get();
+  }
+
   /** Returns why the members refuse this process; null unless {@link #isRefusedTwin}. */
   public @Nullable String twinRefusal() {
     return twins.isRefused() ? twins.refusal() : null;

@@ -6,13 +6,18 @@ import dev.starling.swarm.internal.beam.BoundedExecutor;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.LockRequests;
 import dev.starling.swarm.internal.beam.NodeRequests;
+import dev.starling.swarm.internal.beam.NotReady;
 import dev.starling.swarm.internal.beam.QuantumProbe;
 import dev.starling.swarm.internal.beam.RemoteShell;
 import dev.starling.swarm.internal.beam.Requests;
 import dev.starling.swarm.internal.beam.ShardRequests;
 import dev.starling.swarm.internal.beam.StarlingRequests;
+import dev.starling.swarm.internal.beam.StatusRequests;
 import dev.starling.swarm.internal.beam.Subscribers;
+import dev.starling.swarm.internal.loop.CoreLoop;
+import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.raxol.RaxolServers;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -27,21 +32,40 @@ public final class BeamServers {
    */
   private static final int MAX_READS = 8;
 
-  private BeamServers() {}
+  /** What the process {@code starling} answers. */
+  final Requests requests;
 
-  /** Starts the servers and returns the requests that the process {@code starling} answers. */
-  public static Requests start(ErlNode node, Supplier<Self> self, LocalSwarm swarm) {
+  private final LockRequests locks;
+  private final StatusRequests status;
+
+  /**
+   * Starts the servers.
+   *
+   * @param calls those of {@code swarm}
+   */
+  BeamServers(
+      ErlNode node, Supplier<Self> self, LocalSwarm swarm, CoreLoop loop, PendingCalls calls) {
     Subscribers subscribers = new Subscribers(node);
     Executor reads = new BoundedExecutor(swarm.executor(), MAX_READS);
     RaxolServers.start(node, swarm, subscribers, reads);
-    Requests requests = new Requests(swarm.permissions());
+    requests = new Requests(swarm.permissions());
     NodeRequests.addTo(requests, self, swarm);
     new StarlingRequests(swarm, subscribers, reads).addTo(requests);
-    new LockRequests(node, swarm.locks()).addTo(requests);
+    locks = new LockRequests(node, swarm.locks());
+    locks.addTo(requests);
     new ShardRequests(node, swarm).addTo(requests);
+    status = new StatusRequests(node, loop);
+    status.addTo(requests);
+    requests.wrap(new NotReady(loop::knowsSwarm, calls::refusesNew, subscribers)::guard);
     requests.registerFunctions(node, STARLING);
     RemoteShell.register(node);
     QuantumProbe.register(node);
-    return requests;
+  }
+
+  /** Tells clients and holders of locks that this node has begun to leave. */
+  void handleLeaving(Duration leaveTimeout) {
+    status.handleLeaving();
+    // Half of the time for which the node waits for its leases.
+    locks.handleLeaving(leaveTimeout.dividedBy(8));
   }
 }

@@ -20,6 +20,7 @@ import dev.starling.swarm.Self;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.internal.beam.BeamView;
+import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.Receivers;
 import dev.starling.swarm.internal.beam.Requests;
 import dev.starling.swarm.internal.disk.DiskJournal;
@@ -72,6 +73,7 @@ final class NodeParts {
   /** The API for BEAM nodes. */
   final SwarmViews beamViews;
 
+  final BeamServers beamServers;
   final Permissions permissions;
   final UserConnector connector;
   final MeshCompletion mesh;
@@ -142,6 +144,8 @@ final class NodeParts {
             loop::isConnectedBeam,
             loop::isSlow,
             named -> loop.input((core, now) -> core.connector().handleReported(now, named)));
+    LocalSwarm local = beamViews.toLocalSwarm(node.name(), permissions, executor.beam());
+    this.beamServers = new BeamServers(node, this::self, local, loop, beamViews.calls);
     this.counters = startServers(bundles);
     boolean preferTls = settings.tls() != null && settings.tls().mode() == TlsMode.PREFER;
     node.addListener(
@@ -201,9 +205,7 @@ final class NodeParts {
 
   /** Starts the processes and functions that other nodes use. */
   private NodeCounters startServers(Bundles bundles) {
-    Requests requests =
-        BeamServers.start(
-            node, this::self, beamViews.toLocalSwarm(node.name(), permissions, executor.beam()));
+    Requests requests = beamServers.requests;
     StarlingServer server =
         new StarlingServer(bundles, this::received, this::refused, requests, System::nanoTime);
     node.spawn(MessageCodec.NAME, server).permanent();

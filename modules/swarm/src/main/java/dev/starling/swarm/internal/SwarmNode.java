@@ -138,6 +138,10 @@ public final class SwarmNode implements Swarm, HostedNode {
     }
     ChangeLog.writeOwnMembership(parts.node.name(), describeStart());
     loop.start(parts.inbox::expire);
+    Duration leaveTimeout = settings.deployment().leaveTimeout();
+    loop.when(
+        core -> core.lifecycle().isLeaving(),
+        (core, now) -> loop.afterInput(() -> parts.beamServers.handleLeaving(leaveTimeout)));
     if (!settings.deployment().grantsCarryData()) {
       loop.input((core, now) -> core.locks().carryNoData(now));
     }

@@ -23,6 +23,7 @@ record CollectionRequests(SharedData shared, Executor reads) {
     requests
         .query("counter", 1, args -> counter(args.name(0)))
         .queryAsync("elements", 1, this::elements)
+        .query("contains", 2, args -> Atom.of(set(args).contains(args.name(1))))
         .command(Right.WRITE, "count", 2, this::count)
         .command(Right.WRITE, "delete_counter", 1, args -> ok(counter(args).remove()))
         .command(Right.WRITE, "add", 2, args -> ok(set(args).add(args.name(1))))

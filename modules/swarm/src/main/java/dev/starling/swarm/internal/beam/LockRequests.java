@@ -4,6 +4,7 @@ import dev.starling.core.api.Ack;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Right;
+import dev.starling.core.lock.LockClient;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LimitExceededException;
 import dev.starling.erldist.node.LocalProcess;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each lease has a process here that is linked to its holder. So a holder that does not trap
  * exits ends when it loses the lock, also if this node can no longer tell it.
+ *
+ * <p>A holder can ask how long its lease lasts, in order to stop by itself if this node goes
+ * silent. <b>The answer is a promise:</b> until then, the loss of the connection frees nothing.
  */
 public final class LockRequests {
   private static final int MAX_HOLDERS = 1_000;
@@ -64,11 +69,27 @@ public final class LockRequests {
         .command(Right.WRITE, "lock", 1, args -> lock(key(args), MapTerm.EMPTY))
         .command(Right.WRITE, "lock", 2, args -> lock(key(args), options(args)))
         .command(Right.WRITE, "extend", 2, args -> extend(key(args), millis(args.term(1))))
+        .query("remaining", 2, this::remaining)
         .queryAsync("unlock", 1, args -> unlock(key(args)))
         .queryAsync(
             "locks",
             0,
             args -> locks.list().thenApply(LockRequests::list).exceptionally(LockRequests::error));
+  }
+
+  /**
+   * This node has begun to leave. Holders that watch their own time may finish; the others have got
+   * their signal already.
+   *
+   * @param grace after this time all of them get it, so that their locks can be given back
+   */
+  public void handleLeaving(Duration grace) {
+    Runnable signal =
+        () ->
+            List.copyOf(holders.values()).stream()
+                .filter(holder -> holder.lease != null)
+                .forEach(holder -> holder.lose(LockClient.LEAVING));
+    var unused = node.eventLoop().schedule(signal, grace.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private static Key key(RequestArguments args) {
@@ -167,6 +188,18 @@ public final class LockRequests {
         .exceptionally(LockRequests::error);
   }
 
+  private Term remaining(RequestArguments args) {
+    Pid pid = args.pid(1);
+    if (!pid.node().name().equals(args.node())) {
+      throw args.wrong(1, "a process of the node that asks");
+    }
+    Holder holder = holders.get(new Key(pid, args.name(0)));
+    if (holder == null || holder.lease == null || holder.lost) {
+      throw new IllegalStateException("that process does not hold that lock");
+    }
+    return TupleTerm.of(Atom.OK, IntegerTerm.of(holder.promise(holder.lease).toMillis()));
+  }
+
   private CompletionStage<Term> unlock(Key key) {
     Holder holder = holders.get(key);
     if (holder == null) {
@@ -215,6 +248,9 @@ public final class LockRequests {
     private @Nullable Lease lease;
     private boolean lost;
 
+    /** Until when the holder counts on the lock; null if it has never asked. */
+    private @Nullable Long promisedNanos;
+
     Holder(Key key, boolean hasMaximum, CompletableFuture<Lease> request) {
       this.request = request;
       this.key = key;
@@ -230,7 +266,7 @@ public final class LockRequests {
     private Term hold(Lease granted) {
       lease = granted;
       process.link(key.pid);
-      granted.onLost(this::lose);
+      granted.onLost(this::handleLost);
       return TupleTerm.of(Atom.OK, StarlingRequests.token(granted.token()));
     }
 
@@ -239,9 +275,30 @@ public final class LockRequests {
       return error(failure);
     }
 
+    Duration promise(Lease held) {
+      long nowNanos = System.nanoTime();
+      Duration remaining = held.remaining();
+      if (!remaining.isZero() || promisedNanos == null) {
+        promisedNanos = nowNanos + remaining.toNanos();
+      }
+      return promised();
+    }
+
+    private Duration promised() {
+      return Duration.ofNanos(
+          promisedNanos == null ? 0 : Math.max(0, promisedNanos - System.nanoTime()));
+    }
+
+    /** A node that leaves still renews the lease, so its promise holds. */
+    private void handleLost(String why) {
+      if (!why.equals(LockClient.LEAVING) || promised().isZero()) {
+        lose(why);
+      }
+    }
+
     /** Keeps the lease open, because a holder that traps exits may need time to stop. */
     private void lose(String why) {
-      if (holders.get(key) == this) {
+      if (holders.get(key) == this && !lost) {
         lost = true;
         process.unlink(key.pid);
         process.exit(
@@ -265,11 +322,19 @@ public final class LockRequests {
 
     @Override
     public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
-      if (lease != null && hasMaximum && reason.equals(Atom.of("noconnection"))) {
-        // The holder may only be cut off, and can count on its maximum.
-        forget();
-      } else {
+      Lease held = lease;
+      if (held == null || !reason.equals(Atom.of("noconnection"))) {
         var unused = release();
+        return;
+      }
+      // The holder may only be cut off, and can count on its maximum or on the promise.
+      forget();
+      if (!hasMaximum) {
+        Runnable close =
+            () -> {
+              var unused = held.closeAsync();
+            };
+        var unused = node.eventLoop().schedule(close, promised().toNanos(), TimeUnit.NANOSECONDS);
       }
     }
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,12 @@ public final class Requests {
   public Requests command(Right right, String name, int arity, Handler handler) {
     entries.put(new Signature(name, arity), new Entry(right, handler));
     return this;
+  }
+
+  /** Replaces the handler of each request, given its name. */
+  public void wrap(BiFunction<String, Handler, Handler> wrapper) {
+    entries.replaceAll(
+        (signature, entry) -> new Entry(entry.right, wrapper.apply(signature.name, entry.handler)));
   }
 
   /** Returns the name and arity of each request, as a list of tuples. */

@@ -81,6 +81,10 @@ public final class Subscribers implements ProcessHandler {
     }
   }
 
+  boolean has(Object topic, Pid pid) {
+    return byKey.containsKey(new Key(topic, pid));
+  }
+
   int count() {
     return byKey.size();
   }

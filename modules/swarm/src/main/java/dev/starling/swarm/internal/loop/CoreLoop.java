@@ -167,6 +167,11 @@ public final class CoreLoop implements CoreAccess {
     return snapshots.keepsServing;
   }
 
+  /** Returns whether this node had the data and labels of the swarm after the latest input. */
+  public boolean knowsSwarm() {
+    return snapshots.knowsSwarm;
+  }
+
   public long incarnation() {
     return snapshots.incarnation;
   }

@@ -46,6 +46,7 @@ final class CoreSnapshots {
   volatile Readiness readiness;
   volatile boolean keepsServing;
   private boolean wasReady;
+  volatile boolean knowsSwarm;
   volatile List<NodeHealth> nodes = List.of();
   volatile List<Link> links = List.of();
   volatile List<LinkTraffic> traffic = List.of();
@@ -84,6 +85,7 @@ final class CoreSnapshots {
     wasReady |= latest.isReady();
     keepsServing = latest.isReady() || (wasReady && core.lifecycle().lacksAtMostVote());
     readiness = latest;
+    knowsSwarm = core.lifecycle().knowsSwarm();
   }
 
   /** Returns the nanoseconds until the rate allows {@link #update}; 0 or less if it does now. */

@@ -68,6 +68,11 @@ public final class PendingCalls {
     ended = true;
   }
 
+  /** Returns whether new calls fail. */
+  public boolean refusesNew() {
+    return ended;
+  }
+
   /** Fails all pending and future calls. */
   public void end() {
     refuseNew();

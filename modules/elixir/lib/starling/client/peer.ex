@@ -1,0 +1,52 @@
+defmodule Starling.Client.Peer do
+  @moduledoc false
+  # What a client knows of one node, and the order in which it uses nodes.
+  #
+  # Times are ticks of the client. So a VM that was suspended does not take all others for silent.
+
+  @silent_ticks 6
+
+  # A node of an earlier release cannot say whether it has the data, and is given this time.
+  @probation_ticks 20
+
+  @ranks %{ready: 0, unready: 1, leaving: 2, joining: 3, silent: 4}
+
+  # `place` is the position in the user's list. A `stranger` is connected, but no member names it.
+  # `status` is nil until the watcher has an answer, `heard` the tick of the last one.
+  defstruct [:place, :watcher, :status, :error, stranger: false, heard: 0, trusted: 0, retry: 0]
+
+  @type t :: %__MODULE__{}
+  @type state :: :ready | :unready | :leaving | :joining | :silent
+  @type route :: %{node: node(), watcher: pid(), state: state()}
+
+  @doc "Takes note of an answer. `choice?` says whether the client has another node."
+  @spec answered(t(), Starling.Client.Watcher.status(), integer(), boolean()) :: t()
+  def answered(peer, status, tick, choice?) do
+    probation? = peer.status == nil and status.swarm == nil and choice?
+    trusted = if probation?, do: tick + @probation_ticks, else: peer.trusted
+    %{peer | status: status, error: nil, heard: tick, trusted: trusted}
+  end
+
+  @doc "Returns whether its watcher runs and has no answer yet."
+  @spec pending?(t()) :: boolean()
+  def pending?(peer), do: peer.watcher != nil and peer.status == nil
+
+  @doc "Returns how the node can be used; `nil` if not at all."
+  @spec state(t(), integer()) :: state() | nil
+  def state(%{status: nil}, _tick), do: nil
+  def state(%{heard: heard}, tick) when tick - heard > @silent_ticks, do: :silent
+  def state(%{status: %{state: :ready}, trusted: at}, tick) when tick < at, do: :unready
+  def state(%{status: status}, _tick), do: status.state
+
+  @doc "Returns the usable nodes, best first. Among equals, the `current` one stays first."
+  @spec routes(%{node() => t()}, node() | nil, integer()) :: [route()]
+  def routes(peers, current, tick) do
+    for({node, peer} <- peers, state = state(peer, tick), do: {node, peer, state})
+    |> Enum.sort_by(fn {node, peer, state} ->
+      # The hash spreads the clients over the nodes that nobody has listed.
+      {@ranks[state], peer.place == nil, node != current, peer.place,
+       :erlang.phash2({node(), node})}
+    end)
+    |> Enum.map(fn {node, peer, state} -> %{node: node, watcher: peer.watcher, state: state} end)
+  end
+end

@@ -1,0 +1,198 @@
+defmodule Starling.Feed do
+  @moduledoc false
+  # The one subscription of a client to a topic, which it passes on to all local subscribers.
+  #
+  # Each attempt has a process of its own, the relay. Ending it unsubscribes, even from a silent
+  # node, and keeps out what that node sends when it wakes up.
+
+  use GenServer
+
+  require Logger
+
+  alias Starling.{Client, Request, Telemetry}
+
+  @retry_ms 1_000
+
+  @doc "Starts the feed, which ends when its last subscriber has."
+  @spec start_link(Client.t(), term()) :: pid()
+  def start_link(client, topic) do
+    {:ok, pid} = GenServer.start_link(__MODULE__, {client, topic})
+    pid
+  end
+
+  @doc "Sends the events to the caller. With `gap?`, they begin with a notice of lost ones."
+  @spec attach(pid(), boolean()) :: :ok | :ended | {:error, String.t()}
+  def attach(feed, gap?) do
+    GenServer.call(feed, {:attach, gap?}, :infinity)
+  catch
+    :exit, _ -> :ended
+  end
+
+  @doc "Returns the event that tells of an unknown number of lost ones."
+  @spec missed(term()) :: {:starling, tuple()}
+  def missed(topic) when is_atom(topic), do: {:starling, {:missed, :unknown}}
+  def missed(topic), do: {:starling, {:missed, topic, :unknown}}
+
+  # `subscribers` says for each process whether it has a gap. `waiting` has the callers until the
+  # first attempt is over, `node` is nil unless events flow, and `members` are those of a tag watch.
+  @impl true
+  @spec init({Client.t(), term()}) :: {:ok, map()}
+  def init({client, topic}) do
+    Process.flag(:trap_exit, true)
+    state = %{client: client, topic: topic, subscribers: %{}, waiting: [], first: true}
+    {:ok, Map.merge(state, %{relay: nil, node: nil, members: nil, problem: nil})}
+  end
+
+  @impl true
+  @spec handle_call(term(), GenServer.from(), map()) :: tuple()
+  def handle_call({:attach, gap?}, {pid, _} = from, state) do
+    cond do
+      state.first ->
+        {:noreply, %{state | waiting: [from | state.waiting]} |> add(pid, gap?) |> connect()}
+
+      state.node ->
+        if gap?, do: send(pid, missed(state.topic))
+        if state.members, do: send(pid, first_update(state))
+        {:reply, :ok, add(state, pid, false)}
+
+      is_binary(state.problem) ->
+        {:reply, {:error, state.problem}, state}
+
+      true ->
+        {:reply, :ok, add(state, pid, true)}
+    end
+  end
+
+  @impl true
+  @spec handle_info(term(), map()) :: {:noreply, map()} | {:stop, :normal, map()}
+  def handle_info({:event, relay, event}, %{relay: relay} = state) do
+    Enum.each(state.subscribers, fn {pid, _} -> send(pid, event) end)
+
+    case event do
+      {:starling, {:tags, _, %{members: members}}} -> {:noreply, %{state | members: members}}
+      _ -> {:noreply, state}
+    end
+  end
+
+  def handle_info({:subscribed, relay, node}, %{relay: relay} = state) do
+    for {pid, true} <- state.subscribers, do: send(pid, missed(state.topic))
+    {:noreply, %{state | node: node, problem: nil} |> set_gaps(false) |> answer(:ok)}
+  end
+
+  def handle_info({:EXIT, relay, {:shutdown, {:error, reason}}}, %{relay: relay} = state) do
+    state = report(%{state | relay: nil}, reason)
+
+    if state.first and is_binary(reason) do
+      {:stop, :normal, answer(state, {:error, reason})}
+    else
+      Process.send_after(self(), :retry, @retry_ms)
+      {:noreply, state |> set_gaps(true) |> answer(:ok)}
+    end
+  end
+
+  def handle_info({:EXIT, relay, _lost}, %{relay: relay} = state), do: {:noreply, move(state)}
+
+  def handle_info({:switched, to}, %{node: node} = state) when node not in [nil, to],
+    do: {:noreply, move(state)}
+
+  def handle_info({:switched, _to}, state), do: {:noreply, connect(state)}
+  def handle_info(:retry, state), do: {:noreply, connect(state)}
+
+  def handle_info({:DOWN, _, _, pid, _}, state) do
+    state = %{state | subscribers: Map.delete(state.subscribers, pid)}
+    if state.subscribers == %{}, do: {:stop, :normal, state}, else: {:noreply, state}
+  end
+
+  def handle_info(_of_an_earlier_relay, state), do: {:noreply, state}
+
+  @impl true
+  @spec terminate(term(), map()) :: term()
+  def terminate(_reason, state), do: state.relay && Process.exit(state.relay, :kill)
+
+  @spec add(map(), pid(), boolean()) :: map()
+  defp add(state, pid, gap?) do
+    Process.monitor(pid)
+    put_in(state.subscribers[pid], gap?)
+  end
+
+  @spec set_gaps(map(), boolean()) :: map()
+  defp set_gaps(state, gap?),
+    do: %{state | subscribers: Map.new(state.subscribers, fn {pid, _} -> {pid, gap?} end)}
+
+  @spec answer(map(), term()) :: map()
+  defp answer(state, answer) do
+    Enum.each(state.waiting, &GenServer.reply(&1, answer))
+    %{state | waiting: [], first: false}
+  end
+
+  @spec first_update(map()) :: tuple()
+  defp first_update(%{topic: {:tags, filter}, members: members}),
+    do:
+      {:starling, {:tags, filter, %{members: members, added: members, removed: [], changed: []}}}
+
+  @spec move(map()) :: map()
+  defp move(state) do
+    Process.exit(state.relay, :kill)
+    Telemetry.emit([:subscription, :lost], %{client: state.client.name, topic: state.topic})
+    %{state | relay: nil, node: nil, members: nil} |> set_gaps(true) |> connect()
+  end
+
+  # The client itself reports that there is no node.
+  @spec report(map(), term()) :: map()
+  defp report(state, reason) do
+    refused? = is_binary(reason) or match?({:unknown_request, _}, reason)
+    reason = if match?({:unknown_request, _}, reason), do: :unknown_request, else: reason
+
+    if refused? and reason != state.problem do
+      metadata = %{client: state.client.name, topic: state.topic, reason: reason}
+      Telemetry.emit([:subscription, :refused], metadata)
+      Logger.warning("the subscription to #{inspect(state.topic)} is refused: #{reason}")
+
+      if not state.first,
+        do: for({pid, _} <- state.subscribers, do: send(pid, missed(state.topic)))
+    end
+
+    %{state | problem: reason}
+  end
+
+  @spec connect(map()) :: map()
+  defp connect(%{relay: nil, client: client, topic: topic} = state) do
+    feed = self()
+    %{state | relay: spawn_link(fn -> subscribe(feed, client, topic) end)}
+  end
+
+  defp connect(state), do: state
+
+  @spec subscribe(pid(), Client.t(), term()) :: no_return()
+  defp subscribe(feed, client, topic) do
+    first = Enum.take(Client.routes(client), 1)
+
+    answer =
+      Request.on_any(client, 0, fn _client, route ->
+        with :ok <- Request.ask(route, {:subscribe, topic, self()}), do: {:ok, route}
+      end)
+
+    case answer do
+      {:ok, route} ->
+        Process.monitor(route.watcher)
+        send(feed, {:subscribed, self(), route.node})
+        # The feed has ignored a switch that came before the answer.
+        now = Enum.take(Client.routes(client), 1)
+        for %{node: to} <- now, now != first, do: send(feed, {:switched, to})
+        relay(feed)
+
+      error ->
+        exit({:shutdown, error})
+    end
+  end
+
+  @spec relay(pid()) :: no_return()
+  defp relay(feed) do
+    receive do
+      {:starling, _} = event -> send(feed, {:event, self(), event})
+      {:DOWN, _, _, _, _} -> exit(:shutdown)
+    end
+
+    relay(feed)
+  end
+end
