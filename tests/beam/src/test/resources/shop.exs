@@ -30,6 +30,7 @@ else
 
     def track(_pid, topic, key, meta) do
       entry = {key, %{metas: [Map.put(meta, :phx_ref, inspect(make_ref()))]}}
+      Process.link(Process.whereis(Shop.Presence_shard0))
       Registry.register(Shop.PubSub, {:present, topic}, entry)
       announce(topic, Map.new([entry]), %{})
     end
@@ -47,6 +48,8 @@ else
   end
 
   {:ok, _} = Registry.start_link(keys: :duplicate, name: Shop.PubSub)
+  tracker = %{id: 0, start: {Agent, :start_link, [fn -> nil end, [name: Shop.Presence_shard0]]}}
+  {:ok, _} = Supervisor.start_link([tracker], strategy: :one_for_one)
 end
 
 {:ok, _} = Registry.start_link(keys: :unique, name: Shop.Registry)
@@ -94,7 +97,7 @@ defmodule Shop.Order do
       placed_at: ~U[2026-01-31 09:30:00.123456Z],
       due_at: struct!(~U[2026-07-01 12:00:00Z], paris),
       day: ~D[2026-01-31],
-      opens: ~T[09:30:00.250],
+      opens: ~T[09:30:00.250000],
       seen_at: ~N[2026-01-31 09:30:00],
       shelves: MapSet.new([1, 2])
     }

@@ -308,6 +308,9 @@ class ElixirProcessesBeamTest {
           "[{relay, _}] = Registry.lookup(Shop.PubSub, \"lobby\"); Process.exit(relay, :kill)");
       assertEquals(Map.of(), next(changes).present());
       assertEquals(Set.of("bo"), next(changes).present().keySet());
+
+      elixir.eval("Process.exit(Process.whereis(Shop.Presence_shard0), :kill)");
+      assertEquals(Map.of(), next(changes).present());
     }
     Await.until(
         "the relay ends",

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds the Mix package of {@code modules/elixir}, and uses it on one Elixir node. */
+/** Builds the Mix package of {@code modules/elixir}, runs its tests, and uses it with JVM nodes. */
 class MixPackageBeamTest {
   private static final Path PACKAGE = Path.of("..", "..", "modules", "elixir").toAbsolutePath();
   private static final String COOKIE = "mix-package";
@@ -73,6 +73,8 @@ class MixPackageBeamTest {
 
         def started, do: receive(do: ({:started, pid, token} -> {pid, token}))
 
+        def await(test), do: test.() || (Process.sleep(10) && await(test))
+
         def ended(pid) do
           monitor = Process.monitor(pid)
           receive do: ({:DOWN, ^monitor, _, _, _} -> :ended)
@@ -91,11 +93,8 @@ class MixPackageBeamTest {
 
   @BeforeAll
   static void start() throws IOException {
-    ProcessBuilder mix =
-        in(PACKAGE, "mix do format --check-formatted + compile --warnings-as-errors");
-    mix.environment().put("MIX_BUILD_PATH", build.toString());
-    Command.run(mix, BUILD);
     epmd = Epmd.start();
+    mix("mix do format --check-formatted + compile --warnings-as-errors");
     jvm = node("jvm");
     elixir = Elixir.start("app@127.0.0.1", COOKIE, epmd.port());
     elixir.eval(
@@ -113,6 +112,14 @@ class MixPackageBeamTest {
     elixir.close();
     jvm.close();
     epmd.close();
+  }
+
+  private static String mix(String command) {
+    ProcessBuilder mix = in(PACKAGE, command);
+    mix.environment().put("MIX_BUILD_PATH", build.toString());
+    mix.environment().put("MIX_ENV", "test");
+    mix.environment().put("ERL_EPMD_PORT", Integer.toString(epmd.port()));
+    return Command.run(mix, BUILD);
   }
 
   private static ProcessBuilder in(Path folder, String command) {
@@ -133,18 +140,137 @@ class MixPackageBeamTest {
   }
 
   @Test
-  void eachFunctionHasASpec() {
-    check(
-        "[]",
-        """
-        Application.load(:starling)
-        generated = [:child_spec, :code_change, :handle_call, :handle_cast, :terminate, :__struct__]
-        for module <- [_ | _] = Application.spec(:starling, :modules),
-            {:ok, specs} = Code.Typespec.fetch_specs(module),
-            {name, _} <- module.__info__(:functions),
-            name not in generated and not Enum.any?(specs, &match?({{^name, _}, _}, &1)),
-            do: {module, name}
-        """);
+  void itsOwnTestsPass() {
+    String output =
+        mix("elixir --name unit@127.0.0.1 --cookie unit -S mix test --warnings-as-errors");
+    assertTrue(output.matches("(?s).*([1-9]\\d* tests, 0 failures|[1-9]\\d* passed).*"), output);
+  }
+
+  @Test
+  void setsAreSharedWithJava() {
+    check(":ok", "Starling.Set.add(jvm, \"blocked\", \"eve\", ack: :all)");
+    jvm.set("blocked", String.class).add("bob").toCompletableFuture().join();
+    check("{:ok, true}", "Starling.Set.contains(jvm, \"blocked\", \"bob\")");
+    check(":ok", "Starling.Set.delete(jvm, \"blocked\", \"bob\")");
+    check("{:ok, false}", "Starling.Set.contains(jvm, \"blocked\", \"bob\")");
+    check("true", "Starling.Set.all(jvm, \"blocked\") == {:ok, MapSet.new([\"eve\"])}");
+  }
+
+  @Test
+  void aNodeWithoutTheDataSaysSo() {
+    try (Swarm joining =
+        builder("joining")
+            .swarmName("joining")
+            .joinOnly(true)
+            .quorum(Quorum.majorityOf(3))
+            .start()) {
+      elixir.eval(
+          """
+          ask = &GenServer.call({:starling, :"%s"}, &1)
+          %%{state: :joining, swarm: "joining", members: []} = ask.(:status)
+          for request <- [{:get, "m", "k"}, {:get, :entity, "k"}, {:all, "m"}, {:counter, "c"},
+                          {:elements, "s"}, {:contains, "s", "e"}, {:with_tags, %%{}}, :topics,
+                          {:ack, :local, {:delete, "m", "k"}}, {:remove, "s", "e"}],
+              do: {:error, {:not_ready, _}} = ask.(request)
+          :ok = ask.({:put, "m", "k", 1})
+          {:ok, 1} = ask.({:get, "m", "k"})
+          {:error, "" <> _} = ask.({:has_version, %%{1 => 2}})
+          false = ask.({:has_version, %%{{"other", 1} => 2}})
+          true = ask.({:has_version, ask.(:data_version)})
+          :ok = ask.({:subscribe, :data, self()})
+          %%{"k" => 1} = ask.({:all, "m"})
+          ask.({:unsubscribe, :data, self()})
+          """
+              .formatted(joining.self().name()));
+    }
+  }
+
+  /** With these leases, nothing would move within the test unless it is handed over. */
+  @Test
+  void allWorkMovesToANodeWithANewName() throws InterruptedException {
+    try (Swarm old = builder("old").swarmName("moves").start();
+        Swarm fresh = builder("fresh").swarmName("moves").start()) {
+      elixir.eval(
+          """
+          {:ok, client} = Starling.Client.start_link(name: Moves, nodes: :"old@127.0.0.1")
+          singleton = Job.supervise(nodes: Moves, name: "one", lease: 3_600_000)
+          {_, token} = Job.started()
+          {:ok, %{node: :"old@127.0.0.1"}} = Starling.commander(Moves)
+          shards = Job.shards(nodes: Moves, name: "group", count: 1)
+          Job.started()
+          {:ok, news} = Starling.Topic.subscribe(Moves, "news")
+          """);
+      fresh.connect("old@127.0.0.1").toCompletableFuture().join();
+      fresh.awaitReady(BUILD);
+      elixir.eval(
+          """
+          Job.await(fn -> {:"fresh@127.0.0.1", :ready} in Starling.Client.nodes(Moves) end)
+          holder = Task.async(fn ->
+            Starling.Lock.run(Moves, "work", fn _ ->
+              Process.register(self(), :holder)
+              Job.await(fn -> match?([{:"fresh@127.0.0.1", _} | _], Starling.Client.nodes(Moves)) end)
+              Starling.Counter.add(Moves, "done", 1)
+            end)
+          end)
+          Job.await(fn -> Process.whereis(:holder) end)
+          """);
+      assertEquals(List.of(), old.leave().missed());
+      check("{:ok, :ok}", "Task.await(holder, 30_000)");
+      check("{:ok, 1}", "Starling.Counter.value(Moves, \"done\")");
+      elixir.eval(
+          """
+          receive do: ({:starling, {:missed, {:topic, "news"}, :unknown}} -> :ok)
+          {job, _} = receive do: ({:started, pid, {_, _, _} = later} when later > token -> {pid, later})
+          {_, {0, _}} = Job.started()
+          Job.await(fn -> GenServer.whereis(Starling.Singleton.via("one")) == job end)
+          """);
+      fresh.topic("news", Integer.class).publish(7);
+      check("7", "receive do: ({:starling, {:topic, \"news\", _, value}} -> value)");
+      elixir.eval(
+          "Starling.unsubscribe(news); Job.stop(singleton); Job.stop(shards);"
+              + " GenServer.stop(client)");
+    }
+  }
+
+  @Test
+  void aNodeThatLeavesTellsAHolderWithAMaximum() {
+    try (Swarm leaving =
+        builder("leaving").swarmName("leaving").leaveTimeout(Duration.ofSeconds(16)).start()) {
+      elixir.eval(
+          """
+          test = self()
+          {_, monitor} = spawn_monitor(fn ->
+            request = {:lock, "long", %{wait: 30_000, at_most: 3_600_000}}
+            send(test, GenServer.call({:starling, :"leaving@127.0.0.1"}, request, 60_000))
+            Process.sleep(:infinity)
+          end)
+          {:ok, _} = next.()
+          """);
+      assertEquals(List.of(), leaving.leave().missed());
+      elixir.eval("{:DOWN, ^monitor, _, _, {:lock_lost, \"long\", _}} = next.()");
+    }
+  }
+
+  @Test
+  void aLockOutlastsItsConnectionForTheTimeThatWasConfirmed() throws InterruptedException {
+    try (Swarm cut = builder("cut").swarmName("cut").lease(Duration.ofSeconds(1)).start()) {
+      elixir.eval(
+          """
+          test = self()
+          cut = :"cut@127.0.0.1"
+          spawn(fn ->
+            Process.flag(:trap_exit, true)
+            {:ok, _} = GenServer.call({:starling, cut}, {:lock, "kept", %{wait: 30_000}}, 60_000)
+            sent = System.os_time(:millisecond)
+            {:ok, millis} = GenServer.call({:starling, cut}, {:remaining, "kept", self()})
+            Node.disconnect(cut)
+            send(test, sent + millis)
+          end)
+          """);
+      long promised = Long.parseLong(elixir.eval("next.()"));
+      cut.lock("kept").acquire(BUILD).close();
+      assertTrue(System.currentTimeMillis() >= promised, "the lock was free too early");
+    }
   }
 
   @Test
@@ -314,62 +440,6 @@ class MixPackageBeamTest {
     }
   }
 
-  /** A process stands in for a JVM node that goes silent once the child has started. */
-  @Test
-  void theChildOfAShardIsKilledWhenTheLeaseRunsOut() {
-    for (String job : new String[] {"shutdown: :infinity", "startup: :infinity"}) {
-      check(
-          ":ended",
-          """
-          silent = spawn(fn ->
-            for _ <- 1..100_000 do
-              receive do
-                {:"$gen_call", from, _} -> GenServer.reply(from, {:ok, %%{0 => :token}, 500})
-                :silence -> Process.sleep(:infinity)
-              end
-            end
-          end)
-          Process.register(silent, :starling)
-          supervisor = Job.shards(nodes: node(), name: "mail", count: 1, %s)
-          {job, _} = Job.started()
-          send(silent, :silence)
-          Job.ended(job)
-          Process.exit(silent, :kill)
-          Job.stop(supervisor)
-          Job.ended(silent)
-          """
-              .formatted(job));
-    }
-  }
-
-  /** A process stands in for a node of the first release. */
-  @Test
-  void aRequestSkipsANodeThatIsTooOldForIt() {
-    elixir.eval(
-        """
-        old = spawn(fn ->
-          for _ <- 1..100 do
-            receive do
-              {:"$gen_call", from, {:subscribe, _, _}} ->
-                GenServer.reply(from, {:error, "argument 1 is one of data, commander"})
-              {:"$gen_call", from, request} ->
-                GenServer.reply(from, {:error, {:unknown_request, request}})
-            end
-          end
-        end)
-        Process.register(old, :starling)
-        mixed = [node(), :"%s"]
-        {:error, {:unknown_request, _}} = Starling.Topic.publish(node(), "mixed", 1)
-        {:ok, subscription} = Starling.Topic.subscribe(mixed, "mixed")
-        {:ok, _} = Starling.Topic.publish(mixed, "mixed", 1)
-        Process.unregister(:starling)
-        Process.exit(old, :kill)
-        """
-            .formatted(jvm.self().name()));
-    check("1", "receive do: ({:starling, {:topic, \"mixed\", _, value}} -> value)");
-    elixir.eval("Starling.unsubscribe(subscription)");
-  }
-
   @Test
   void topicsAndShardsNeedRights() {
     Rights rights = Rights.NONE.grant("strict@*", Right.values());
@@ -419,7 +489,7 @@ class MixPackageBeamTest {
         {job, token} = Job.started()
         second = Job.supervise(nodes: jvm, name: "billing", lease: 60_000)
         [{_, waiting, _, _}] = Supervisor.which_children(second)
-        %{running: nil, request: {_, _}} = :sys.get_state(waiting)
+        Job.await(fn -> match?(%{runner: nil, request: {_, _}}, :sys.get_state(waiting)) end)
         """);
     assertEquals(Optional.empty(), jvm.lock("billing").tryAcquire());
     elixir.eval("Supervisor.stop(first); {next_job, next_token} = Job.started()");
@@ -442,34 +512,6 @@ class MixPackageBeamTest {
       check(":ended", "Job.ended(job)");
       elixir.eval("Job.stop(supervisor)");
       assertEquals(Optional.empty(), other.lock("report").tryAcquire(), "the lease still runs");
-    }
-  }
-
-  /** A process stands in for a JVM node that goes silent once the child has started. */
-  @Test
-  void aSingletonKillsItsChildWhenTheLeaseRunsOut() {
-    for (String job : new String[] {"shutdown: :infinity", "startup: :infinity"}) {
-      check(
-          ":ended",
-          """
-          silent = spawn(fn ->
-            for _ <- 1..1_000 do
-              receive do
-                {:"$gen_call", from, _} -> GenServer.reply(from, {:ok, 1_500})
-                :silence -> Process.sleep(:infinity)
-              end
-            end
-          end)
-          Process.register(silent, :starling)
-          supervisor = Job.supervise(nodes: node(), name: "mail", lease: 1_500, %s)
-          {job, _} = Job.started()
-          send(silent, :silence)
-          Job.ended(job)
-          Process.exit(silent, :kill)
-          Job.stop(supervisor)
-          Job.ended(silent)
-          """
-              .formatted(job));
     }
   }
 

@@ -12,7 +12,9 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -144,8 +146,15 @@ class PubSubBeamTest {
     assertEquals("true", elixir.eval(isEvent));
     assertEquals("true", elixir.eval(isEvent));
 
+    Value prices = Value.elixir(List.of(new BigDecimal("12.50"), LocalDate.EPOCH));
+    shop.broadcast("room:1", "price", Value.map(Map.of("all", prices)));
+    assertEquals(
+        "%{\"all\" => [\"12.50\", ~D[1970-01-01]]}",
+        elixir.eval("receive do: ({_, _, event, Phoenix.Channel.Server} -> event.payload)"));
+
     Value struct = new Value.Dictionary(Map.of(Value.atom("__struct__"), Value.atom("Elixir.My")));
-    for (Value part : List.of(Value.tuple(price), new Value.Bytes(new byte[] {-1}), struct)) {
+    Value date = new Value.Dictionary(Map.of(Value.atom("__struct__"), Value.atom("Elixir.Date")));
+    for (Value part : List.of(Value.tuple(price), new Value.Bytes(new byte[] {-1}), struct, date)) {
       Value.Dictionary payload = Value.map(Map.of("all", new Value.Sequence(List.of(part))));
       assertThrows(IllegalArgumentException.class, () -> shop.broadcast("room:1", "x", payload));
     }

@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,9 @@ final class ElixirScalars {
   private static final Value ISO = ElixirForms.module("Calendar.ISO");
   private static final ZoneId UTC = ZoneId.of("Etc/UTC");
   private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern("zzz", Locale.US);
+
+  private static final Value MICROSECOND = Value.atom("microsecond");
+  private static final int MAX_DIGITS = 6;
 
   private ElixirScalars() {}
 
@@ -110,6 +114,30 @@ final class ElixirScalars {
     return null;
   }
 
+  /**
+   * Gives a time the number of digits of the one that it replaces, if they can hold it. Elixir's
+   * {@code ==} compares that number, and Java's times have none.
+   */
+  static Value withPrecisionOf(@Nullable Value previous, Value struct) {
+    if (!(previous instanceof Value.Dictionary old
+        && old.entries().get(MICROSECOND) instanceof Value.Tuple before
+        && struct instanceof Value.Dictionary time
+        && time.entries().get(MICROSECOND) instanceof Value.Tuple fraction)) {
+      return struct;
+    }
+    int micros = fraction.elements().get(0).as(int.class);
+    for (int digits = MAX_DIGITS, unit = 1;
+        digits >= 0 && micros % unit == 0;
+        digits--, unit *= 10) {
+      if (before.elements().size() == 2 && before.elements().get(1).equals(Value.of(digits))) {
+        Map<Value, Value> fields = new LinkedHashMap<>(time.entries());
+        fields.put(MICROSECOND, Value.tuple(Value.of(micros), Value.of(digits)));
+        return new Value.Dictionary(fields);
+      }
+    }
+    return struct;
+  }
+
   private static Value dateTime(ZonedDateTime time) {
     int standard = time.getZone().getRules().getStandardOffset(time.toInstant()).getTotalSeconds();
     Map<String, Value> fields = fields(time.toLocalDateTime());
@@ -136,7 +164,7 @@ final class ElixirScalars {
 
   private static Map<String, Value> fields(LocalTime time) {
     int micros = time.getNano() / 1_000;
-    int digits = micros == 0 ? 0 : micros % 1_000 == 0 ? 3 : 6;
+    int digits = micros == 0 ? 0 : MAX_DIGITS; // Those of Elixir's clock, and of Ecto's types.
     return Map.of(
         "calendar", ISO,
         "hour", Value.of(time.getHour()),

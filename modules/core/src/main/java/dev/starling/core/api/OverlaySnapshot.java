@@ -130,4 +130,9 @@ public final class OverlaySnapshot {
   public CausalStore<OverlayKey, Value.Dictionary> store() {
     return store;
   }
+
+  @Override
+  public String toString() {
+    return "OverlaySnapshot[size=" + size() + "]";
+  }
 }

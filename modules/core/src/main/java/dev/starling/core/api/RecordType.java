@@ -25,6 +25,7 @@ final class RecordType {
    *
    * @param key its name as text
    * @param snakeCase its name as Elixir spells it
+   * @param questions its names with a question mark, which Elixir gives to flags
    * @param type its type if the record is declared without type arguments
    * @param generic its declared type if the record has type parameters, otherwise null
    */
@@ -32,11 +33,13 @@ final class RecordType {
       String name,
       Value key,
       String snakeCase,
+      List<String> questions,
       JavaType type,
       @Nullable Type generic,
       Method accessor) {
     static Component of(RecordComponent declared) {
-      String snakeCase = ElixirForms.snakeCase(declared.getName());
+      ElixirKey given = declared.getAnnotation(ElixirKey.class);
+      String snakeCase = given != null ? given.value() : ElixirForms.snakeCase(declared.getName());
       boolean isTaken =
           Arrays.stream(declared.getDeclaringRecord().getRecordComponents())
               .anyMatch(other -> other.getName().equals(snakeCase));
@@ -44,10 +47,23 @@ final class RecordType {
       return new Component(
           declared.getName(),
           Value.of(declared.getName()),
-          isTaken ? declared.getName() : snakeCase,
+          isTaken && given == null ? declared.getName() : snakeCase,
+          given == null && isFlag(declared) ? questions(snakeCase) : List.of(),
           JavaType.of(declared.getGenericType()),
           isGeneric ? declared.getGenericType() : null,
           declared.getAccessor());
+    }
+
+    private static boolean isFlag(RecordComponent declared) {
+      JavaType type = JavaType.of(declared.getGenericType());
+      Class<?> raw = type.kind == JavaType.Kind.OPTIONAL ? type.argument(0).raw : type.raw;
+      return raw == boolean.class || raw == Boolean.class;
+    }
+
+    private static List<String> questions(String snakeCase) {
+      return snakeCase.startsWith("is_")
+          ? List.of(snakeCase + "?", snakeCase.substring("is_".length()) + "?")
+          : List.of(snakeCase + "?");
     }
 
     JavaType typeIn(JavaType record) {
@@ -66,6 +82,9 @@ final class RecordType {
       Value found = ValueMapper.keyIn(map, name);
       if (!map.entries().containsKey(found)) {
         found = ValueMapper.keyIn(map, snakeCase);
+      }
+      for (int i = 0; i < questions.size() && !map.entries().containsKey(found); i++) {
+        found = ValueMapper.keyIn(map, questions.get(i));
       }
       return map.entries().containsKey(found) ? found : null;
     }
@@ -140,7 +159,9 @@ final class RecordType {
     String name = ScalarType.textOf(key);
     for (Component component : components) {
       if (component.name.equals(name)
-          || (component.snakeCase.equals(name) && key.equals(component.keyIn(map)))) {
+          || ((component.snakeCase.equals(name)
+                  || (name != null && component.questions.contains(name)))
+              && key.equals(component.keyIn(map)))) {
         return true;
       }
     }

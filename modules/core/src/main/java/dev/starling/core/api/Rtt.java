@@ -1,6 +1,7 @@
 package dev.starling.core.api;
 
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * Round-trip times of the last answered pings, with statistics, all in nanoseconds. Immutable. The
@@ -87,5 +88,17 @@ public final class Rtt {
     Arrays.sort(sorted);
     int rank = (sorted.length * percent + 99) / 100;
     return sorted[Math.max(rank, 1) - 1];
+  }
+
+  /** Returns the last and the average time in milliseconds, for people. */
+  @Override
+  public String toString() {
+    return isEmpty()
+        ? "Rtt[none]"
+        : String.format(
+            Locale.ROOT,
+            "Rtt[last=%.3f ms, average=%.3f ms]",
+            lastNanos() / 1e6,
+            averageNanos() / 1e6);
   }
 }

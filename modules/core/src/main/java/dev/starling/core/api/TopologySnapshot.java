@@ -166,4 +166,10 @@ public final class TopologySnapshot {
   private int supports(long nowNanos) {
     return 1 + (int) Arrays.stream(supportUntilNanos).filter(u -> u - nowNanos > 0).count();
   }
+
+  @Override
+  public String toString() {
+    return "TopologySnapshot[self=%s, commander=%s, members=%s]"
+        .formatted(self, commander, members);
+  }
 }

@@ -119,8 +119,8 @@ public sealed interface Value extends ValueReader {
    * <tr><td>{@link BeamPid}</td><td>pid</td></tr>
    * </table>
    *
-   * <p>Times are cut to microseconds. {@link #as} reads all these forms, and reads records and maps
-   * from keyword lists, too.
+   * <p>Times are cut to microseconds, and have six digits or none. {@link #as} reads all these
+   * forms, and reads records and maps from keyword lists, too.
    *
    * @throws ValueException as {@link #from(Object)}
    */

@@ -63,7 +63,7 @@ enum ValueWriter {
     }
     ScalarType scalar = ScalarType.ofObject(object);
     if (scalar != null) {
-      return writeScalar(object, scalar);
+      return writeScalar(object, scalar, previous);
     } else if (depth >= ValueMapper.MAX_DEPTH) {
       throw ValueMapper.tooDeep();
     } else if (object instanceof Optional<?> optional) {
@@ -167,10 +167,12 @@ enum ValueWriter {
         || object instanceof Map;
   }
 
-  private Value writeScalar(Object object, ScalarType scalar) {
+  private Value writeScalar(Object object, ScalarType scalar, @Nullable Value previous) {
     try {
       Value struct = isElixir() ? ElixirScalars.write(object) : null;
-      return struct != null ? struct : scalar.write().apply(object);
+      return struct != null
+          ? ElixirScalars.withPrecisionOf(previous, struct)
+          : scalar.write().apply(object);
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new ValueException(String.valueOf(e.getMessage()), e);
     }

@@ -102,6 +102,34 @@ class ElixirValuesTest {
   }
 
   @Test
+  void aFlagMayEndWithAQuestionMark() {
+    record User(boolean active, Optional<Boolean> isAdmin) {}
+    record Named(@ElixirKey("active?") boolean active) {}
+    Value stored = atoms("active?", true, "admin?", false);
+    assertEquals(new User(true, Optional.of(false)), stored.as(User.class));
+    assertEquals(
+        atoms("active?", false, "admin?", true),
+        Codec.of(User.class).encodeOver(stored, new User(false, Optional.of(true))));
+    assertEquals(atoms("active?", true), Value.elixir(new Named(true)));
+    assertEquals(new Named(true), stored.as(Named.class));
+  }
+
+  @Test
+  void aTimeHasSixDigitsOrThoseOfTheOneThatItReplaces() {
+    Value fine = Value.elixir(NOON.plusMillis(123));
+    assertEquals(List.of(123_000, 6), fraction(fine));
+    assertEquals(List.of(0, 0), fraction(Value.elixir(NOON)));
+    Codec<Instant> codec = Codec.of(Instant.class);
+    assertEquals(List.of(0, 6), fraction(codec.encodeOver(fine, NOON)));
+    assertEquals(
+        List.of(1, 6), fraction(codec.encodeOver(Value.elixir(NOON), NOON.plusNanos(1_000))));
+  }
+
+  private static List<Integer> fraction(Value time) {
+    return time.get("microsecond").asList(int.class);
+  }
+
+  @Test
   void theFirstValueOfAKeywordCounts() {
     Value tries = Value.atom("max_tries");
     Value list = Value.list(Value.tuple(tries, Value.of(3)), Value.tuple(tries, Value.of(4)));

@@ -30,6 +30,12 @@ class RttTest {
   }
 
   @Test
+  void itIsPrintedInMilliseconds() {
+    assertEquals("Rtt[last=2.000 ms, average=1.250 ms]", Rtt.of(500_000, 2_000_000).toString());
+    assertEquals("Rtt[none]", Rtt.of().toString());
+  }
+
+  @Test
   void figuresOfAFewMeasurements() {
     Rtt rtt = window(40, 10, 30, 20).snapshot();
 

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.beam;
 
+import dev.starling.core.api.ValueException;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.FloatTerm;
@@ -8,8 +9,14 @@ import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
-import java.util.List;
-import java.util.Set;
+import dev.starling.swarm.internal.wire.ValueCodec;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +30,16 @@ final class ChannelEvents {
   private static final Atom STRUCT = Atom.of("__struct__");
   private static final Atom BROADCAST = Atom.of("Elixir.Phoenix.Socket.Broadcast");
 
-  /** The structs that Elixir's JSON libraries encode without code of the application. */
-  private static final Set<Term> ENCODABLE =
-      Set.of(
-          Atom.of("Elixir.Date"),
-          Atom.of("Elixir.Time"),
-          Atom.of("Elixir.NaiveDateTime"),
-          Atom.of("Elixir.DateTime"),
-          Atom.of("Elixir.Decimal"));
+  private static final Atom PAYLOAD = Atom.of("payload");
+  private static final Atom DECIMAL = Atom.of("Elixir.Decimal");
+
+  /** The structs that Elixir's JSON libraries always encode, and the types that can check them. */
+  private static final Map<Term, Class<?>> TIMES =
+      Map.of(
+          Atom.of("Elixir.Date"), LocalDate.class,
+          Atom.of("Elixir.Time"), LocalTime.class,
+          Atom.of("Elixir.NaiveDateTime"), LocalDateTime.class,
+          Atom.of("Elixir.DateTime"), Instant.class);
 
   private ChannelEvents() {}
 
@@ -40,13 +49,6 @@ final class ChannelEvents {
    * @throws IllegalArgumentException if the payload cannot be encoded as JSON
    */
   static Term of(String topic, String event, Term payload) {
-    Term refused = firstWithoutJson(payload);
-    if (refused != null) {
-      throw new IllegalArgumentException(
-          "the payload of an event is sent to clients as JSON, which has no form for "
-              + Terms.toErlang(refused, 100)
-              + "; use maps, lists, text, numbers, atoms and dates");
-    }
     return MapTerm.of(
         STRUCT,
         BROADCAST,
@@ -54,47 +56,69 @@ final class ChannelEvents {
         BinaryTerm.utf8(topic),
         Atom.of("event"),
         BinaryTerm.utf8(event),
-        Atom.of("payload"),
-        payload);
+        PAYLOAD,
+        encodable(payload));
   }
 
-  /** Returns whether {@link #DISPATCHER} can send a message to clients. */
-  static boolean isEvent(Term message) {
-    return message instanceof MapTerm map
-        && map.get(STRUCT) instanceof Atom struct
-        && struct.equals(BROADCAST)
+  /** Returns a message in the form that {@link #DISPATCHER} can send to clients; null if none. */
+  static @Nullable Term asEvent(Term message) {
+    if (!(message instanceof MapTerm map
+        && BROADCAST.equals(map.get(STRUCT))
         && isText(map.get("topic"))
         && isText(map.get("event"))
-        && map.get("payload") instanceof MapTerm payload
-        && firstWithoutJson(payload) == null;
+        && map.get(PAYLOAD) instanceof MapTerm payload)) {
+      return null;
+    }
+    try {
+      Map<Term, Term> fields = new LinkedHashMap<>(map.entries());
+      fields.put(PAYLOAD, encodable(payload));
+      return new MapTerm(fields);
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
   }
 
-  private static @Nullable Term firstWithoutJson(Term term) {
+  private static Term encodable(Term term) {
     if (term instanceof ListTerm list) {
-      return firstWithoutJson(list.elements());
+      return new ListTerm(list.elements().stream().map(ChannelEvents::encodable).toList());
     }
     if (!(term instanceof MapTerm map)) {
-      return isScalar(term) ? null : term;
+      return scalar(term);
     }
     if (map.get(STRUCT) instanceof Atom struct) {
-      return ENCODABLE.contains(struct) ? null : term;
+      return struct(struct, map);
     }
-    for (Term key : map.entries().keySet()) {
-      if (!isScalar(key)) {
-        return key;
-      }
-    }
-    return firstWithoutJson(List.copyOf(map.entries().values()));
+    Map<Term, Term> entries = new LinkedHashMap<>();
+    map.entries().forEach((key, value) -> entries.put(scalar(key), encodable(value)));
+    return new MapTerm(entries);
   }
 
-  private static @Nullable Term firstWithoutJson(List<Term> terms) {
-    for (Term term : terms) {
-      Term refused = firstWithoutJson(term);
-      if (refused != null) {
-        return refused;
-      }
+  /** A decimal becomes the text that JSON has for it, since its encoder is optional. */
+  private static Term struct(Atom name, MapTerm struct) {
+    Class<?> type = name.equals(DECIMAL) ? BigDecimal.class : TIMES.get(name);
+    if (type == null) {
+      throw refusal(struct);
     }
-    return null;
+    try {
+      Object checked = ValueCodec.fromMessage(struct).as(type);
+      return checked instanceof BigDecimal ? BinaryTerm.utf8(checked.toString()) : struct;
+    } catch (ValueException e) {
+      throw refusal(struct);
+    }
+  }
+
+  private static Term scalar(Term term) {
+    if (!isScalar(term)) {
+      throw refusal(term);
+    }
+    return term;
+  }
+
+  private static IllegalArgumentException refusal(Term part) {
+    return new IllegalArgumentException(
+        "the payload of an event is sent to clients as JSON, which has no form for "
+            + Terms.toErlang(part, 100)
+            + "; use maps, lists, text, numbers, atoms and dates");
   }
 
   private static boolean isScalar(Term term) {

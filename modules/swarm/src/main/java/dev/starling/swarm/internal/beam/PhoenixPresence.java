@@ -38,7 +38,8 @@ final class PhoenixPresence implements Presence {
 
   /**
    * Runs on the Elixir node, and gets its arguments as variables. The relay waits for {@code
-   * :start}, so that it is monitored before it can fail, and ends with the process of this node.
+   * :start}, so that it is monitored before it can fail, and ends with the process of this node. It
+   * also ends with a process of the tracker, whose entries vanish without an announcement.
    */
   private static final String RELAY =
       """
@@ -48,6 +49,11 @@ final class PhoenixPresence implements Presence {
         loop = fn loop ->
           receive do
             :start ->
+              Stream.iterate(0, &(&1 + 1))
+              |> Stream.map(&:"#{presence}_shard#{&1}")
+              |> Enum.take_while(&Process.whereis/1)
+              |> Enum.each(&Process.monitor/1)
+
               :ok = apply(Phoenix.PubSub, :subscribe, [pub_sub, topic])
               send(java, {presence.list(topic), %{}})
 
@@ -56,6 +62,9 @@ final class PhoenixPresence implements Presence {
 
             {:DOWN, ^watched, _, _, _} ->
               exit(:normal)
+
+            {:DOWN, _, _, _tracker, reason} ->
+              exit({:tracker_ended, reason})
 
             _ ->
               :ok

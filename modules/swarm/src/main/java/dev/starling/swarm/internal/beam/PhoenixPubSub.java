@@ -135,8 +135,10 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
   }
 
   private void send(String topic, Term message) {
-    Atom dispatcher = ChannelEvents.isEvent(message) ? ChannelEvents.DISPATCHER : Atom.of(MODULE);
+    Term event = ChannelEvents.asEvent(message);
+    Atom dispatcher = event != null ? ChannelEvents.DISPATCHER : Atom.of(MODULE);
+    Term sent = event != null ? event : message;
     groups.awaitMembers();
-    groups.send(Atom.of(group), TupleTerm.of(FORWARD, BinaryTerm.utf8(topic), message, dispatcher));
+    groups.send(Atom.of(group), TupleTerm.of(FORWARD, BinaryTerm.utf8(topic), sent, dispatcher));
   }
 }
