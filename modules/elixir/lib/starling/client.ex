@@ -158,7 +158,7 @@ defmodule Starling.Client do
   def init({name, listed}) do
     Process.flag(:trap_exit, true)
     :net_kernel.monitor_nodes(true, node_type: :all)
-    :timer.send_interval(@tick_ms, :tick)
+    Process.send_after(self(), :tick, @tick_ms)
 
     table =
       if is_atom(name),
@@ -206,6 +206,7 @@ defmodule Starling.Client do
   @impl true
   @spec handle_info(term(), map()) :: {:noreply, map()}
   def handle_info(:tick, state) do
+    Process.send_after(self(), :tick, @tick_ms)
     state = %{state | tick: state.tick + 1}
     {:noreply, state |> drop_silent() |> meet_strangers() |> dial(&due?/2) |> publish()}
   end
@@ -297,7 +298,7 @@ defmodule Starling.Client do
   defp failed(state, node, reason) do
     peer = state.peers[node]
     Process.exit(peer.watcher, :kill)
-    pause = if peer.stranger or (peer.error != nil and any?(state, [:ready])), do: 4, else: 1
+    pause = if peer.stranger or peer.error != nil, do: 4, else: 1
     error = if reason == {:shutdown, :noproc}, do: :noproc, else: :noconnection
     peer = %{peer | watcher: nil, status: nil, error: error, retry: state.tick + pause}
     state = put_in(state.peers[node], peer)

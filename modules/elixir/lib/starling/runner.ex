@@ -29,6 +29,7 @@ defmodule Starling.Runner do
 
     :proc_lib.spawn_link(fn ->
       Process.flag(:trap_exit, true)
+      Process.flag(:priority, :high)
       # The grant has brought what earlier holders wrote to that node, and the release takes along
       # what it has. The child may use another one.
       Request.used(client, route.node)
@@ -157,7 +158,9 @@ defmodule Starling.Runner do
   end
 
   defp handle(%{pid: nil} = state, :slow_start) do
-    Logger.warning("the child of #{Child.describe(state.job.key)} is still starting after 15 s")
+    # Logging can block.
+    what = Child.describe(state.job.key)
+    spawn(fn -> Logger.warning("the child of #{what} is still starting after 15 s") end)
     state
   end
 

@@ -39,6 +39,17 @@ defmodule Starling.ClientTest do
       assert used() == b
     end
 
+    test "returns to a listed node only when that has met the others", %{a: a, b: b} do
+      Fake.answer(a, :status, Fake.status(:ready, [b]))
+      start_client(a, 2)
+      Fake.stop(a)
+      assert used() == b
+      Fake.restart(a)
+      eventually(fn -> Client.nodes(Swarm) == [{b, :ready}, {a, :ready}] end)
+      Fake.answer(a, :status, Fake.status(:ready, [b]))
+      eventually(fn -> used() == a end)
+    end
+
     test "finds a connected node of the same swarm, but none of another", %{a: a, b: b} do
       Fake.answer(b, :status, Fake.status(:ready, [], "other"))
       start_client(a, 1)

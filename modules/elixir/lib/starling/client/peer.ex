@@ -43,9 +43,11 @@ defmodule Starling.Client.Peer do
   def routes(peers, current, tick) do
     for({node, peer} <- peers, state = state(peer, tick), do: {node, peer, state})
     |> Enum.sort_by(fn {node, peer, state} ->
-      # The hash spreads the clients over the nodes that nobody has listed.
-      {@ranks[state], peer.place == nil, node != current, peer.place,
-       :erlang.phash2({node(), node})}
+      # A node that has restarted is ready and empty if it does not look for the others.
+      apart? = current not in [nil, node | peer.status.members]
+      # Spreads the clients over the nodes that nobody has listed.
+      lot = :erlang.phash2({node(), node})
+      {@ranks[state], apart?, peer.place == nil, node != current, peer.place, lot}
     end)
     |> Enum.map(fn {node, peer, state} -> %{node: node, watcher: peer.watcher, state: state} end)
   end

@@ -21,6 +21,7 @@ defmodule Starling.Lock.Guard do
            confirm(route, Map.merge(state, options), {:remaining, lock.name, self()}) do
       {:ok,
        spawn(fn ->
+         Process.flag(:priority, :high)
          Process.monitor(state.holder)
          watch(state, next_question(state))
        end)}
@@ -51,6 +52,8 @@ defmodule Starling.Lock.Guard do
   defp answered(state, {:ok, millis}, sent), do: %{state | deadline: sent + early(millis)}
 
   defp answered(%{lock: %{name: name, token: token}} = state, locks, sent) when is_list(locks) do
+    name = to_string(name)
+
     for %{name: ^name, token: ^token, remaining_ms: millis} <- locks, reduce: state do
       # The margin for clocks of different speed, which a node subtracts from its own leases, too.
       state -> %{state | deadline: sent + early(div(millis * 10, 11))}

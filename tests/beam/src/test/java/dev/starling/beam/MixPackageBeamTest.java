@@ -147,6 +147,23 @@ class MixPackageBeamTest {
   }
 
   @Test
+  void theGuideWorks() throws IOException {
+    List<DocumentedCode> blocks = DocumentedCode.of("guides/elixir-package.md");
+    assertTrue(blocks.size() >= 7, "the page has code");
+    for (DocumentedCode block : blocks) {
+      if (block.code().contains("Singleton.via")) {
+        elixir.eval("Job.await(fn -> GenServer.whereis(Starling.Singleton.via(\"invoices\")) end)");
+      } else if (block.code().contains("Shards.via")) {
+        elixir.eval(
+            "for n <- 0..3, do: Job.await(fn ->"
+                + " GenServer.whereis(Starling.Shards.via(\"trucks\", n)) end)");
+      }
+      block.run(elixir::eval);
+    }
+    elixir.eval("Job.stop(supervisor)");
+  }
+
+  @Test
   void setsAreSharedWithJava() {
     check(":ok", "Starling.Set.add(jvm, \"blocked\", \"eve\", ack: :all)");
     jvm.set("blocked", String.class).add("bob").toCompletableFuture().join();
