@@ -23,7 +23,7 @@ defmodule Starling.Client.Watcher do
 
   @spec run(pid(), node()) :: :noconnection | :noproc
   defp run(client, node) do
-    if node in Node.list([:this, :connected]) or Node.connect(node) == true do
+    if node in Node.list([:this, :connected]) or connect(node) do
       Process.monitor({:starling, node})
       ask(node, {:watch_leaving, self()})
       watch(client, node)
@@ -33,6 +33,10 @@ defmodule Starling.Client.Watcher do
   catch
     :exit, {reason, _call} -> failure(reason)
   end
+
+  # Erlang logs an error for each attempt with a name that has no host.
+  @spec connect(node()) :: boolean()
+  defp connect(node), do: Atom.to_string(node) =~ "@" and Node.connect(node) == true
 
   @spec watch(pid(), node()) :: :noconnection | :noproc
   defp watch(client, node) do
