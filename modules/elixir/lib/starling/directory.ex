@@ -7,8 +7,13 @@ defmodule Starling.Directory do
 
   use GenServer
 
+  alias Starling.Wire
+
   # Beyond that, the client that was unused for the longest time ends.
   @max_clients 256
+
+  @max_lost 32
+  @search_pause_ms 2_000
 
   @doc "Returns whether this call has started it."
   @spec ensure_started() :: boolean()
@@ -37,29 +42,50 @@ defmodule Starling.Directory do
     end
   end
 
+  @doc "Dials the nodes that were connected, since one of them may have a name that is missing."
+  @spec search() :: term()
+  def search, do: send({__MODULE__, node()}, :search)
+
   @impl true
-  @spec init(nil) :: {:ok, nil}
+  @spec init(nil) :: {:ok, map()}
   def init(nil) do
     # Or it would end with the application of its first caller.
     Process.group_leader(self(), Process.whereis(:user) || Process.whereis(:init))
     Process.flag(:trap_exit, true)
+    :net_kernel.monitor_nodes(true)
     :ets.new(__MODULE__, [:named_table, :public, write_concurrency: true])
     start_scope()
-    {:ok, nil}
+    {:ok, %{lost: [], next_search: Wire.now()}}
   end
 
   @impl true
-  @spec handle_call(term(), GenServer.from(), nil) :: {:reply, term(), nil}
-  def handle_call(:sync, _from, nil), do: {:reply, start_scope(), nil}
+  @spec handle_call(term(), GenServer.from(), map()) :: {:reply, term(), map()}
+  def handle_call(:sync, _from, state), do: {:reply, start_scope(), state}
 
-  def handle_call({:client, nodes}, _from, nil) do
+  def handle_call({:client, nodes}, _from, state) do
     known = for {_, client, _} <- :ets.lookup(__MODULE__, nodes), do: client
-    {:reply, Enum.find(known, &Process.alive?(&1.pid)) || start_client(nodes), nil}
+    {:reply, Enum.find(known, &Process.alive?(&1.pid)) || start_client(nodes), state}
   end
 
   @impl true
-  @spec handle_info(term(), nil) :: {:noreply, nil}
-  def handle_info(_exit_of_a_client, nil), do: {:noreply, nil}
+  @spec handle_info(term(), map()) :: {:noreply, map()}
+  def handle_info({:nodedown, node}, state),
+    do: {:noreply, %{state | lost: Enum.take([node | state.lost], @max_lost)}}
+
+  def handle_info({:nodeup, node}, state),
+    do: {:noreply, %{state | lost: List.delete(state.lost, node)}}
+
+  def handle_info(:search, state) do
+    if Wire.now() < state.next_search do
+      {:noreply, state}
+    else
+      # A message connects in the background, unless automatic connections are turned off.
+      for node <- state.lost, do: :erlang.send({__MODULE__, node}, :hello, [:nosuspend])
+      {:noreply, %{state | next_search: Wire.now() + @search_pause_ms}}
+    end
+  end
+
+  def handle_info(_other, state), do: {:noreply, state}
 
   @spec start_scope() :: term()
   defp start_scope, do: :pg.start(Starling.Name)

@@ -9,7 +9,8 @@ defmodule Starling.Name do
   So a worker can have the name although the child is its supervisor.
 
   While no child runs, a call exits with `:noproc`, as for any other name. Unlike a `:global` name,
-  this one passes to the next holder even if the node of the last one is silent.
+  this one passes to the next holder even if the node of the last one is silent. A name that is not
+  found makes this node dial those that it has lost, so names return after a partition.
   """
 
   import Kernel, except: [send: 2]
@@ -23,8 +24,14 @@ defmodule Starling.Name do
 
   @doc "Returns the process that has a name."
   @spec whereis_name(key()) :: pid() | :undefined
-  def whereis_name(key),
-    do: lookup(key, if(Directory.ensure_started(), do: @first_lookup_ms, else: 0))
+  def whereis_name(key) do
+    wait_ms = if Directory.ensure_started(), do: @first_lookup_ms, else: 0
+
+    with :undefined <- lookup(key, wait_ms) do
+      Directory.search()
+      :undefined
+    end
+  end
 
   @doc "Gives a process the name, if its node runs that singleton or shard and the name is free."
   @spec register_name(key(), pid()) :: :yes | :no
