@@ -27,7 +27,6 @@ final class Transaction {
   /** The database may show this transaction the state of that time; see {@link EvictionTimes}. */
   final long begunAt = EvictionTimes.now();
 
-  private final List<Runnable> checks = new ArrayList<>();
   private final List<Consumer<Outcome>> endings = new ArrayList<>();
 
   private Transaction() {}
@@ -39,7 +38,7 @@ final class Transaction {
 
   /** Adds a check that throws to prevent the commit. */
   void beforeCommit(Runnable check) {
-    checks.add(check);
+    Bound.addCheck(check);
   }
 
   void afterEnd(Consumer<Outcome> ending) {
@@ -75,6 +74,22 @@ final class Transaction {
       return bound.transaction;
     }
 
+    static void addCheck(Runnable check) {
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+              check.run();
+            }
+          });
+    }
+
+    /** Ends first, because other callbacks may begin a transaction without suspending this one. */
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
+
     /** What runs meanwhile commits by itself. */
     @Override
     public void suspend() {
@@ -90,11 +105,6 @@ final class Transaction {
     @Override
     public void savepointRollback(Object savepoint) {
       lostPart = true;
-    }
-
-    @Override
-    public void beforeCommit(boolean readOnly) {
-      transaction.checks.forEach(Runnable::run);
     }
 
     @Override

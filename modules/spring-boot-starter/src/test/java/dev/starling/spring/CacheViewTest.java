@@ -32,6 +32,8 @@ import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.NoOpCache;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The caches of two instances, whose evictions reach each other at once, in chosen orders. */
@@ -223,6 +225,31 @@ class CacheViewTest {
           status.setRollbackOnly();
         });
     assertEquals("null null", a.cached(1) + " " + b.cached(1));
+  }
+
+  @Test
+  void aTransactionWithinTheEndOfAnotherHasItsOwnOutcome() {
+    fillBoth(1);
+    var inner = new TransactionTemplate(Objects.requireNonNull(transaction.getTransactionManager()));
+    inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    TransactionSynchronization early =
+        new TransactionSynchronization() {
+          @Override
+          public int getOrder() {
+            return 0;
+          }
+
+          @Override
+          public void afterCompletion(int status) {
+            inner.executeWithoutResult(any -> a.prices.evict(1));
+          }
+        };
+    transaction.executeWithoutResult(
+        status -> {
+          TransactionSynchronizationManager.registerSynchronization(early);
+          status.setRollbackOnly();
+        });
+    assertNull(b.cached(1));
   }
 
   @Test
