@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
@@ -31,6 +32,7 @@ import org.springframework.util.ReflectionUtils;
  */
 final class SelfCalls {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
+  private static final Pattern CLASS_NAME = Pattern.compile("L([^;\\[]+);");
 
   /**
    * A call on {@code this}.
@@ -164,6 +166,7 @@ final class SelfCalls {
     @Override
     public void visitInvokeDynamicInsn(
         String method, String type, Handle bootstrap, Object... arguments) {
+      sources.append(type, type.indexOf(')'), type.length());
       boolean isBound = !type.startsWith("()");
       for (Object argument : arguments) {
         if (isBound && argument instanceof Handle handle) {
@@ -195,11 +198,16 @@ final class SelfCalls {
 
     private boolean hasSourceOf(String receiver) {
       Class<?> needed = types.getOrDefault(receiver, bean);
-      return types.entrySet().stream()
-          .anyMatch(
-              type ->
-                  needed.isAssignableFrom(type.getValue())
-                      && sources.indexOf("L" + type.getKey() + ";") >= 0);
+      return CLASS_NAME.matcher(sources).results().anyMatch(type -> mayBe(needed, type.group(1)));
+    }
+  }
+
+  private boolean mayBe(Class<?> needed, String type) {
+    try {
+      return needed.isAssignableFrom(
+          Class.forName(type.replace('/', '.'), false, bean.getClassLoader()));
+    } catch (ClassNotFoundException | LinkageError e) {
+      return true;
     }
   }
 }

@@ -118,6 +118,16 @@ class SwarmLockRefusalsTest {
       provider.get().accept(1L);
     }
 
+    void onALambda() {
+      Consumer<Long> local = id -> {};
+      local.accept(1L);
+    }
+
+    void onASibling(Direct sibling) {
+      Base other = sibling;
+      other.accept(1L);
+    }
+
     void onAnother(Consumer<Long> other) {
       other.accept(1L);
     }
