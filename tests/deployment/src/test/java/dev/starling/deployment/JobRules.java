@@ -59,7 +59,7 @@ final class JobRules {
     verdict.figure("%s: %d runs, %d due in rollouts".formatted(job, runs.size(), due));
   }
 
-  /** The orchestrator waits for one period after the last step. */
+  /** The orchestrator waits for more than one period after the last step. */
   private void eachRunsAtTheEnd(String job, Set<Long> ran) {
     for (Event event : events) {
       long due = turnAt(event.micros() - periodMicros);

@@ -105,8 +105,8 @@ final class Orchestrator {
         }
         fleet.awaitLeader(fleet.all());
         if (options.spring) {
-          // The last run of a rollout may begin after its end.
-          Thread.sleep(Ledgers.PERIOD.toMillis());
+          // The last run of a rollout may begin after its end, and each job must run again.
+          Thread.sleep(Ledgers.PERIOD.plusSeconds(3).toMillis());
         }
         if (shop != null) {
           shop.awaitShipments();
