@@ -230,7 +230,8 @@ class CacheViewTest {
   @Test
   void aTransactionWithinTheEndOfAnotherHasItsOwnOutcome() {
     fillBoth(1);
-    var inner = new TransactionTemplate(Objects.requireNonNull(transaction.getTransactionManager()));
+    var inner =
+        new TransactionTemplate(Objects.requireNonNull(transaction.getTransactionManager()));
     inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
     TransactionSynchronization early =
         new TransactionSynchronization() {

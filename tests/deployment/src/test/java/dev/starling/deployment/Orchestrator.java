@@ -87,6 +87,7 @@ final class Orchestrator {
         if (shop != null) {
           fleet.turnTo(SpringExample.ORDERS);
           fleet.found();
+          shop.inspectCaches(); // Also fills them, so that each change can leave one stale.
         }
         writers.awaitAgreement();
         int done = 0;
