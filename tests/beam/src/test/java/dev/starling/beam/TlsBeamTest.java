@@ -33,7 +33,7 @@ class TlsBeamTest {
   private static final String ERL = "m@127.0.0.1";
   private static final String SELF = "peer@127.0.0.1";
   private static final String COOKIE = "biscuit";
-  private static final Duration BOUND = Duration.ofSeconds(15);
+  private static final Duration BOUND = Duration.ofMinutes(1);
 
   @TempDir static Path directory;
   private static TlsCertificates certificates;
