@@ -114,7 +114,7 @@ public final class ChangeLog {
       write(
           self,
           next == null
-              ? "there is no commander" + end
+              ? "knows no commander" + end
               : next.node() + " commands with the token " + next.token() + end);
       commander = next;
       commanderLeaves = false;
@@ -136,7 +136,7 @@ public final class ChangeLog {
           : "it was restarted";
     }
     if (node.equals(self) && next == null && !voters.whyNoCommander().isEmpty()) {
-      return "the term of this node has ended: " + voters.whyNoCommander();
+      return "it no longer commands itself: " + voters.whyNoCommander();
     }
     String trouble = trouble(core, now, node);
     return trouble.isEmpty()
