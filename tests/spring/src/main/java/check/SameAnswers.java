@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** A service answers the same with and without the jars of Starling. */
 public final class SameAnswers {
@@ -89,15 +90,19 @@ public final class SameAnswers {
       Map<String, String> answers = new LinkedHashMap<>();
       for (int port : new TreeSet<>(List.of(8080, management))) {
         for (String path : PATHS) {
-          answers.put(port + path, timeless(shop.send("GET", port, path, "")));
-          answers.put(port + path + " as user", timeless(shop.send("GET", port, path, USER)));
+          answers.put(port + path, comparable(shop.send("GET", port, path, "")));
+          answers.put(port + path + " as user", comparable(shop.send("GET", port, path, USER)));
         }
       }
       return answers;
     }
   }
 
-  private static String timeless(String answer) {
+  /** Leaves out what differs between two runs: times, ids, and the order of Actuator's links. */
+  private static String comparable(String answer) {
+    if (answer.startsWith("200 {\"_links\"")) {
+      return "200 " + Stream.of(answer.split("[,{}]+")).sorted().toList();
+    }
     return answer.replaceAll("\"(timestamp|requestId)\":\"[^\"]*\"", "");
   }
 }
