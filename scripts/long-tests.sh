@@ -31,7 +31,7 @@ part_upgrades() {
   if ! first=$(scripts/released.sh first) || ! last=$(scripts/released.sh last); then
     missing "upgrades from earlier releases, because scripts/released.sh could not build them; see above"
   elif [ "$beam" = true ]; then
-    run_only tests/deployment 'RollingUpgradeTest,*DeploymentTest#*UpgradeFromTheLastRelease' "-Dstarling.previous=$last"
+    run_only tests/deployment 'RollingUpgradeTest,LockUpgradeTest,*DeploymentTest#*UpgradeFromTheLastRelease' "-Dstarling.previous=$last"
     run_only tests/deployment 'RollingUpgradeTest,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*' \
       "-Dstarling.previous=$first"
   fi

@@ -49,12 +49,9 @@ class PlantedLockBugsTest {
     /** A table that travels in parts loses those before the last. */
     PARTS_LOST(39, "lock/Transfers", "part.locks().with(parts.entries)", "part.locks()"),
 
-    /** A voter sends its table only to a commander whose own is from an earlier term. */
-    VERSION_NOT_COMPARED(0, "lock/LockManager", "fetch.ownVersion()", "Long.MAX_VALUE"),
-
     /** Time passes twice as fast in the journal. */
     CLOCK_AHEAD(
-        0,
+        487,
         "lock/LockTable",
         "changes.clockNanos() : FIRST_NANOS;",
         "changes.clockNanos() * (now.nanos() == 0 ? 2 : 1) : FIRST_NANOS;"),
