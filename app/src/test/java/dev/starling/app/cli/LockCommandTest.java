@@ -178,7 +178,7 @@ class LockCommandTest {
     CompletableFuture<Lease> later;
     try (Lease ignored = swarm.lock("queue").acquire(PATIENCE)) {
       earlier = CompletableFuture.supplyAsync(() -> lock("queue --wait 5m", "touch first"));
-      Thread.sleep(8_000);
+      Await.until("the command waits", () -> swarm.gauges().getOrDefault("locks_waiting", 0L) == 1);
       later = swarm.lock("queue").acquireAsync(Duration.ofMinutes(5));
       Thread.sleep(62_000);
     }

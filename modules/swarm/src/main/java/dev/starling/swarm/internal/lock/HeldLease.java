@@ -44,8 +44,6 @@ final class HeldLease implements Lease, Claim.Holder {
 
   CompletableFuture<Lease> acquire(long waitMillis) {
     CompletableFuture<Lease> granted = locks.openInternal();
-    locks.waits.begin(this);
-    var unused = granted.whenComplete((lease, failure) -> locks.waits.end(this));
     locks.core.input(
         (core, now) -> {
           if (granted.isDone() || hasEnded()) {
@@ -60,6 +58,9 @@ final class HeldLease implements Lease, Claim.Holder {
           claim =
               core.locks().client(now).acquire(now, terms, waitMillis * 1_000_000, this, caller);
         });
+    // Only now, so that a request that the gauge shows is ahead of all later ones.
+    locks.waits.begin(this);
+    var unused = granted.whenComplete((lease, failure) -> locks.waits.end(this));
     return granted;
   }
 
