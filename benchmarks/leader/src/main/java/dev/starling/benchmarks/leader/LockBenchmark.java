@@ -1,20 +1,30 @@
 package dev.starling.benchmarks.leader;
 
+import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.discovery.epmd.Epmd;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -22,8 +32,8 @@ import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.zookeeper.client.FourLetterWordMain;
 
 /**
- * Measures how long one client takes to lock and unlock. The argument is the number of seconds of
- * the measurement.
+ * Measures how long one client takes to lock and unlock. The arguments are the seconds of a sample,
+ * the number of samples, and the seconds for which each row warms up. A fourth argument adds etcd.
  */
 final class LockBenchmark {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -32,29 +42,115 @@ final class LockBenchmark {
   /** That of ZooKeeper's sample settings. */
   private static final int TICK_MILLIS = 2_000;
 
-  /** Four JVMs that share two cores compile for most of this time. */
-  private static final long WARM_UP_SECONDS = 45;
+  private static final int OTHERS = 20_000;
 
-  private interface Cycle {
+  /** So many of the other locks are taken or freed at once. */
+  private static final int BATCH = 500;
+
+  private interface Step {
     void run() throws Exception;
   }
 
-  private final long seconds;
+  /** What is measured, and the steps before and after each sample. */
+  private record Row(String name, Step cycle, Step before, Step after) {
+    Row(String name, Step cycle) {
+      this(name, cycle, () -> {}, () -> {});
+    }
 
-  private LockBenchmark(long seconds) {
-    this.seconds = seconds;
+    /** Returns the time of each cycle in nanoseconds, sorted. */
+    long[] sample(long seconds) throws Exception {
+      before.run();
+      LongStream.Builder nanos = LongStream.builder();
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+      do {
+        long begin = System.nanoTime();
+        cycle.run();
+        nanos.add(System.nanoTime() - begin);
+      } while (System.nanoTime() - end < 0);
+      after.run();
+      return nanos.build().sorted().toArray();
+    }
   }
 
+  private LockBenchmark() {}
+
   public static void main(String[] arguments) throws Exception {
-    LockBenchmark benchmark = new LockBenchmark(Long.parseLong(arguments[0]));
     Runtime.getRuntime().addShutdownHook(new Thread(Processes::killAll));
-    System.out.println("| lock and unlock | per second | median | 99th percentile | load |");
-    System.out.println("| --- | --- | --- | --- | --- |");
-    benchmark.starling();
+    try (Swarm starling = startStarling();
+        CuratorFramework curator = startCurator()) {
+      List<Row> rows = new ArrayList<>(rows(starling, curator));
+      if (arguments.length > 3) {
+        rows.add(etcd());
+      }
+      measure(
+          rows,
+          Long.parseLong(arguments[0]),
+          Integer.parseInt(arguments[1]),
+          Long.parseLong(arguments[2]));
+    }
     Processes.killAll();
-    benchmark.curator();
-    Processes.killAll();
-    benchmark.etcd();
+  }
+
+  private static List<Row> rows(Swarm starling, CuratorFramework curator) {
+    NamedLock lock = starling.lock("lock");
+    Step plain = () -> lock.acquire(PATIENCE).close();
+    InterProcessMutex mutex = new InterProcessMutex(curator, "/lock");
+    SharedMap<String, Long> map = starling.map("counters", String.class, Long.class);
+    return List.of(
+        new Row("Starling", plain),
+        new Row("Curator", () -> holding(mutex, () -> {})),
+        new Row(
+            "Starling, with a write",
+            () -> {
+              try (Lease ignored = lock.acquire(PATIENCE)) {
+                map.put("n", map.get("n").orElse(0L) + 1);
+              }
+            }),
+        new Row("Curator, with a write", () -> holding(mutex, () -> increment(curator))),
+        new Row(
+            "Starling, with 20,000 others taken",
+            plain,
+            () -> takeOthers(starling),
+            () -> freeOthers(starling)));
+  }
+
+  private static void holding(InterProcessMutex mutex, Step work) throws Exception {
+    mutex.acquire();
+    work.run();
+    mutex.release();
+  }
+
+  private static void increment(CuratorFramework curator) throws Exception {
+    long n = ByteBuffer.wrap(curator.getData().forPath("/n")).getLong();
+    curator.setData().forPath("/n", ByteBuffer.allocate(Long.BYTES).putLong(n + 1).array());
+  }
+
+  private static void takeOthers(Swarm starling) {
+    inBatches(
+        Stream.generate(() -> "order-" + UUID.randomUUID()).limit(OTHERS).toList(),
+        name ->
+            starling
+                .lock(name)
+                .atLeast(Duration.ofHours(1))
+                .acquireAsync(PATIENCE)
+                .thenCompose(Lease::closeAsync));
+  }
+
+  private static void freeOthers(Swarm starling) {
+    List<HeldLock> others = starling.locks().toCompletableFuture().join();
+    if (others.size() != OTHERS) {
+      throw new IllegalStateException(others.size() + " other locks were taken");
+    }
+    inBatches(others, other -> starling.lock(other.name()).forceRelease(other.token()));
+  }
+
+  private static <T> void inBatches(List<T> all, Function<T, CompletionStage<?>> request) {
+    for (int from = 0; from < all.size(); from += BATCH) {
+      all.subList(from, Math.min(from + BATCH, all.size())).stream()
+          .map(request)
+          .toList()
+          .forEach(answer -> answer.toCompletableFuture().join());
+    }
   }
 
   private static SwarmBuilder node(String id) {
@@ -76,43 +172,35 @@ final class LockBenchmark {
     }
   }
 
-  private void starling() throws Exception {
+  private static Swarm startStarling() throws Exception {
     for (String voter : VOTERS) {
       Processes.java(voter, Voter.class, List.of(voter));
     }
-    try (Swarm client = node("client").role(Role.OBSERVER).start()) {
-      long end = System.nanoTime() + PATIENCE.toNanos();
-      while (client.topology().commander().isEmpty()
-          || client.topology().voters().seats().size() < VOTERS.size()) {
-        if (System.nanoTime() - end > 0) {
-          throw new IllegalStateException("there are no three voters; see voter-*.log");
-        }
-        Thread.sleep(100);
+    Swarm client = node("client").role(Role.OBSERVER).start();
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (client.topology().commander().isEmpty()
+        || client.topology().voters().seats().size() < VOTERS.size()) {
+      if (System.nanoTime() - end > 0) {
+        throw new IllegalStateException("there are no three voters; see voter-*.log");
       }
-      NamedLock lock = client.lock("lock");
-      measure("Starling", () -> lock.acquire(PATIENCE).close());
+      Thread.sleep(100);
     }
+    return client;
   }
 
-  private void curator() throws Exception {
+  private static CuratorFramework startCurator() throws Exception {
     String leader = leaderOf(CuratorElection.startServers(TICK_MILLIS));
-    try (CuratorFramework client =
+    CuratorFramework client =
         CuratorFrameworkFactory.builder()
             .connectString(leader)
             .ensembleTracker(false)
             .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
-            .build()) {
-      client.start();
-      // Otherwise the parent is a container, which ZooKeeper removes now and then.
-      client.create().forPath("/lock");
-      InterProcessMutex lock = new InterProcessMutex(client, "/lock");
-      measure(
-          "Curator",
-          () -> {
-            lock.acquire();
-            lock.release();
-          });
-    }
+            .build();
+    client.start();
+    // Otherwise the parent is a container, which ZooKeeper removes now and then.
+    client.create().forPath("/lock");
+    client.create().forPath("/n", new byte[Long.BYTES]);
+    return client;
   }
 
   private static String leaderOf(String zooKeepers) throws Exception {
@@ -129,12 +217,12 @@ final class LockBenchmark {
     throw new IllegalStateException("ZooKeeper has no leader; see zookeeper.log");
   }
 
-  private void etcd() throws Exception {
+  private static Row etcd() throws Exception {
     String url = new EtcdElection().leaderUrl();
-    Map<String, Long> ttl = Map.of("TTL", WARM_UP_SECONDS + seconds + PATIENCE.toSeconds());
+    Map<String, Long> ttl = Map.of("TTL", Duration.ofDays(1).toSeconds());
     String lease = EtcdElection.call(url, "lease/grant", ttl).join().path("ID").asString();
     Map<String, String> lock = Map.of("name", EtcdElection.base64("lock"), "lease", lease);
-    measure(
+    return new Row(
         "etcd",
         () -> {
           String key = EtcdElection.call(url, "lock/lock", lock).join().path("key").asString();
@@ -142,28 +230,48 @@ final class LockBenchmark {
         });
   }
 
-  private void measure(String row, Cycle cycle) throws Exception {
-    long[] unused = repeat(cycle, WARM_UP_SECONDS);
-    long[] nanos = repeat(cycle, seconds);
+  /** The rows take turns, so that a change of the machine's speed concerns all of them. */
+  private static void measure(List<Row> rows, long seconds, int samples, long warmUpSeconds)
+      throws Exception {
+    List<List<long[]>> results = new ArrayList<>();
+    for (Row row : rows) {
+      long[] unused = row.sample(warmUpSeconds);
+      results.add(new ArrayList<>());
+    }
+    for (int sample = 0; sample < samples; sample++) {
+      for (int i = 0; i < rows.size(); i++) {
+        results.get(i).add(rows.get(i).sample(seconds));
+      }
+    }
+    System.out.println(
+        "| lock and unlock | samples | per second | median, ms | 99th percentile, ms |");
+    System.out.println("| --- | --- | --- | --- | --- |");
+    for (int i = 0; i < rows.size(); i++) {
+      List<long[]> all = results.get(i);
+      System.out.printf(
+          Locale.ROOT,
+          "| %s | %d | %s | %s | %s |%n",
+          rows.get(i).name(),
+          samples,
+          spread("%.0f", all, nanos -> nanos.length * 1e9 / Arrays.stream(nanos).sum()),
+          spread("%.2f", all, nanos -> nanos[nanos.length / 2] / 1e6),
+          spread("%.2f", all, nanos -> nanos[(int) (nanos.length * 0.99)] / 1e6));
+    }
     System.out.printf(
         Locale.ROOT,
-        "| %s | %.0f | %.2f ms | %.2f ms | %.1f |%n",
-        row,
-        nanos.length * 1e9 / Arrays.stream(nanos).sum(),
-        nanos[nanos.length / 2] / 1e6,
-        nanos[(int) (nanos.length * 0.99)] / 1e6,
+        "%nload: %.1f%n",
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
   }
 
-  /** Returns the time of each cycle in nanoseconds, sorted. */
-  private static long[] repeat(Cycle cycle, long seconds) throws Exception {
-    LongStream.Builder nanos = LongStream.builder();
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    do {
-      long begin = System.nanoTime();
-      cycle.run();
-      nanos.add(System.nanoTime() - begin);
-    } while (System.nanoTime() - end < 0);
-    return nanos.build().sorted().toArray();
+  /** Returns the median of the samples, and their range. */
+  private static String spread(
+      String format, List<long[]> samples, ToDoubleFunction<long[]> figure) {
+    double[] sorted = samples.stream().mapToDouble(figure).sorted().toArray();
+    return String.format(
+        Locale.ROOT,
+        format + " (" + format + " to " + format + ")",
+        sorted[sorted.length / 2],
+        sorted[0],
+        sorted[sorted.length - 1]);
   }
 }
