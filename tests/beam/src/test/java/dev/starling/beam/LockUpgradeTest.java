@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("upgrade")
 @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
 class LockUpgradeTest {
-  private static final Duration BOUND = Duration.ofSeconds(120);
+  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Duration LEASE = Duration.ofSeconds(5);
   private static final String HOST = "@127.0.0.1";
   private static final String COOKIE = "lock-upgrade-test";

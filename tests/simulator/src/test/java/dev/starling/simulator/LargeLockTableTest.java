@@ -148,20 +148,20 @@ class LargeLockTableTest {
   }
 
   /** Returns all bytes between the nodes in a minute with 100 locks. Voters store what they get. */
-  private long bytesOfAMinute() {
+  private double bytesOfAMinute() {
     long before = service.world.bytes();
     long endNanos = service.world.nowNanos() + 60_000_000_000L;
     for (int i = 0; i < 100; i++) {
       assertEquals(Map.of("granted", 1), take("b", 900_000, 900_001, 0));
     }
     service.world.advance(Duration.ofNanos(endNanos - service.world.nowNanos()));
-    return service.world.bytes() - before;
+    return (double) (service.world.bytes() - before);
   }
 
   @Test
   void aLockCostsTheSameBytesUntilTheTableIsFull() {
     take("b", 0, 1, HOUR_MILLIS);
-    long empty = bytesOfAMinute();
+    double empty = bytesOfAMinute();
     assertEquals(Map.of("granted", 999), take("b", 1, 1_000, HOUR_MILLIS));
     assertEquals(empty, bytesOfAMinute(), 0.05 * empty);
     assertEquals(Map.of("granted", 19_000), take("a", 1_000, 20_000, HOUR_MILLIS));

@@ -51,8 +51,9 @@ abstract class ReceivingFuture<T extends @Nullable Object> extends OffloadedFutu
   /** An action that follows the grant relies on the lock, although it does not get the lease. */
   private Runnable receiving(Runnable action) {
     return () -> {
-      Object value = peek();
-      grant.receive(withdrawn ? grant.lease : value);
+      if (grant.isLease(peek()) || withdrawn) {
+        grant.receive(grant.lease);
+      }
       action.run();
     };
   }
