@@ -205,6 +205,18 @@ final class Expiry {
     }
   }
 
+  /** The clocks of members have set the time back, so hidden entries may still live. */
+  void reviewHidden(Now now, CausalStore<OverlayKey, Value.Dictionary> store, long wallMillis) {
+    for (Deadline deadline : byRemoval.stream().filter(each -> each.hidden).toList()) {
+      Write<OverlayKey, Value.Dictionary> write = store.write(deadline.key);
+      if (write != null && write.stamp() == deadline.stamp) {
+        byRemoval.remove(deadline);
+        deadline.dueNanos = estimatedDueNanos(now, write, wallMillis);
+        schedule(now, deadline);
+      }
+    }
+  }
+
   boolean isHidden(OverlayKey key) {
     Deadline deadline = deadlines.get(key);
     return deadline != null && deadline.hidden;

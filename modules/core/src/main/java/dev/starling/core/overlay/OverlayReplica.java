@@ -461,6 +461,16 @@ final class OverlayReplica {
     snapshot = new OverlaySnapshot(after);
   }
 
+  /** A member has sent its wall clock. */
+  void handleClock(Now now, String node, long clockMillis) {
+    long before = clocks.millis(now);
+    clocks.update(now, node, clockMillis);
+    long corrected = clocks.millis(now);
+    if (corrected < before) {
+      expiry.reviewHidden(now, store, corrected);
+    }
+  }
+
   private void emitChange(
       Now now, OverlayKey key, CausalStore<OverlayKey, Value.Dictionary> before) {
     Write<OverlayKey, Value.Dictionary> shown = store.write(key);

@@ -454,7 +454,7 @@ final class Synchronizer {
     summaries.discard(peer);
     boolean mayWrite = effects.mayWrite(peer.node);
     if (mayWrite) {
-      replica.clocks.update(now, peer.node, state.clockMillis());
+      replica.handleClock(now, peer.node, state.clockMillis());
       raiseIncarnationAbove(now, peer, state.vector());
     }
     // Shares the names of replicas with this node's vector, since thousands of vectors contain the

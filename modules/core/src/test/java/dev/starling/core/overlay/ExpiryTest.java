@@ -17,6 +17,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,6 +164,27 @@ class ExpiryTest {
     assertEquals(1, second.snapshot().size());
     advance(second, 1);
     assertEquals(0, second.snapshot().size());
+  }
+
+  @Test
+  void theClocksOfMembersShowWhatAWrongClockHasHidden() {
+    TacticalOverlay first = start("a", 1, CausalStore.empty());
+    put(first, now(), 60 * MINUTE_MILLIS);
+    long trueMillis = wallMillis;
+    wallMillis += 120 * MINUTE_MILLIS;
+    TacticalOverlay second = start("a", 2, first.staged());
+    List<Boolean> shown = new ArrayList<>();
+    second.takeHidden((key, value) -> shown.add(value != null));
+    assertEquals(List.of(false), shown);
+
+    for (String member : List.of("b", "c")) {
+      second.handleConnected(now(), member);
+      second.handleMessage(
+          now(), member, new OverlayMessage.State(true, VersionVector.EMPTY, 7, trueMillis));
+      second.takeHidden((key, value) -> shown.add(value != null));
+    }
+
+    assertEquals(List.of(false, true), shown);
   }
 
   @Test
