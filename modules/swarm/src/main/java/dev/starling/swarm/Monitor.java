@@ -53,7 +53,8 @@ public interface Monitor {
    * SwarmBuilder#forgetAfter}. The voters do not change. A node that returns joins as usual.
    *
    * @return fails with an {@link IllegalStateException} if the member is not down here, or if this
-   *     node lacks the right {@code lead}
+   *     node lacks the right {@code lead}; with an {@link IllegalArgumentException} if the name is
+   *     empty or too long
    */
   default CompletionStage<Void> forget(String node) {
     throw new UnsupportedOperationException(getClass().getName() + " cannot forget a member");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Problem;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,35 @@ class LostMembersTest {
     swarm.start("e");
     swarm.advance(WHILE);
     assertEquals(List.of(), problemsOf("a"));
+  }
+
+  @Test
+  void aMemberCanBeReplacedBeforeItIsDown() {
+    swarm.start("d");
+    swarm.advance(WHILE);
+    swarm.stop("b");
+    assertTrue(swarm.advanceUntil(() -> statusOf("b") == NodeStatus.SUSPECT, WHILE));
+    swarm.start("e");
+    assertTrue(swarm.advanceUntil(() -> swarm.node("a").monitor().health("e").isPresent(), WHILE));
+    assertEquals(NodeStatus.SUSPECT, statusOf("b"));
+    swarm.advance(WHILE.multipliedBy(2));
+
+    assertEquals(List.of(), problemsOf("a"));
+  }
+
+  private NodeStatus statusOf(String node) {
+    return swarm.node("a").monitor().health(node).orElseThrow().status();
+  }
+
+  @Test
+  void aNameThatNoNodeCanHaveIsRefused() {
+    for (String node : List.of("", "é".repeat(128))) {
+      CompletionException refusal =
+          assertThrows(
+              CompletionException.class,
+              () -> swarm.node("a").monitor().forget(node).toCompletableFuture().join());
+      assertInstanceOf(IllegalArgumentException.class, refusal.getCause());
+    }
   }
 
   @Test

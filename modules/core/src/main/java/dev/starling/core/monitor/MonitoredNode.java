@@ -90,7 +90,10 @@ final class MonitoredNode {
   long nextProbeNanos;
   long downSinceNanos;
 
-  /** How many members of its kind were live when it went down, including itself. */
+  /**
+   * How many members of its kind were live, including itself, when it became suspect or when it
+   * went down, whichever is less. Its replacement can join between the two.
+   */
   int liveBeforeDown;
 
   /** Its position in the {@link DeadlineQueue}: nothing is due for it earlier. */

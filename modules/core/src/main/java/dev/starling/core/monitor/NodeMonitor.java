@@ -464,7 +464,6 @@ public final class NodeMonitor implements Timed {
       return;
     }
     member.downSinceNanos = now.nanos();
-    member.liveBeforeDown = members.live(member.kind);
     member.firstHop = null;
     member.via = null;
     member.probers.clear();
@@ -478,6 +477,11 @@ public final class NodeMonitor implements Timed {
 
   private void setStatus(Now now, MonitoredNode member, NodeStatus to) {
     NodeStatus from = member.status;
+    if (from == NodeStatus.HEALTHY) {
+      member.liveBeforeDown = members.live(member.kind);
+    } else if (to == NodeStatus.DOWN) {
+      member.liveBeforeDown = Math.min(member.liveBeforeDown, members.live(member.kind));
+    }
     member.status = to;
     if (from == NodeStatus.DOWN || to == NodeStatus.DOWN) {
       schedule.memberChanged(member);

@@ -25,6 +25,7 @@ import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.view.PartialView;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * messages on. See {@code docs/protocols/starling.md}.
  */
 public final class SessionManager implements Timed {
+  private static final int MAX_NAME_BYTES = 255;
+
   /**
    * Sequence number of the ping that is sent before a peer is a member. The monitor counts from
    * one.
@@ -490,9 +493,14 @@ public final class SessionManager implements Timed {
   /**
    * An operator gives up a member that is down.
    *
+   * @throws IllegalArgumentException if no node can have that name
    * @throws IllegalStateException if it is not down, or this node lacks the right
    */
   public void forget(Now now, String node) {
+    if (node.isEmpty() || node.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+      throw new IllegalArgumentException(
+          "the name of a node has 1 to " + MAX_NAME_BYTES + " bytes");
+    }
     if (node.equals(self)) {
       throw new IllegalStateException(node + " is this node");
     }
