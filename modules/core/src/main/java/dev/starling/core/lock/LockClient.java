@@ -443,6 +443,11 @@ public final class LockClient {
     }
   }
 
+  boolean holdsAny(Now now) {
+    return claims.values().stream()
+        .anyMatch(claim -> claim.isHeld() && claim.end != null && claim.end.leftNanos(now) > 0);
+  }
+
   private String whyOver(Now now, Claim claim) {
     if (claim.end != null && claim.end.isOverByWallClockAlone(now)) {
       return "the wall clock has jumped past its end: the machine was suspended, or the clock was"

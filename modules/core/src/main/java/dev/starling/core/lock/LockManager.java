@@ -135,6 +135,11 @@ public final class LockManager implements Protocol, LockKeeper {
     return clients(now).shards();
   }
 
+  /** Returns whether this node holds a lock or a shard. */
+  public boolean holdsAny(Now now) {
+    return clients != null && (clients.locks().holdsAny(now) || clients.shards().holdsAny(now));
+  }
+
   private Clients clients(Now now) {
     if (clients == null) {
       CommanderLink link = new CommanderLink(mandates.apply(now), effects, this::send);

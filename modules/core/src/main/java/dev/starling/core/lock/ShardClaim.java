@@ -84,6 +84,11 @@ public final class ShardClaim {
     return ShardSet.of(count, held);
   }
 
+  /** Returns whether a task may still run. */
+  boolean holdsAny(Now now) {
+    return end != null && end.leftNanos(now) > 0 && !(owned.isEmpty() && stopping.isEmpty());
+  }
+
   boolean hasLease() {
     return end != null;
   }

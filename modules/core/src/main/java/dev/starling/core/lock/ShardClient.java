@@ -127,6 +127,10 @@ public final class ShardClient {
     advance(now, claim);
   }
 
+  boolean holdsAny(Now now) {
+    return claims.values().stream().anyMatch(claim -> claim.holdsAny(now));
+  }
+
   private void handleResult(Now now, ShardClaim claim, Now sent, Answer answer) {
     if (claim.leaveEnd != null) {
       if (claim.finished) {

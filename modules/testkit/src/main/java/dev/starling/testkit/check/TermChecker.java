@@ -26,6 +26,7 @@ public final class TermChecker {
   private long jobUntilNanos;
   private long longestGapNanos;
   private long terms;
+  private boolean mayFall;
 
   public Observer observe(SimulatedProcess process) {
     return new Observer() {
@@ -63,9 +64,10 @@ public final class TermChecker {
           process, "commands with " + own.token() + " while " + holder.host() + " does");
     }
     if (!process.equals(holder) || !own.token().equals(token)) {
-      if (token != null && own.token().term() <= token.term()) {
+      if (token != null && !mayFall && own.token().term() <= token.term()) {
         throw violation(process, "commands with " + own.token() + " after " + token);
       }
+      mayFall = false;
       terms++;
     }
     holder = process;
@@ -82,6 +84,11 @@ public final class TermChecker {
       untilNanos = Math.min(untilNanos, process.world().nowNanos());
       jobUntilNanos = Math.min(jobUntilNanos, untilNanos);
     }
+  }
+
+  /** Lets the next term have any token. */
+  public void forgetToken() {
+    mayFall = true;
   }
 
   /** A process that leaves has ended its job, and does not start it again. */

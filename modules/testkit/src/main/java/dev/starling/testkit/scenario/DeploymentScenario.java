@@ -59,6 +59,10 @@ public final class DeploymentScenario {
       return false;
     }
 
+    default boolean stepsClocks() {
+      return false;
+    }
+
     /** Returns whether the service causes faults itself, so that no step is without them. */
     default boolean addsFaults() {
       return false;
@@ -302,7 +306,7 @@ public final class DeploymentScenario {
       all.forEach(orchestrator::kill);
     }
     if (!disks && leases == null) {
-      service.forgetState();
+      forgetState();
     }
     world.advance(millis(3_000));
     boolean inOrder = random.nextBoolean();
@@ -387,10 +391,18 @@ public final class DeploymentScenario {
           });
     } else if (random.nextInt(3) == 0) {
       leases.delete();
-      service.forgetState();
+      forgetState();
     } else {
       leases.touch();
       leases.setLostAnswers(random.nextDouble(0.3));
+    }
+  }
+
+  /** Without any memory of the last term, only right clocks make the next one higher. */
+  private void forgetState() {
+    service.forgetState();
+    if (service.stepsClocks()) {
+      checker.forgetToken();
     }
   }
 
@@ -400,7 +412,7 @@ public final class DeploymentScenario {
     if (!world.advanceUntil(this::isSettled, Duration.ofSeconds(80))
         && orchestrator.instances().stream().allMatch(this::reportsLostMajority)) {
       resets++;
-      service.forgetState();
+      forgetState();
       admin(shuffled().get(0), VoterAdmin::reset);
     }
   }

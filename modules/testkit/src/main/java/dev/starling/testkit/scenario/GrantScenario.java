@@ -146,6 +146,11 @@ public final class GrantScenario implements DeploymentScenario.Service {
   }
 
   @Override
+  public boolean stepsClocks() {
+    return true;
+  }
+
+  @Override
   public boolean addsFaults() {
     return weather.isActive();
   }
