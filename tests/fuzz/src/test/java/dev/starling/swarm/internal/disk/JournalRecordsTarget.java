@@ -40,6 +40,8 @@ public final class JournalRecordsTarget implements Target {
             new StateJournal.IncarnationChanged(5),
             new StateJournal.Voted(new Vote(3, "a@h", 5, 1_000, 9, Samples.VOTERS)),
             new StateJournal.Locks(new LockChanges(7, 2, false, List.of(lock))),
+            new StateJournal.Locks(new LockChanges(7, 3, true, List.of(lock), 5, true)),
+            new StateJournal.Locks(new LockChanges(7, 4, false, List.of(), 9_000_000, true)),
             new StateJournal.Changes(Samples.changes().subList(0, 4)))) {
       seeds.add(Parts.join(records.encode(entry)));
       log.addAll(records.encode(entry));
