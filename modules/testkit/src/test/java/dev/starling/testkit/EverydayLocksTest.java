@@ -56,6 +56,14 @@ class EverydayLocksTest {
   }
 
   @Test
+  void waitingForACopyOfARequestLetsTimePass() throws Exception {
+    on("a").acquireAsync(ofSeconds(5)).toCompletableFuture().get(2, TimeUnit.SECONDS).close();
+    on("b").acquireAsync(ofSeconds(5)).toCompletableFuture().join().close();
+
+    assertTrue(isFree());
+  }
+
+  @Test
   void aRequestThatMeetsAnElectionSaysSo() {
     String commander = swarm.node("a").topology().commander().orElseThrow().node();
     String other = commander.equals("c") ? "b" : "c";

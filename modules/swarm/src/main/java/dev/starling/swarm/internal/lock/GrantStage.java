@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The future of a {@link Grant}, or a stage that depends on it. The grant guards its fields. */
@@ -19,6 +20,7 @@ final class GrantStage<T extends @Nullable Object> extends ReceivingFuture<T> {
   /** The stage of which this one is a copy; null if it is none. */
   private final @Nullable GrantStage<T> original;
 
+  private final CompletableFuture<?> ended = watch();
   private boolean timedOut;
   private boolean givenUp;
 
@@ -38,7 +40,7 @@ final class GrantStage<T extends @Nullable Object> extends ReceivingFuture<T> {
 
   /** Tells the grant when this stage ends. */
   void follow() {
-    var unused = watch().whenComplete((none, failure) -> grant.check());
+    var unused = ended.whenComplete((none, failure) -> grant.check());
   }
 
   boolean mayPassLease() {
@@ -79,6 +81,30 @@ final class GrantStage<T extends @Nullable Object> extends ReceivingFuture<T> {
     return copy();
   }
 
+  @Override
+  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+    return atTimeout(timeout, unit, this::completeExceptionally);
+  }
+
+  @Override
+  public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+    return atTimeout(timeout, unit, late -> complete(value));
+  }
+
+  /** The JDK would attach a function that stops its timer, and that would receive the lease. */
+  private CompletableFuture<T> atTimeout(long timeout, TimeUnit unit, Consumer<Throwable> end) {
+    var unused =
+        ended
+            .handle((none, failure) -> true)
+            .orTimeout(timeout, unit)
+            .exceptionally(
+                late -> {
+                  end.accept(late);
+                  return false;
+                });
+    return this;
+  }
+
   private void catchUp() {
     if (original != null) {
       original.catchUp();
@@ -94,7 +120,10 @@ final class GrantStage<T extends @Nullable Object> extends ReceivingFuture<T> {
     for (GrantStage<T> stage = this; stage != null; stage = stage.original) {
       sources.add(stage);
     }
-    return anyOf(sources.toArray(CompletableFuture[]::new)).exceptionally(failure -> null);
+    // In a simulation, only waiting for a future with the node's executor lets time pass.
+    return of(
+        anyOf(sources.toArray(CompletableFuture[]::new)).handle((none, failure) -> true),
+        grant.callbacks);
   }
 
   private void addWaiting(int threads) {

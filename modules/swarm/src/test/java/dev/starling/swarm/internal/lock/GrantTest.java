@@ -2,6 +2,8 @@ package dev.starling.swarm.internal.lock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -162,6 +165,29 @@ class GrantTest {
     grant.answer(null);
     end.cancel(false);
     assertOutcome(0, 1);
+  }
+
+  @Test
+  void aTimeLimitIsNoUseOfTheLease() {
+    CompletableFuture<Lease> limited =
+        grant.future.orTimeout(1, TimeUnit.HOURS).completeOnTimeout(null, 1, TimeUnit.HOURS);
+    CompletableFuture<?> end = limited.thenAccept(this::use);
+    grant.answer(null);
+    end.cancel(false);
+    assertOutcome(0, 1);
+
+    grant = request(callbacks::add);
+    grant.future.orTimeout(1, TimeUnit.HOURS).thenAccept(this::use).cancel(false);
+    assertOutcome(0, 1);
+  }
+
+  @Test
+  void aTimeLimitEndsTheRequest() {
+    CompletableFuture<Lease> limited = grant.future.orTimeout(1, TimeUnit.MILLISECONDS);
+    assertInstanceOf(
+        TimeoutException.class, assertThrows(ExecutionException.class, limited::get).getCause());
+    assertNull(
+        request(callbacks::add).future.completeOnTimeout(null, 1, TimeUnit.MILLISECONDS).join());
   }
 
   @Test
