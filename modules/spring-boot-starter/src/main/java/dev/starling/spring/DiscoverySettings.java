@@ -69,6 +69,10 @@ final class DiscoverySettings {
     return Map.copyOf(values);
   }
 
+  boolean isOff() {
+    return strategies.isEmpty();
+  }
+
   boolean uses(String strategy) {
     return strategies.contains(strategy);
   }

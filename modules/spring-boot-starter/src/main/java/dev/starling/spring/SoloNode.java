@@ -19,6 +19,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * it, and meets no other: it has a random cookie, and is registered nowhere.
  */
 final class SoloNode {
+  /** A node that cannot meet another need not wait for one before it commands. */
+  static final Duration NO_GRACE = Duration.ofMillis(1);
+
   private final List<Runnable> waiting = new ArrayList<>();
   private @Nullable Swarm swarm;
 
@@ -28,6 +31,7 @@ final class SoloNode {
             .name("solo@127.0.0.1")
             .cookie(UUID.randomUUID().toString())
             .epmd(EpmdMode.NONE)
+            .discoveryGrace(NO_GRACE)
             .handOverOnShutdown(false);
     TagSettings.read(environment).forEach(builder::tag);
     Swarm started = builder.start().awaitData(Duration.ofSeconds(30));

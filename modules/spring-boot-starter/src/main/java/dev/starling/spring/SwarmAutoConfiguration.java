@@ -49,6 +49,9 @@ public class SwarmAutoConfiguration {
     PropertyAdvice advice = new PropertyAdvice(check.names());
     Advice.reword(advice);
     try {
+      if (TestIsolation.isActive(environment) && discovery.isOff()) {
+        builder.discoveryGrace(SoloNode.NO_GRACE);
+      }
       node.applyTo(builder);
       Settings.apply(properties, pod, builder);
       TagSettings.read(environment).forEach(builder::tag);

@@ -70,7 +70,13 @@ class AdviceTest {
 
   @Test
   void theLogAndErrorsNameProperties() {
-    contexts.start("a").getBean(Swarm.class).lock("x").tryAcquire().orElseThrow().close();
+    contexts
+        .start("a", "starling.discovery-grace=1ms")
+        .getBean(Swarm.class)
+        .lock("x")
+        .tryAcquire()
+        .orElseThrow()
+        .close();
     warnings.await("set starling.voters or a lease store (starling.leases)");
     Exception e =
         assertThrows(RuntimeException.class, () -> contexts.start("b", "starling.voters=99"));
