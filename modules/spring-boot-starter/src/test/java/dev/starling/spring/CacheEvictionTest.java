@@ -76,8 +76,13 @@ class CacheEvictionTest {
     return on.getBean(Prices.class).read("shop", item);
   }
 
+  private static boolean isCached(ApplicationContext on, long item) {
+    int first = read(on, item);
+    return read(on, item) == first;
+  }
+
   private static void assertEvicts(ApplicationContext on, long item, Runnable change) {
-    await("the item is cached", () -> read(on, item) == read(on, item));
+    await("the item is cached", () -> isCached(on, item));
     int cached = read(on, item);
     change.run();
     await("the item " + item + " is evicted", () -> read(on, item) != cached);
@@ -128,7 +133,7 @@ class CacheEvictionTest {
     for (String off : new String[] {"starling.cache.evict-everywhere=no", "starling.enabled=no"}) {
       var context = start("off", WithCaffeine.class, ON, off);
       assertFalse(AopUtils.isAopProxy(context.getBean(CacheManager.class)));
-      assertTrue(read(context, 1) == read(context, 1));
+      assertTrue(isCached(context, 1));
     }
   }
 }

@@ -15,6 +15,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import reactor.core.publisher.Mono;
 
 /** The uses of {@link SwarmLock} with which an application does not start. */
+@SuppressWarnings("UnnecessaryMethodReference") // They are under test.
 class SwarmLockRefusalsTest {
   static class Final {
     @SwarmLock("a")
