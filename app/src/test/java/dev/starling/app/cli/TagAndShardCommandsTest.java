@@ -59,6 +59,16 @@ class TagAndShardCommandsTest {
   }
 
   @Test
+  void forgetRefusesAMemberThatAnswersAndWarnsOfAnUnknownOne() throws Exception {
+    try (Swarm other = node("o@127.0.0.1").start()) {
+      other.connect(SELF).toCompletableFuture().join();
+      Await.until("it is a member", () -> !swarm.monitor().healthy().isEmpty());
+      assertRefused(1, "o@127.0.0.1 is not down", run("forget", "o@127.0.0.1"));
+    }
+    assertRefused(0, "lists no member of that name", run("forget", "typo@127.0.0.1"));
+  }
+
+  @Test
   void setsFindsAndRemovesTags() {
     assertEquals(new Run(0, "no node has tags\n", ""), run("tag", "ls"));
     assertEquals(QUIET, run("tag", "set", "zone=eu"));

@@ -3,6 +3,7 @@ package dev.starling.app.cli.admin;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.text.Printable;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,14 @@ public final class ForgetCommand extends AppCommand {
   @Override
   public Integer call() throws NotReachableException, ApiException {
     String body = JsonNodeFactory.instance.objectNode().put("node", node).toString();
-    client.client().send("POST", "/api/v1/forget", body.getBytes(StandardCharsets.UTF_8));
+    String warning =
+        client
+            .client()
+            .request("POST", "/api/v1/forget", body.getBytes(StandardCharsets.UTF_8))
+            .header("Starling-Warning");
+    if (!warning.isEmpty()) {
+      err().println("starling forget: " + Printable.of(warning));
+    }
     return ExitCode.DONE;
   }
 }

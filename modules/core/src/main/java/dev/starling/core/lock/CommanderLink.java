@@ -59,9 +59,8 @@ final class CommanderLink {
     }
     String node = commander.node();
     if (vacantNanos != null && now.nanos() - vacantNanos < 2 * mandate.leaseNanos()) {
-      return "the request has waited for an election. "
-          + node
-          + " has only just won it, and first reads the locks of the last term; wait for longer";
+      return "the request has waited for an election, or for this node to join. It has only just"
+          + (" learned that " + node + " commands; wait for longer");
     }
     if (mandate.ownTerm(now) == 0 && !mandate.hears(node)) {
       return "the commander "

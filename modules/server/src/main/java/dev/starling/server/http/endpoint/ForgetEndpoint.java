@@ -4,6 +4,7 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.swarm.Monitor;
 
 /** Forgets a member that is down: {@code POST /forget}. */
 record ForgetEndpoint(String path, NodeHandle node) implements Endpoint {
@@ -15,7 +16,13 @@ record ForgetEndpoint(String path, NodeHandle node) implements Endpoint {
   @Override
   public void handle(Exchange exchange) {
     String name = WriteRequests.text(WriteRequests.fields(exchange, "node"), "node");
-    TopologyChange.await(node.swarm().monitor().forget(name), HttpStatus.UNPROCESSABLE_CONTENT);
+    Monitor monitor = node.swarm().monitor();
+    boolean listed = monitor.health(name).isPresent();
+    TopologyChange.await(monitor.forget(name), HttpStatus.UNPROCESSABLE_CONTENT);
+    if (!listed) {
+      exchange.warn(
+          "This node lists no member of that name; its neighbors were asked to forget it.");
+    }
     exchange.status(HttpStatus.NO_CONTENT);
   }
 }
