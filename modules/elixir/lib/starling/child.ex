@@ -19,7 +19,7 @@ defmodule Starling.Child do
   @type job :: %{
           key: Name.key(),
           token: Starling.Lock.token(),
-          child: (() -> Starling.Singleton.child())
+          child: function()
         }
 
   @doc "Starts the parent, which stops its child on the message `:stop`."

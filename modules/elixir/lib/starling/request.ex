@@ -260,7 +260,7 @@ defmodule Starling.Request do
   end
 
   # The table ends with its client.
-  @spec on_table((() -> term())) :: term()
+  @spec on_table(function()) :: term()
   defp on_table(fun) do
     fun.()
   rescue

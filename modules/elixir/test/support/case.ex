@@ -15,7 +15,7 @@ defmodule Starling.Test.Case do
   end
 
   @doc "Waits until a function returns a true value, and returns that."
-  @spec eventually((() -> term()), non_neg_integer()) :: term()
+  @spec eventually(function(), non_neg_integer()) :: term()
   def eventually(fun, attempts \\ 3_000)
   def eventually(_fun, 0), do: flunk("the condition does not come true")
 

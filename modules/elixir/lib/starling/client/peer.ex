@@ -6,7 +6,8 @@ defmodule Starling.Client.Peer do
 
   @silent_ticks 6
 
-  # A node of an earlier release cannot say whether it has the data, and is given this time.
+  # A node of an earlier release cannot say whether it has the data or leaves. It must seem ready
+  # for this long before a client moves to it.
   @probation_ticks 20
 
   @ranks %{ready: 0, unready: 1, leaving: 2, joining: 3, silent: 4}
@@ -22,7 +23,7 @@ defmodule Starling.Client.Peer do
   @doc "Takes note of an answer. `choice?` says whether the client has another node."
   @spec answered(t(), Starling.Client.Watcher.status(), integer(), boolean()) :: t()
   def answered(peer, status, tick, choice?) do
-    probation? = peer.status == nil and status.swarm == nil and choice?
+    probation? = status.swarm == nil and choice? and not match?(%{state: :ready}, peer.status)
     trusted = if probation?, do: tick + @probation_ticks, else: peer.trusted
     %{peer | status: status, error: nil, heard: tick, trusted: trusted}
   end
