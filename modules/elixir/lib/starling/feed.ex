@@ -13,6 +13,9 @@ defmodule Starling.Feed do
 
   @retry_ms 1_000
 
+  # A node waits that long for a silent member to confirm the subscription to a topic.
+  @announce_ms 5_000
+
   @doc "Starts the feed, which ends when its last subscriber has."
   @spec start_link(Client.t(), term()) :: pid()
   def start_link(client, topic) do
@@ -168,8 +171,9 @@ defmodule Starling.Feed do
     first = Enum.take(Client.routes(client), 1)
 
     answer =
-      Request.on_any(client, 0, fn _client, route ->
-        with :ok <- Request.ask(route, {:subscribe, topic, self()}), do: {:ok, route}
+      Request.on_any(client, @announce_ms, fn _client, route ->
+        with :ok <- Request.ask(route, {:subscribe, topic, self()}, @announce_ms),
+             do: {:ok, route}
       end)
 
     case answer do

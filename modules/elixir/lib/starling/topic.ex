@@ -10,14 +10,23 @@ defmodule Starling.Topic do
   Sends a value to all subscribers, and waits for the outcome.
 
   The `:priority` is `:critical`, `:high` (default), `:normal` or `:low`. Only a critical message
-  is confirmed, as `:delivered`. The `:timeout` is 60,000 ms by default, for which a JVM node
-  retries such a message.
+  is confirmed, as `:delivered`. A node that has not taken the message after `:timeout`
+  milliseconds has the outcome `{:error, :queued}`, and may still get it. The default is 3,000, and
+  60,000 for a critical message, for which a JVM node retries it.
   """
   @spec publish(Starling.nodes(), String.t(), term(), keyword()) ::
           {:ok, receipt()} | {:error, Starling.reason()}
   def publish(nodes, name, value, options \\ []) do
-    options = Keyword.validate!(options, priority: :high, timeout: 60_000)
-    Request.command(nodes, {:publish, name, value, options[:priority]}, options[:timeout])
+    options = Keyword.validate!(options, [:timeout, priority: :high])
+    priority = options[:priority]
+    timeout = options[:timeout] || if(priority == :critical, do: 60_000, else: 3_000)
+
+    Request.run(nodes, :publish, timeout, fn _client, route ->
+      # An earlier release always waits for the final outcome.
+      with {:error, {:unknown_request, _}} <-
+             Request.ask(route, {:publish, name, value, priority, timeout}, timeout),
+           do: Request.ask(route, {:publish, name, value, priority}, options[:timeout] || 60_000)
+    end)
   end
 
   @doc """

@@ -132,6 +132,15 @@ defmodule Starling.ClientTest do
       assert_raise ArgumentError, fn -> Client.start_link(name: Swarm, nodes: ["jvm@host"]) end
     end
 
+    test "publishes with a time limit, unless the node is too old for that", %{a: a} do
+      Fake.restart(a, publish: :unknown)
+      Fake.observe(a, :publish)
+      start_client(a, 1)
+      assert {:error, {:unknown_request, _}} = Starling.Topic.publish(Swarm, "t", 1)
+      assert_received {:asked, _, {:publish, "t", 1, :high, 3_000}}
+      assert_received {:asked, _, {:publish, "t", 1, :high}}
+    end
+
     test "asks an earlier release for a whole set", %{a: a} do
       Fake.restart(a, contains: :unknown, elements: ["x"])
       start_client(a, 1)

@@ -162,6 +162,7 @@ defmodule Service.Subscriber do
   def handle_info({:starling, event} = message, nil) do
     case event do
       {:topic, _, _, node} ->
+        if node == node(), do: Service.event(["hears"])
         Service.note(node)
 
       {:put, "written", key, _} ->

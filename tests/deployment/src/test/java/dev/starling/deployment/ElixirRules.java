@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Judges the history of the {@link ElixirOrchestrator}. A subscriber that is deaf, and a job that
- * does not run again, show as {@code gave-up}.
+ * Judges the history of the {@link ElixirOrchestrator}. Whatever does not work again after a step
+ * shows as {@code gave-up}.
  */
 final class ElixirRules {
   /** A VM that was suspended needs a moment to see that its leases are over. */
@@ -18,6 +18,9 @@ final class ElixirRules {
   /** Less than waiting for the end of a lease would take. */
   private static final long MAX_HANDOVER_MICROS = 10_000_000;
 
+  /** Less than it takes until a silent member counts as down. */
+  private static final long MAX_DEAF_MICROS = 15_000_000;
+
   private static final Comparator<Event> BY_TOKEN =
       Comparator.<Event>comparingLong(works -> Long.parseLong(works.word(1)))
           .thenComparingLong(works -> Long.parseLong(works.word(2)));
@@ -25,6 +28,7 @@ final class ElixirRules {
   private final Verdict verdict = new Verdict();
   private final Map<String, Event> holders = new HashMap<>();
   private final Map<String, Long> excusedUntil = new HashMap<>();
+  private final Map<String, Long> heardMicros = new HashMap<>();
   private final Set<String> stopped = new HashSet<>();
   private String step = "start";
   private long longestGapMicros;
@@ -54,6 +58,7 @@ final class ElixirRules {
   private void handle(Event event) {
     switch (event.kind()) {
       case "works" -> works(event);
+      case "hears" -> hears(event);
       case "signal" -> signal(event);
       case "step" -> step = event.word(0);
       case "calm" -> endStep(event);
@@ -66,6 +71,15 @@ final class ElixirRules {
         }
       }
       default -> {}
+    }
+  }
+
+  /** An application hears its own topic, unless the fault is its own. */
+  private void hears(Event event) {
+    Long before = heardMicros.put(event.source(), event.micros());
+    if (before != null && event.micros() - before > MAX_DEAF_MICROS && step.contains("JVM")) {
+      verdict.violation(
+          event.micros(), event.source() + " was deaf since " + Event.seconds(before));
     }
   }
 

@@ -13,6 +13,8 @@ class ElixirRulesTest {
     "1, 1 a works lock 1 1; 2 b works lock 1 1",
     "0, 1 - signal STOP a; 2 b works lock 1 2; 3 - signal CONT a; 4 a works lock 1 1",
     "1, 1 - signal STOP a; 2 b works lock 1 2; 3 - signal CONT a; 6 a works lock 1 1",
+    "1, 1 - step CUT_JVM; 2 a hears; 20 a hears",
+    "0, 1 - step CUT_APP; 2 a hears; 20 a hears",
     "1, 1 a absent counter",
     "1, 1 - ended a code 1",
     "0, 1 - signal TERM a; 2 - ended a code 0",

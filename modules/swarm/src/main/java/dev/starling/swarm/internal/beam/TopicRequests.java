@@ -11,11 +11,13 @@ import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.Receipt;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.topic.Topics;
 import dev.starling.swarm.internal.wire.ValueCodec;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +34,7 @@ record TopicRequests(Topics topics, Executor reads) {
     requests
         .command(Right.SEND, "publish", 2, args -> publish(args, Priority.HIGH))
         .command(Right.SEND, "publish", 3, args -> publish(args, args.constant(2, Priority.class)))
+        .command(Right.SEND, "publish", 4, this::publishWithin)
         .queryAsync("topics", 0, args -> CompletableFuture.supplyAsync(this::list, reads));
   }
 
@@ -48,16 +51,25 @@ record TopicRequests(Topics topics, Executor reads) {
   }
 
   private CompletionStage<Term> publish(RequestArguments args, Priority priority) {
+    return topic(args.name(0)).publish(args.value(1), priority).thenApply(TopicRequests::receipt);
+  }
+
+  private CompletionStage<Term> publishWithin(RequestArguments args) {
+    Duration timeout = RequestArguments.duration(args.term(3));
     return topic(args.name(0))
-        .publish(args.value(1), priority)
-        .thenApply(
-            receipt ->
-                TupleTerm.of(
-                    Atom.OK,
-                    MapRequests.toTerm(receipt.outcomes(), Atom::of, TopicRequests::outcome)));
+        .publish(args.value(1), args.constant(2, Priority.class), timeout)
+        .thenApply(TopicRequests::receipt);
+  }
+
+  private static Term receipt(Receipt receipt) {
+    return TupleTerm.of(
+        Atom.OK, MapRequests.toTerm(receipt.outcomes(), Atom::of, TopicRequests::outcome));
   }
 
   private static Term outcome(SendOutcome outcome) {
+    if (outcome.kind() == SendOutcome.Kind.QUEUED) {
+      return TupleTerm.of(Atom.of("error"), Atom.of("queued"));
+    }
     SendOutcome.Reason reason = outcome.reason();
     return reason == null
         ? RequestArguments.lowerCase(outcome.kind())
