@@ -63,7 +63,8 @@ final class ChannelEvents {
   /** Returns a message in the form that {@link #DISPATCHER} can send to clients; null if none. */
   static @Nullable Term asEvent(Term message) {
     if (!(message instanceof MapTerm map
-        && BROADCAST.equals(map.get(STRUCT))
+        && map.get(STRUCT) instanceof Atom struct
+        && struct.equals(BROADCAST)
         && isText(map.get("topic"))
         && isText(map.get("event"))
         && map.get(PAYLOAD) instanceof MapTerm payload)) {
