@@ -111,6 +111,15 @@ class LocksBeamTest {
     erl.eval("Trapped = process_flag(trap_exit, true), Call({lock, t, #{at_most => 2000}})");
     erl.eval("receive {'EXIT', _, {lock_lost, <<\"t\">>, _}} -> ok end");
     erl.eval("{ok, _} = Call({lock, t, [{wait, <<\"40s\">>}]}), ok = Call({unlock, t})");
+
+    // A holder that has unlinked is done with the lock, although its unlock has not arrived.
+    erl.eval("{links, Before} = process_info(self(), links)");
+    erl.eval(
+        "{ok, _} = Call({lock, u, #{at_most => 2000}}),"
+            + " [unlink(P) || P <- element(2, process_info(self(), links)) -- Before]");
+    erl.eval(
+        "(fun Wait() -> case Call({remaining, u, self()}) of"
+            + " {ok, _} -> timer:sleep(20), Wait(); _ -> ok end end)(), Call({unlock, u})");
     assertEquals("none", erl.eval("receive {'EXIT', _, _} = Exit -> Exit after 0 -> none end"));
     erl.eval("process_flag(trap_exit, Trapped)");
   }

@@ -36,12 +36,13 @@ import org.jspecify.annotations.Nullable;
  * The requests of BEAM nodes for named locks. Used on the event loop.
  *
  * <p>Each lease has a process here that is linked to its holder. So a holder that does not trap
- * exits ends when it loses the lock, also if this node can no longer tell it.
+ * exits ends when it loses the lock, also if this node can no longer tell it. One that has
+ * unlinked, because this node did not answer its {@code unlock}, is left alone.
  *
  * <p>A holder can ask how long its lease lasts, in order to stop by itself if this node goes
  * silent. <b>The answer is a promise:</b> until then, the loss of the connection frees nothing.
  */
-public final class LockRequests {
+public final class LockRequests implements ProcessHandler {
   private static final int MAX_HOLDERS = 1_000;
   private static final Atom ERROR = Atom.of("error");
   private static final List<Term> OPTIONS =
@@ -56,11 +57,15 @@ public final class LockRequests {
   private final Locks locks;
   private final Map<Key, Holder> holders = new HashMap<>();
 
+  /** Monitors the holders, also after their links have ended. */
+  private final LocalProcess watcher;
+
   private record Key(Pid pid, String name) {}
 
   public LockRequests(ErlNode node, Locks locks) {
     this.node = node;
     this.locks = locks;
+    this.watcher = node.spawn(this).permanent();
   }
 
   /** Adds all requests to {@code requests}. */
@@ -91,6 +96,17 @@ public final class LockRequests {
                 .forEach(holder -> holder.lose(LockClient.LEAVING));
     var unused = node.eventLoop().schedule(signal, grace.toNanos(), TimeUnit.NANOSECONDS);
   }
+
+  @Override
+  public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
+    holders.values().stream()
+        .filter(holder -> holder.monitor.equals(monitor))
+        .findAny()
+        .ifPresent(holder -> holder.handleDown(reason));
+  }
+
+  @Override
+  public void message(LocalProcess self, Term message) {}
 
   private static Key key(RequestArguments args) {
     if (!args.caller().node().name().equals(args.node())) {
@@ -244,6 +260,7 @@ public final class LockRequests {
     private final Key key;
     private final boolean hasMaximum;
     private final LocalProcess process = node.spawn(this);
+    private final Reference monitor;
     private final CompletableFuture<Lease> request;
     private @Nullable Lease lease;
     private boolean lost;
@@ -255,11 +272,11 @@ public final class LockRequests {
       this.request = request;
       this.key = key;
       this.hasMaximum = hasMaximum;
+      this.monitor = watcher.monitor(key.pid);
     }
 
     CompletionStage<Term> start() {
       holders.put(key, this);
-      var unused = process.monitor(key.pid);
       return request.thenApply(this::hold).exceptionally(this::refuse);
     }
 
@@ -300,9 +317,7 @@ public final class LockRequests {
     private void lose(String why) {
       if (holders.get(key) == this && !lost) {
         lost = true;
-        process.unlink(key.pid);
         process.exit(
-            key.pid,
             TupleTerm.of(Atom.of("lock_lost"), BinaryTerm.utf8(key.name), BinaryTerm.utf8(why)));
       }
     }
@@ -315,13 +330,15 @@ public final class LockRequests {
 
     private void forget() {
       if (holders.remove(key, this)) {
-        process.unlink(key.pid);
-        process.exit(Atom.of("normal"));
+        watcher.demonitor(monitor);
+        if (!lost) {
+          process.unlink(key.pid);
+          process.exit(Atom.of("normal"));
+        }
       }
     }
 
-    @Override
-    public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
+    void handleDown(Term reason) {
       Lease held = lease;
       if (held == null || !reason.equals(Atom.of("noconnection"))) {
         var unused = release();
@@ -341,7 +358,7 @@ public final class LockRequests {
     /** Another process has killed this one, and the link has told the holder. */
     @Override
     public void terminated(LocalProcess self, Term reason) {
-      if (holders.get(key) == this) {
+      if (holders.get(key) == this && !lost) {
         var unused = release();
       }
     }
