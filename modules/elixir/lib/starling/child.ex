@@ -13,6 +13,10 @@ defmodule Starling.Child do
   # A crash in a larger VM is not worth a look at all its processes: shards can crash in hundreds.
   @max_searched_processes 20_000
 
+  # A child that ends takes its links along, so its tree is noted after this time, and after a
+  # millisecond more for each process.
+  @survey_ms 1_000
+
   @typedoc "A child that has ended by itself is `:done`, or to be started `:again`."
   @type outcome :: :failed | :again | :done | :ignore | :stopped
 
@@ -46,9 +50,11 @@ defmodule Starling.Child do
 
     case start(runner, job) do
       {:ok, pid, spec} ->
+        send(runner, {:started, pid})
+        state = survey(%{runner: runner, job: job, pid: pid, spec: spec, tree: []})
         Name.register_default(job.key, pid)
         emit(:start, job, %{pid: pid})
-        supervise(%{runner: runner, job: job, pid: pid, spec: spec, ref: Process.monitor(pid)})
+        supervise(state, Process.monitor(pid))
 
       :ignore ->
         :ignore
@@ -87,10 +93,16 @@ defmodule Starling.Child do
   defp shutdown_ms(%{type: :supervisor}), do: :infinity
   defp shutdown_ms(_worker), do: 5_000
 
-  @spec supervise(map()) :: outcome()
-  defp supervise(%{runner: runner, pid: pid, ref: ref} = state) do
-    send(runner, {:started, pid})
+  @spec survey(map()) :: map()
+  defp survey(state) do
+    case Tree.members([state.pid]) do
+      [] -> state
+      tree -> %{state | tree: tree}
+    end
+  end
 
+  @spec supervise(map(), reference()) :: outcome()
+  defp supervise(%{runner: runner, pid: pid} = state, ref) do
     receive do
       :stop ->
         send(runner, {:tree, Tree.members([pid])})
@@ -108,11 +120,15 @@ defmodule Starling.Child do
       {:DOWN, ^ref, _, _, reason} ->
         # The monitor has come too late for the reason if the child has ended at once.
         receive do: ({:EXIT, ^pid, why} -> ended(state, why)), after: (0 -> ended(state, reason))
+    after
+      @survey_ms + length(state.tree) -> supervise(survey(state), ref)
     end
   end
 
   @spec ended(map(), term()) :: outcome()
   defp ended(%{job: job, spec: spec} = state, reason) do
+    send(state.runner, {:tree, Tree.members(state.tree)})
+
     if reason == :killed or :erlang.system_info(:process_count) < @max_searched_processes do
       orphans = Tree.orphans(state.pid, spec[:type] == :supervisor)
       send(state.runner, {:tree, Tree.members(orphans)})

@@ -67,7 +67,7 @@ defmodule Starling.Runner do
   @spec pause(map(), integer() | :infinity) :: Child.outcome()
   defp pause(state, until) do
     state = wait(state, &min(stop_at(&1), until), fn _ -> false end)
-    if Wire.now() < stop_at(state), do: run(state), else: :stopped
+    if state.wanted and Wire.now() < stop_at(state), do: run(state), else: :stopped
   end
 
   @spec stop_at(map()) :: integer()

@@ -120,6 +120,31 @@ defmodule Starling.SingletonTest do
     refute Process.alive?(job)
   end
 
+  test "what a crashed worker has started ends before the lock is freed", %{name: name} do
+    worker = Job.spec(shutdown: :infinity)
+    init = fn -> Supervisor.start_link([worker], strategy: :one_for_one) end
+    start(name, Supervisor.child_spec({Agent, init}, shutdown: 50))
+    assert_receive {:started, job}
+    Job.occupy(job)
+    Process.exit(eventually(fn -> GenServer.whereis(Singleton.via(name)) end), :crash)
+    assert_receive {:asked, _, {:unlock, _}}
+    refute Process.alive?(job)
+  end
+
+  test "a helper that a normal end leaves running ends before the lock is freed", %{name: name} do
+    start(name, Job.spec(shutdown: 50))
+    assert_receive {:started, job}
+    task = fn -> spawn_link(fn -> Process.sleep(:infinity) end) end
+    helper = GenServer.call(job, {:run, task})
+    # The job's parent looks at the tree once a second.
+    {:parent, parent} = Process.info(job, :parent)
+    :erlang.trace(parent, true, [:receive])
+    for _ <- 1..2, do: assert_receive({:trace, ^parent, :receive, :timeout})
+    GenServer.call(job, {:stop, :normal})
+    assert_receive {:asked, _, {:unlock, _}}
+    refute Process.alive?(helper)
+  end
+
   test "the tree ends with a singleton that is killed", %{name: name} do
     singleton = start(name, Job.under(Job.spec(shutdown: :infinity)))
     assert_receive {:started, job}
