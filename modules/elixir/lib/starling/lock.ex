@@ -11,9 +11,10 @@ defmodule Starling.Lock do
   A process that traps exits must stop by itself when it gets the signal. Inside `run/4` it is
   killed if it has not returned by the end of its lease.
 
-  The lock is freed when its holder ends. If the holder's VM ends or is cut off, that takes up to a
-  lease, 15 s by default. A suspended VM learns of its loss only when it resumes, so let the
-  protected resource refuse tokens that are lower than one it has seen.
+  The lock is freed when its holder ends. If the holder's VM ends, that takes up to a lease, 15 s
+  by default. If it goes silent, a lock without `:at_most` stays taken until the JVM node closes the
+  connection, after 30 s by default. A suspended VM learns of its loss only when it resumes, so let
+  the protected resource refuse tokens that are lower than one it has seen.
   """
 
   alias Starling.Lock.Guard

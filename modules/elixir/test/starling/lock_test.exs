@@ -61,6 +61,11 @@ defmodule Starling.LockTest do
     assert_receive {:EXIT, _, {:lock_lost, ^name, _}}
   end
 
+  test "one that is gone before it is confirmed does not count as taken", %{name: name} do
+    Fake.answer(node(), {:remaining, name}, {:error, "that process does not hold that lock"})
+    assert {:error, _} = Lock.acquire(Locks, name)
+  end
+
   test "only the holder can release it, and nothing guards it afterwards", %{name: name} do
     {:ok, lock} = Lock.acquire(Locks, name)
     %{guard: guard} = Process.get({Lock, node(), name})

@@ -43,7 +43,7 @@ defmodule Starling.Lock.Guard do
     case Request.ask(route, question) do
       # An earlier release can only list all locks.
       {:error, {:unknown_request, _}} when question != :locks -> confirm(route, state, :locks)
-      {:error, reason} = error when not is_binary(reason) or question == :locks -> error
+      {:error, _} = error -> error
       answer -> {:ok, state |> Map.put(:question, question) |> answered(answer, sent)}
     end
   end
