@@ -54,7 +54,7 @@ defmodule Starling do
 
   The subscription outlasts the loss of its node, and can start before any node runs. If events
   were lost, the process receives `{:starling, {:missed, count}}` and should read the data again.
-  The count is `:unknown` after a change of the node.
+  The count is `:unknown` after a change of the node. `:messages` are those to the node in use.
 
   All subscribers of a client to one topic share one place on the JVM node. If a node refuses the
   subscription, the result is an error; if a later one does, that is logged, and the process

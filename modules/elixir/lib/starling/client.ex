@@ -15,7 +15,7 @@ defmodule Starling.Client do
   then learns the other members of their swarm, so it outlasts a deployment that replaces all names.
 
   The client stays with one node until that leaves, becomes unready, or is silent for three seconds.
-  Requests do not pass through its process.
+  It also returns to a node that comes earlier in the list. Requests do not pass through its process.
   """
 
   use GenServer
@@ -107,14 +107,15 @@ defmodule Starling.Client do
 
   @doc false
   # Returns the node through which to take a lease, without waiting. It is one to `avoid` only if
-  # there is no other. The reason is nil while the client is starting.
+  # no other is as ready. The reason is nil while the client is starting.
   @spec pick(Starling.nodes(), [node()]) :: {:ok, t(), Peer.route()} | {:error, term()}
   def pick(nodes, avoid) do
     with {:ok, client} <- find(nodes),
          [{_, routes, problem}] <- lookup(client.table, :routes) do
       staying = Enum.reject(routes, &(&1.state in [:leaving, :silent]))
+      best = List.first(staying)
 
-      case Enum.find(staying, List.first(staying), &(&1.node not in avoid)) do
+      case Enum.find(staying, best, &(&1.state == best.state and &1.node not in avoid)) do
         nil -> {:error, problem}
         route -> {:ok, client, route}
       end
@@ -269,16 +270,21 @@ defmodule Starling.Client do
 
   @spec answered(map(), node(), Peer.t(), Watcher.status()) :: map()
   defp answered(state, node, peer, status) do
-    if peer.stranger and state.swarm != :any and status.swarm not in [nil, state.swarm] do
+    if peer.stranger and foreign?(state, status) do
       failed(state, node, :other_swarm)
     else
       peer = Peer.answered(peer, status, state.tick, state.current not in [nil, node])
       state = put_in(state.peers[node], %{peer | stranger: false})
       decides? = state.current in [nil, node]
-      state = if decides?, do: %{state | swarm: status.swarm || :any}, else: state
+      state = if decides?, do: %{state | swarm: status.swarm || state.swarm}, else: state
       status.members |> Enum.reduce(state, &add_member/2) |> dial(&due?/2)
     end
   end
+
+  # An earlier release does not name its swarm. That will do unless the user has listed nodes.
+  @spec foreign?(map(), Watcher.status()) :: boolean()
+  defp foreign?(state, %{swarm: nil}), do: Enum.any?(state.peers, fn {_, peer} -> peer.place end)
+  defp foreign?(state, %{swarm: swarm}), do: state.swarm not in [:any, swarm]
 
   @spec add_member(node(), map()) :: map()
   defp add_member(node, state) do

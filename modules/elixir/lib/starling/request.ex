@@ -172,43 +172,35 @@ defmodule Starling.Request do
   def refresh(client, route),
     do: Enum.find(Client.routes(client), route, &(&1.node == route.node))
 
+  # One reference is both monitor and alias, so that `receive` skips all older messages.
   @spec exchange(Peer.route(), term(), integer()) :: term()
   defp exchange(route, request, deadline) do
-    case Process.alive?(route.watcher) && Wire.post(route.node, request) do
-      {:ok, id} ->
-        route |> await(id, deadline) |> translate(request)
+    id = :erlang.monitor(:process, route.watcher, alias: :reply_demonitor)
 
-      {:error, :busy} ->
-        Process.sleep(@busy_pause_ms)
+    case Process.alive?(route.watcher) && Wire.post(route.node, id, request) do
+      :ok ->
+        receive do
+          {[:alias | ^id], answer} -> translate(answer, request)
+          {:DOWN, ^id, _, _, _} -> unanswered(route, id, "it is gone or silent")
+        after
+          Wire.left(deadline) -> unanswered(route, id, "timeout")
+        end
 
-        if Wire.now() < deadline,
-          do: exchange(route, request, deadline),
-          else: {:error, :noconnection}
+      unsent ->
+        Process.demonitor(id, [:flush])
 
-      _unsent ->
-        {:error, :noconnection}
+        if unsent == {:error, :busy} and Wire.now() < deadline do
+          Process.sleep(@busy_pause_ms)
+          exchange(route, request, deadline)
+        else
+          {:error, :noconnection}
+        end
     end
-  end
-
-  @spec await(Peer.route(), reference(), integer()) :: term()
-  defp await(route, id, deadline) do
-    monitor = Process.monitor(route.watcher)
-
-    answer =
-      receive do
-        {[:alias | ^id], answer} -> answer
-        {:DOWN, ^monitor, _, _, _} -> unanswered(route, id, "it is gone or silent")
-      after
-        Wire.left(deadline) -> unanswered(route, id, "timeout")
-      end
-
-    Process.demonitor(monitor, [:flush])
-    answer
   end
 
   @spec unanswered(Peer.route(), reference(), String.t()) :: term()
   defp unanswered(route, id, why) do
-    :erlang.unalias(id)
+    Process.demonitor(id, [:flush])
 
     receive do
       {[:alias | ^id], answer} -> answer

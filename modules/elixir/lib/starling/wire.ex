@@ -10,13 +10,23 @@ defmodule Starling.Wire do
   def post(node, request) do
     id = :erlang.alias([:reply])
 
-    case :erlang.send({:starling, node}, call(self(), id, request), [:nosuspend, :noconnect]) do
+    case post(node, id, request) do
       :ok ->
         {:ok, id}
 
-      refused ->
+      error ->
         :erlang.unalias(id)
-        {:error, if(refused == :nosuspend, do: :busy, else: :noconnection)}
+        error
+    end
+  end
+
+  @doc "Same as `post/2`, with an alias that the caller has made."
+  @spec post(node(), reference(), term()) :: :ok | {:error, :noconnection | :busy}
+  def post(node, id, request) do
+    case :erlang.send({:starling, node}, call(self(), id, request), [:nosuspend, :noconnect]) do
+      :ok -> :ok
+      :nosuspend -> {:error, :busy}
+      :noconnect -> {:error, :noconnection}
     end
   end
 

@@ -22,13 +22,13 @@ defmodule Starling.ClientTest do
   defp used, do: with({:ok, node} <- Starling.Map.fetch(Swarm, "m", "k"), do: node)
 
   describe "the choice of a node" do
-    test "prefers the first, and stays with the next when the first returns", %{a: a, b: b} do
+    test "prefers the first, also when it returns", %{a: a, b: b} do
       start_client([a, b], 2)
       assert used() == a
       Fake.stop(a)
       assert used() == b
-      Fake.restart(a)
-      eventually(fn -> Client.nodes(Swarm) == [{b, :ready}, {a, :ready}] end)
+      Fake.restart(a, status: Fake.status(:ready, [b]))
+      eventually(fn -> used() == a end)
     end
 
     test "follows members that were never listed", %{a: a, b: b} do
@@ -57,6 +57,20 @@ defmodule Starling.ClientTest do
       eventually(fn -> used() == {:error, :noproc} end)
       Fake.restart(b)
       eventually(fn -> used() == b end)
+    end
+
+    test "takes no connected node for a member if a swarm is unknown", %{a: a, b: b} do
+      old = [status: :unknown, commander: %{}, nodes: []]
+
+      for {listed, other} <- [{old, []}, {[], old}] do
+        Fake.restart(a, listed)
+        Fake.restart(b, other)
+        start_client(a, 1)
+        Fake.stop(a)
+        eventually(fn -> not List.keymember?(Client.nodes(Swarm), a, 0) end)
+        assert used() == {:error, :noproc}
+        stop_supervised!(Swarm)
+      end
     end
 
     test "takes any connected node with :auto", %{a: a, b: b} do
@@ -120,6 +134,16 @@ defmodule Starling.ClientTest do
 
       Fake.answer(b, :has_version, nil)
       assert Task.await(read, 30_000) == b
+    end
+
+    test "does not read through the caller's mailbox", %{a: a} do
+      start_client(a, 1)
+      assert used() == a
+      for n <- 1..100_000, do: send(self(), n)
+      {:reductions, before} = Process.info(self(), :reductions)
+      for _ <- 1..20, do: used()
+      {:reductions, later} = Process.info(self(), :reductions)
+      assert later - before < 1_000_000
     end
 
     test "names the cause of a failure" do
@@ -235,6 +259,20 @@ defmodule Starling.ClientTest do
     refute Process.alive?(first)
     assert_receive {:asked, ^b, {:lock, _, _}}
     assert_receive {:started, _second}
+  end
+
+  test "shards return to a node that has failed, if no other is ready", %{a: a, b: b} = context do
+    Fake.answer(a, :own, {:error, "no room"})
+    Fake.answer(b, :own, {:ok, %{}, 0})
+    Fake.answer(b, :status, Fake.status(:unready))
+    Fake.observe(a, :own)
+    start_client([a, b], 2)
+    job = Job.spec()
+    options = [nodes: Swarm, name: context.name, count: 1, child: fn _, _ -> job end]
+    start_supervised!({Starling.Shards, options})
+    assert_receive {:asked, ^a, _}
+    Fake.answer(a, :own, nil)
+    assert_receive {:started, _}
   end
 
   test "a name belongs to the highest token on any node", %{a: a, b: b, name: name} do

@@ -39,7 +39,7 @@ defmodule Starling.Client.Peer do
   def state(%{status: %{state: :ready}, trusted: at}, tick) when tick < at, do: :unready
   def state(%{status: status}, _tick), do: status.state
 
-  @doc "Returns the usable nodes, best first. Among equals, the `current` one stays first."
+  @doc "Returns the usable nodes, best first. Among unlisted equals, the `current` one stays first."
   @spec routes(%{node() => t()}, node() | nil, integer()) :: [route()]
   def routes(peers, current, tick) do
     for({node, peer} <- peers, state = state(peer, tick), do: {node, peer, state})
@@ -48,7 +48,8 @@ defmodule Starling.Client.Peer do
       apart? = current not in [nil, node | peer.status.members]
       # Spreads the clients over the nodes that nobody has listed.
       lot = :erlang.phash2({node(), node})
-      {@ranks[state], apart?, peer.place == nil, node != current, peer.place, lot}
+      # Each number is less than `nil`.
+      {@ranks[state], apart?, peer.place, node != current, lot}
     end)
     |> Enum.map(fn {node, peer, state} -> %{node: node, watcher: peer.watcher, state: state} end)
   end
