@@ -92,8 +92,8 @@ public class SwarmActuatorAutoConfiguration {
   static class EndpointConfiguration {
     @Bean
     @ConditionalOnAvailableEndpoint(SwarmEndpoint.class)
-    SwarmEndpoint swarmEndpoint(Swarm swarm) {
-      return new SwarmEndpoint(swarm);
+    SwarmEndpoint swarmEndpoint(Swarm swarm, Environment environment) {
+      return new SwarmEndpoint(swarm, SwarmEndpoint.isWriteGranted(environment));
     }
   }
 }

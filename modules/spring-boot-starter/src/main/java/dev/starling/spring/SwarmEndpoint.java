@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -23,7 +24,9 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.Environment;
 
 /**
  * The endpoint {@code /actuator/starling}: the swarm as this node sees it. It is read-only unless
@@ -31,13 +34,26 @@ import org.springframework.core.NestedExceptionUtils;
  */
 @Endpoint(id = "starling", defaultAccess = Access.READ_ONLY)
 public final class SwarmEndpoint {
+  private static final String ACCESS = "management.endpoint.starling.access";
   private static final long SHARDS_SECONDS = 2;
   private static final long RESET_SECONDS = 10;
 
   private final Swarm swarm;
+  private final boolean mayWrite;
 
-  SwarmEndpoint(Swarm swarm) {
+  SwarmEndpoint(Swarm swarm, boolean mayWrite) {
     this.swarm = swarm;
+    this.mayWrite = mayWrite;
+  }
+
+  /**
+   * Returns whether the application has asked for write access. Spring Boot also takes {@code
+   * enabled=true} for that, which applications set when the endpoint could only read.
+   */
+  static boolean isWriteGranted(Environment environment) {
+    return Stream.of(ACCESS, "management.endpoints.access.default")
+        .map(name -> Binder.get(environment).bind(name, Access.class).orElse(Access.NONE))
+        .anyMatch(Access.UNRESTRICTED::equals);
   }
 
   /**
@@ -123,12 +139,15 @@ public final class SwarmEndpoint {
   /**
    * Performs the action {@code reset-voters}, see {@link dev.starling.swarm.Topology#resetVoters}.
    *
-   * @return the status 409 and the reason if the swarm needs no reset, and 404 for another action
+   * @return the status 409 and the reason if the swarm needs no reset, 403 without write access,
+   *     and 404 for another action
    */
   @WriteOperation
   public WebEndpointResponse<Map<String, String>> perform(@Selector String action) {
     if (!action.equals("reset-voters")) {
       return new WebEndpointResponse<>(Map.of("error", "the only action is reset-voters"), 404);
+    } else if (!mayWrite) {
+      return new WebEndpointResponse<>(Map.of("error", "set " + ACCESS + "=unrestricted"), 403);
     }
     try {
       swarm

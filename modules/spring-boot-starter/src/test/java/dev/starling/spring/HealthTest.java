@@ -10,9 +10,12 @@ import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
+import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.web.AdditionalPathsMapper;
 import org.springframework.boot.actuate.endpoint.web.WebServerNamespace;
@@ -60,6 +63,30 @@ class HealthTest {
     assertFalse(groups.get("liveness").isMember("starling"), "the application excludes it");
   }
 
+  @Test
+  void enablingTheEndpointGrantsNoReset() {
+    Map.of(
+            "management.endpoint.starling.enabled=true", 403,
+            "management.endpoints.enabled-by-default=true", 403,
+            "management.endpoints.access.default=UNRESTRICTED", 409)
+        .forEach(
+            (property, status) -> {
+              try (var context =
+                  contexts.start(
+                      "a",
+                      all -> all.register(Probes.class),
+                      "management.endpoints.web.exposure.include=starling",
+                      property)) {
+                assertEquals(
+                    Access.UNRESTRICTED,
+                    new PropertiesEndpointAccessResolver(context.getEnvironment())
+                        .accessFor(EndpointId.of("starling"), Access.READ_ONLY));
+                var answer = context.getBean(SwarmEndpoint.class).perform("reset-voters");
+                assertEquals(status, answer.getStatus(), property);
+              }
+            });
+  }
+
   private Swarm voter(String name) {
     return contexts
         .start(name, "starling.quorum-size=2", "starling.lease=500ms", "starling.leave-timeout=1s")
@@ -85,10 +112,10 @@ class HealthTest {
     new QuorumMetrics(a).bindTo(meters);
     assertEquals(0, meters.get("starling.quorum.met").gauge().value());
 
-    var refusal = new SwarmEndpoint(a).perform("reset-voters");
+    var refusal = new SwarmEndpoint(a, true).perform("reset-voters");
     assertEquals(409, refusal.getStatus());
     assertTrue(String.valueOf(refusal.getBody()).contains("with starling.voters of 2 or more"));
-    assertEquals(404, new SwarmEndpoint(a).perform("other").getStatus());
+    assertEquals(404, new SwarmEndpoint(a, true).perform("other").getStatus());
     a.close();
     assertEquals("OUT_OF_SERVICE", NodeHealth.ofQuorum(a, false).status());
   }

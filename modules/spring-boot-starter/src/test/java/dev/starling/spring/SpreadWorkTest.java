@@ -141,7 +141,7 @@ class SpreadWorkTest {
     Poller second = b.getBean(Poller.class);
     await("two shards each", () -> first.shards.size() == 2 && second.shards.size() == 2);
 
-    SwarmEndpoint.State state = new SwarmEndpoint(swarm).state();
+    SwarmEndpoint.State state = new SwarmEndpoint(swarm, false).state();
     assertEquals(Map.of("kubernetes.io/Zone", "eu"), state.members().get(0).tags());
     assertEquals("{prices=[a@127.0.0.1, b@127.0.0.1]}", state.topics().toString());
     List<ShardGroup> groups = state.shards();
