@@ -87,6 +87,7 @@ final class CacheView implements Cache {
   private <T> @Nullable T looked(Object key, long since, @Nullable T found) {
     if (found == null) {
       miss = new Miss(key, readAt(since));
+      caches.misses.add(name, key, readAt(since));
     } else {
       dropIfEvicted(key, since); // The cache may have a loader of its own.
     }
@@ -131,11 +132,12 @@ final class CacheView implements Cache {
 
   @Override
   public void put(Object key, @Nullable Object value) {
-    Miss missed = takeMiss(key);
     boolean bySpring = isPutBySpring();
+    Miss missed = takeMiss(key, bySpring);
     if (missed != null && bySpring) {
       fill(key, value, missed.since());
     } else if (missed != null) {
+      caches.warnOfPutAfterMiss(name);
       update(key, value, missed.since());
     } else {
       update(key, value, readAt(bySpring ? createdAt : EvictionTimes.now()));
@@ -144,7 +146,7 @@ final class CacheView implements Cache {
 
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-    Miss missed = takeMiss(key);
+    Miss missed = takeMiss(key, false);
     long since = missed == null ? readAt(EvictionTimes.now()) : missed.since();
     ValueWrapper present = target.putIfAbsent(key, value);
     if (present == null) {
@@ -153,13 +155,15 @@ final class CacheView implements Cache {
     return present;
   }
 
-  private @Nullable Miss takeMiss(Object key) {
+  /** Returns the earlier of the misses in this view and on this thread. */
+  private @Nullable Miss takeMiss(Object key, boolean bySpring) {
+    long ofThread = caches.misses.take(name, key);
     Miss last = miss;
     if (last == null || !last.key().equals(key)) {
-      return null;
+      return bySpring || ofThread == ThreadMisses.NONE ? null : new Miss(key, ofThread);
     }
     miss = null;
-    return last;
+    return new Miss(key, Math.min(ofThread, last.since()));
   }
 
   /** A program's own {@code put} after a miss may just as well have changed the source. */

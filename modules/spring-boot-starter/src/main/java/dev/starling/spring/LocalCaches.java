@@ -18,6 +18,7 @@ import org.springframework.util.ClassUtils;
 /** The caches of this instance that follow the evictions of the others. Thread-safe. */
 final class LocalCaches {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
+  private static final int MAX_WARNINGS = 64;
   private static final boolean HAS_CAFFEINE = has("com.github.benmanes.caffeine.cache.Cache");
   private static final boolean HAS_SUPPORT =
       has("org.springframework.cache.caffeine.CaffeineCache");
@@ -29,10 +30,12 @@ final class LocalCaches {
 
   final EvictionTimes times = new EvictionTimes();
   final CacheKeys keys = new CacheKeys();
+  final ThreadMisses misses = new ThreadMisses();
 
   private final BiConsumer<String, List<String>> others;
   private final Map<String, List<Known>> byName = new ConcurrentHashMap<>();
   private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
+  private final Set<String> filledByPut = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates the caches.
@@ -91,6 +94,17 @@ final class LocalCaches {
           target.getClass().getName());
     }
     return facade;
+  }
+
+  /** Instances that fill a cache with {@code put} evict each other's values again and again. */
+  void warnOfPutAfterMiss(String cache) {
+    if (filledByPut.size() < MAX_WARNINGS && filledByPut.add(cache)) {
+      LOG.log(
+          Level.WARNING,
+          "a put into the cache {0} follows a miss, and evicts the key on all other instances; if"
+              + " the value has not changed, use putIfAbsent or get(key, loader)",
+          cache);
+    }
   }
 
   /** Has the other instances evict a key; with null, the whole cache. */

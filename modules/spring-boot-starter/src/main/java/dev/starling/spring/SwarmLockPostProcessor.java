@@ -24,11 +24,13 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.AsyncAnnotationBeanPostProcessor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -134,6 +136,11 @@ final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostP
           method,
           "its result is produced after the lock is released; let it wait for its result, for"
               + " example with block(), join() or toList(), or let it return a future with @Async");
+    } else if (isAsync(type, method) && followsAsync()) {
+      throw refusal(
+          type,
+          method,
+          "the caller's thread would take the lock; remove the order of @EnableAsync");
     }
     try {
       return new LockedMethod(
@@ -145,11 +152,23 @@ final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostP
     }
   }
 
+  private static boolean isAsync(Class<?> type, Method method) {
+    return Stream.of(method, type)
+        .anyMatch(each -> AnnotatedElementUtils.hasAnnotation(each, Async.class));
+  }
+
+  /** The advice of a later processor is around that of an earlier one. */
+  private boolean followsAsync() {
+    return beans instanceof AbstractBeanFactory factory
+        && factory.getBeanPostProcessors().stream()
+            .takeWhile(each -> !(each instanceof SwarmLockPostProcessor))
+            .anyMatch(AsyncAnnotationBeanPostProcessor.class::isInstance);
+  }
+
   private static boolean endsLater(Class<?> type, Method method) {
     Class<?> result = method.getReturnType();
     if (Future.class.isAssignableFrom(result)) {
-      return Stream.of(method, type)
-          .noneMatch(each -> AnnotatedElementUtils.hasAnnotation(each, Async.class));
+      return !isAsync(type, method);
     }
     return LATER.stream().anyMatch(later -> later.isAssignableFrom(result))
         || LATER_IN_MVC.contains(result.getSimpleName())

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
@@ -97,6 +98,7 @@ class CacheViewTest {
     }
   }
 
+  @RegisterExtension final Warnings warnings = new Warnings();
   private final Instance a = new Instance();
   private final Instance b = new Instance();
   private final TransactionTemplate transaction = transaction();
@@ -175,6 +177,31 @@ class CacheViewTest {
 
     a.prices.read(1, overtakenBy(() -> b.prices.evict(2)));
     assertEquals("old", a.cached(1));
+  }
+
+  @Test
+  void norIsOneThatTheProgramPutsItself() {
+    assertNull(a.cache().get(1));
+    elsewhere(() -> b.prices.evict(1));
+    a.cache().put(1, "old");
+    assertNull(a.cached(1), "with a cache from the manager for each call");
+
+    Cache shared = a.cache();
+    assertNull(shared.get(2));
+    assertNull(shared.get(3));
+    elsewhere(
+        () -> {
+          List.of(2, 3).forEach(b.prices::evict);
+          assertNull(shared.get(3));
+        });
+    shared.putIfAbsent(2, "old");
+    shared.put(3, "old");
+    assertEquals("null null", a.cached(2) + " " + a.cached(3), "with one that threads share");
+
+    assertNull(shared.get(3));
+    shared.put(3, "new");
+    assertEquals("new", a.cached(3));
+    assertFalse(warnings.with("putIfAbsent").isEmpty());
   }
 
   @Test

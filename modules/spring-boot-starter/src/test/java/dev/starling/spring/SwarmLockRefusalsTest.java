@@ -3,6 +3,7 @@ package dev.starling.spring;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,9 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import reactor.core.publisher.Mono;
 
 /** The uses of {@link SwarmLock} with which an application does not start. */
@@ -178,6 +182,27 @@ class SwarmLockRefusalsTest {
               var refusal = assertThrows(IllegalStateException.class, () -> check(type), cause);
               assertTrue(refusal.toString().contains(cause), refusal::toString);
             });
+  }
+
+  @EnableAsync(order = 0)
+  static class EarlyAsync {}
+
+  static class Background {
+    @Async
+    @SwarmLock("a")
+    void run() {}
+  }
+
+  @Test
+  void aLockThatWouldStayOnTheCallerOfAnAsyncMethodIsRefused() {
+    Exception e =
+        assertThrows(
+            RuntimeException.class,
+            () ->
+                new AnnotationConfigApplicationContext(
+                        EarlyAsync.class, Background.class, SwarmLockAutoConfiguration.class)
+                    .close());
+    assertTrue(getMostSpecificCause(e).toString().contains("order of @EnableAsync"), e::toString);
   }
 
   @Test
