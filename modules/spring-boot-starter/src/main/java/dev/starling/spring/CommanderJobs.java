@@ -11,6 +11,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.JobBoard;
 import dev.starling.swarm.internal.host.JobView;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.config.TaskSchedulerRouter;
 
 /**
@@ -42,6 +46,10 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
   private final @Nullable JobBoard board;
 
   private final ConfigurableApplicationContext context;
+
+  /** Whether the node belongs to a parent context, which has completed its list of jobs. */
+  private final boolean isChild;
+
   private final JobNames names;
   private final TaskSchedulerRouter schedulers = new TaskSchedulerRouter();
   private final Map<String, Job> jobs = new ConcurrentHashMap<>();
@@ -68,6 +76,7 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     this.swarm = swarm;
     this.board = swarm.topology() instanceof JobBoard own ? own : null;
     this.context = context;
+    this.isChild = context.getBeanNamesForType(Swarm.class, true, false).length == 0;
     this.names = new JobNames(context);
     schedulers.setBeanFactory(context.getBeanFactory());
   }
@@ -124,9 +133,13 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     boolean isLate;
     synchronized (this) {
       isLate = started && !jobs.containsKey(name);
-      job = jobs.computeIfAbsent(name, Job::new);
+      job = jobs.computeIfAbsent(name, this::create);
       if (isLate) {
         announce(job);
+        Deputy own = deputy;
+        if (own != null) {
+          own.add(List.of(job));
+        }
       }
     }
     if (isLate && swarm.topology().role() == Role.COMMANDER) {
@@ -135,11 +148,30 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     return job;
   }
 
-  private ScheduledJob schedule(Job job, ScheduledMethod method) {
-    String own = Job.lockName("cron:", job.name + "@" + method.name());
+  private Job create(String name) {
+    return new Job(name, started || isChild);
+  }
+
+  private void declare(Class<?> type, Method method) {
+    Job job = jobs.computeIfAbsent(names.of(type, method), this::create);
+    if (AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
+        || AnnotatedElementUtils.hasAnnotation(method, Schedules.class)) {
+      job.declaredSchedules.incrementAndGet();
+    }
+  }
+
+  /** Returns the names of the locks that claim a cron time. */
+  private List<String> claims(Job job, ScheduledMethod method) {
+    // Other instances may have the job in another bean or method.
+    boolean isOnly = job.declaredSchedules.get() == 1;
+    String own = Job.lockName("cron:", isOnly ? job.name : job.name + "@" + method.name());
     String earlier = Job.lockName("cron:", method.name());
+    return meetsEarlierRelease() && !own.equals(earlier) ? List.of(own, earlier) : List.of(own);
+  }
+
+  private ScheduledJob schedule(Job job, ScheduledMethod method) {
     return new ScheduledJob(
-        () -> meetsEarlierRelease() ? List.of(own, earlier) : List.of(own),
+        () -> claims(job, method),
         names.resolve(method.schedules().iterator().next().scheduler()),
         CronTimes.of(method.schedules(), names::resolve),
         swarm,
@@ -179,19 +211,16 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
 
   /** Announces the jobs, and begins to follow the command. Called once. */
   synchronized void start() {
-    BeanMethod.forEachDeclared(
-        context.getBeanFactory(),
-        CommanderOnly.class,
-        (type, method) -> jobs.computeIfAbsent(names.of(type, method), Job::new));
+    BeanMethod.forEachDeclared(context.getBeanFactory(), CommanderOnly.class, this::declare);
     started = true;
     jobs.values().forEach(this::announce);
     swarm.topology().watchCommander(this::handleCommander);
     if (board != null) {
-      Deputy own = new Deputy(swarm, board, this, List.copyOf(jobs.values()));
+      Deputy own = new Deputy(swarm, board, this, jobs.keySet());
       deputy = own;
       board.setStarting(false);
       board.watchJobs(this::handleView);
-      own.start();
+      own.add(jobs.values());
     }
   }
 
@@ -365,5 +394,6 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
       own.close();
     }
     schedulers.destroy();
+    startup.warnOfWaiting();
   }
 }

@@ -9,9 +9,11 @@ import dev.starling.swarm.internal.host.JobView;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -49,7 +51,7 @@ final class Deputy implements AutoCloseable {
   private final Swarm swarm;
   private final JobBoard board;
   private final Host host;
-  private final List<Post> posts;
+  private final List<Post> posts = new CopyOnWriteArrayList<>();
   private final LockBid service;
   private final Semaphore news = new Semaphore(0);
   private volatile boolean closed;
@@ -71,17 +73,19 @@ final class Deputy implements AutoCloseable {
     }
   }
 
-  Deputy(Swarm swarm, JobBoard board, Host host, List<Job> jobs) {
+  Deputy(Swarm swarm, JobBoard board, Host host, Collection<String> jobs) {
     this.swarm = swarm;
     this.board = board;
     this.host = host;
-    this.posts = jobs.stream().map(Post::new).toList();
-    String names = jobs.stream().map(job -> job.name).sorted().collect(Collectors.joining(","));
+    String names = jobs.stream().sorted().collect(Collectors.joining(","));
     this.service = new LockBid(swarm, Job.lockName("jobs:", names), this::wake);
   }
 
-  void start() {
-    if (!posts.isEmpty()) {
+  /** Begins to watch over these jobs. */
+  synchronized void add(Collection<Job> jobs) {
+    boolean isFirst = posts.isEmpty();
+    posts.addAll(jobs.stream().map(Post::new).toList());
+    if (isFirst && !posts.isEmpty()) {
       startThread("starling-deputy", this::run);
     }
   }
@@ -146,6 +150,7 @@ final class Deputy implements AutoCloseable {
   private boolean isWanted(Post post, JobView view) {
     return post.lease == null
         && post.endedNanos == null
+        && !post.job.isLate
         && !host.isStopping()
         && view.lacks(post.job.name)
         && view.silent().isEmpty();
@@ -262,6 +267,10 @@ final class Deputy implements AutoCloseable {
           + " service, upgrade it, or separate the services with starling.swarm";
     } else if (!view.lacks(post.job.name)) {
       return commander + " is an application that has not finished its start";
+    } else if (post.job.isLate) {
+      return commander
+          + " lacks it, and it was found after the start. Declare its bean with its own class, in"
+          + " the context that has the bean Swarm, or separate the services with starling.swarm";
     } else if (!view.silent().isEmpty()) {
       return "%s lacks it, and %s could become the commander and run it at the same time. Upgrade such nodes of earlier releases, or give them the role observer"
           .formatted(commander, String.join(", ", view.silent()));

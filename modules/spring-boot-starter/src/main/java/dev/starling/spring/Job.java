@@ -2,6 +2,7 @@ package dev.starling.spring;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The calls of one {@link CommanderOnly} method, which run on one instance at a time. */
 final class Job {
@@ -9,6 +10,12 @@ final class Job {
 
   /** The same on all instances that have the method. */
   final String name;
+
+  /**
+   * Whether it was found after the node had called its list of jobs complete. Then it gets no
+   * deputy: the commander could find it later in the same term, and would have a lower token.
+   */
+  final boolean isLate;
 
   final JobGate gate = new JobGate();
 
@@ -21,8 +28,12 @@ final class Job {
   /** Whether this instance has seen a commander without the job, so that a deputy may have run. */
   volatile boolean wasLacked;
 
-  Job(String name) {
+  /** How many scheduled methods the bean definitions show for it. */
+  final AtomicInteger declaredSchedules = new AtomicInteger();
+
+  Job(String name, boolean isLate) {
     this.name = name;
+    this.isLate = isLate;
   }
 
   /** Returns the name of the lock that a deputy holds. */

@@ -128,6 +128,19 @@ final class StartupCalls {
     advance();
   }
 
+  /** The application ends. */
+  synchronized void warnOfWaiting() {
+    List<String> jobs =
+        calls.stream().filter(call -> !call.running).map(call -> call.job.name).distinct().toList();
+    if (!jobs.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "the application ends before it is known where {0} may run, so the calls of its start are"
+              + " dropped",
+          String.join(", ", jobs));
+    }
+  }
+
   /** Starts the calls whose turn has come, each on a thread of its own. */
   synchronized void advance() {
     List<Job> busy = new ArrayList<>();

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -242,6 +244,51 @@ class ServicesTest {
     await("the problem ends", () -> swarms.get(1).problems().isEmpty());
   }
 
+  @Test
+  void aChildContextLeavesTheParentItsJobs() {
+    var shop = start("shop", "shop", List.of());
+    var parent = start("mail", "mail", List.of(Jobs.class));
+    Token asDeputy = runFirst(parent);
+    contexts.start("child", child -> child.setParent(parent));
+    promote(parent);
+    await("the commander has the job", () -> !runFirst(parent).equals(asDeputy));
+    promote(shop);
+    await("a deputy has it", () -> runFirst(parent).term() > asDeputy.term());
+  }
+
+  static class Hidden {
+    @Bean
+    @Lazy
+    Runnable hidden() {
+      return new Sweeper();
+    }
+  }
+
+  static class Sweeper implements Runnable {
+    @Override
+    @CommanderOnly
+    public void run() {}
+  }
+
+  @Test
+  @Tag("long")
+  void aJobThatIsFoundAfterTheStartIsReportedIfTheCommanderLacksIt() {
+    start("shop", "shop", List.of());
+    var mail = start("mail", "mail", List.of(Hidden.class));
+    mail.getBean("hidden", Runnable.class).run();
+    contexts.start(
+        "child",
+        child -> {
+          child.setParent(mail);
+          child.register(Added.class);
+        });
+    for (String job : List.of("Sweeper.run", "Added.third")) {
+      await(job, () -> swarms.get(1).problems().toString().contains(job + " runs nowhere"));
+    }
+    promote(mail);
+    await("the problems end", () -> swarms.get(1).problems().isEmpty());
+  }
+
   static class Named {
     @CommanderOnly(name = "shop/ServicesTest.Jobs.first")
     void renamed(List<Token> runs) {
@@ -282,16 +329,64 @@ class ServicesTest {
     }
   }
 
+  /** Returns a property with a daily time that has just passed. */
+  private static String justDue() {
+    var utc = Instant.now().minusSeconds(1).atZone(ZoneOffset.UTC);
+    return "cron=%d %d %d * * *".formatted(utc.getSecond(), utc.getMinute(), utc.getHour());
+  }
+
+  private static void callScheduled(ConfigurableApplicationContext context) {
+    context
+        .getBean(ScheduledTaskHolder.class)
+        .getScheduledTasks()
+        .forEach(task -> task.getTask().getRunnable().run());
+  }
+
+  @EnableScheduling
+  static class Billing {
+    @Scheduled(cron = "${cron}", zone = "UTC")
+    @CommanderOnly
+    void send() {}
+  }
+
+  @EnableScheduling
+  static class RenamedBilling {
+    @Scheduled(cron = "${cron}", zone = "UTC")
+    @CommanderOnly(name = "shop/ServicesTest.Billing.send")
+    void sendAll() {
+      throw new AssertionError("the cron time runs again");
+    }
+
+    @CommanderOnly(name = "shop/ServicesTest.Billing.send")
+    void probe(List<String> runs) {
+      runs.add("ran");
+    }
+  }
+
+  @Test
+  void aRenamedMethodDoesNotRepeatACronTime() {
+    String cron = justDue();
+    var old = start("old", "shop", List.of(Billing.class), cron);
+    var next = start("new", "shop", List.of(RenamedBilling.class), cron);
+    callScheduled(old);
+    await("a claim", () -> !swarms.get(0).locks().toCompletableFuture().join().isEmpty());
+    promote(next);
+    List<String> runs = new ArrayList<>();
+    await(
+        "the job has moved",
+        () -> {
+          next.getBean(RenamedBilling.class).probe(runs);
+          return !runs.isEmpty();
+        });
+    callScheduled(next);
+  }
+
   @Test
   void servicesWithTheSameBeanEachRunACronTime() {
-    var utc = Instant.now().minusSeconds(1).atZone(ZoneOffset.UTC);
-    String cron = "cron=%d %d %d * * *".formatted(utc.getSecond(), utc.getMinute(), utc.getHour());
+    String cron = justDue();
     for (String service : List.of("shop", "mail")) {
       var context = start(service, service, List.of(Nightly.class), cron);
-      context
-          .getBean(ScheduledTaskHolder.class)
-          .getScheduledTasks()
-          .forEach(task -> task.getTask().getRunnable().run());
+      callScheduled(context);
       await(service + " runs it", () -> context.getBean(Nightly.class).runs().size() == 2);
     }
   }

@@ -20,6 +20,7 @@ import org.springframework.core.annotation.Order;
 /** {@link CommanderOnly} methods that Spring calls before the election. */
 class StartupCallsTest {
   @RegisterExtension final Contexts contexts = new Contexts();
+  @RegisterExtension final Warnings warnings = new Warnings();
   private final List<String> runs = new CopyOnWriteArrayList<>();
 
   static class Listeners implements CommandLineRunner {
@@ -72,6 +73,12 @@ class StartupCallsTest {
     context.publishEvent(
         new ApplicationReadyEvent(new SpringApplication(), new String[0], context, Duration.ZERO));
     return context;
+  }
+
+  @Test
+  void anApplicationThatEndsBeforeTheElectionNamesThem() throws Exception {
+    start("batch").close();
+    warnings.await("Listeners.run");
   }
 
   @Test

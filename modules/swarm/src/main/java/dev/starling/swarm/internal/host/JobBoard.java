@@ -13,7 +13,7 @@ public interface JobBoard {
   /** Announces a job, and runs its task while this node commands. */
   Subscription whileCommander(String job, CommanderTask task);
 
-  /** Sets the listener for the present view and each change. It runs on the event loop. */
+  /** Adds a listener for the present view and each change. It runs on the event loop. */
   void watchJobs(Consumer<JobView> listener);
 
   /** Reports why a job runs nowhere; null ends the problem. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -34,6 +35,7 @@ public final class TopologyView implements Topology, JobBoard {
   private final EventHub events;
   private final PendingCalls calls;
   private final CommanderTasks tasks;
+  private final List<Consumer<JobView>> jobListeners = new CopyOnWriteArrayList<>();
 
   /**
    * Creates a view of the core that {@code loop} runs.
@@ -137,8 +139,12 @@ public final class TopologyView implements Topology, JobBoard {
 
   @Override
   public void watchJobs(Consumer<JobView> listener) {
+    jobListeners.add(listener);
     Consumer<KnownJobs> view =
-        known -> listener.accept(new JobView(known.command(), known.jobs(), known.silent()));
+        known -> {
+          JobView next = new JobView(known.command(), known.jobs(), known.silent());
+          jobListeners.forEach(each -> each.accept(next));
+        };
     loop.input((core, now) -> core.topology().watchJobs(now, view));
   }
 
