@@ -4,6 +4,7 @@ import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.beam.Requests.Handler;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,11 +52,25 @@ public final class NotReady {
   /** Returns the handler of a request with the checks that it needs. */
   public Handler guard(String name, Handler handler) {
     return args -> {
-      if (CHANGE_SOMETHING.contains(name) && refusesCalls.getAsBoolean()) {
+      if (!refusesCalls.getAsBoolean()) {
+        return handle(name, handler, args);
+      }
+      if (CHANGE_SOMETHING.contains(name)) {
         return CompletableFuture.completedFuture(LEAVING);
       }
-      return knowsSwarm.getAsBoolean() ? handler.handle(args) : whileJoining(name, handler, args);
+      // Reads, and the release of a lock, still work.
+      return CompletableFuture.completedFuture(args)
+          .thenCompose(same -> handle(name, handler, same))
+          .exceptionallyCompose(
+              failure ->
+                  failure.getCause() instanceof SwarmException
+                      ? CompletableFuture.completedFuture(LEAVING)
+                      : CompletableFuture.failedFuture(failure));
     };
+  }
+
+  private CompletionStage<Term> handle(String name, Handler handler, RequestArguments args) {
+    return knowsSwarm.getAsBoolean() ? handler.handle(args) : whileJoining(name, handler, args);
   }
 
   private CompletionStage<Term> whileJoining(String name, Handler handler, RequestArguments args) {
