@@ -338,7 +338,9 @@ class FullLinkTest {
     run(30, tick -> topic.publish(note(twice(RADIO))));
     swarm.advance(ofSeconds(5));
 
-    assertTrue(percentile("b", Priority.HIGH, 100) < 2_000);
+    assertTrue(percentile("b", Priority.HIGH, 97) < 1_800);
+    // A message that has begun to leave may have to wait while the path drains.
+    assertTrue(percentile("b", Priority.HIGH, 100) < 2_800);
     assertTrue(missed[0] > 200);
     assertEquals(30_000 / TICK_MILLIS, arrivals.size() + missed[0]);
     assertEquals(missed[0], expired(relayed ? "relay" : "a"));

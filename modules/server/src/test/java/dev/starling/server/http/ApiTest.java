@@ -201,7 +201,7 @@ class ApiTest {
 
     assertProblem(404, response);
     assertTrue(
-        response.body().contains("GET /api/v1/nodes, POST /api/v1/connect, GET /api/v1/topology"),
+        response.body().contains("GET /api/v1/nodes, POST /api/v1/connect, POST /api/v1/forget"),
         response.body());
     assertTrue(response.body().contains("\"instance\":\"/api/v1/nope\""), response.body());
   }
