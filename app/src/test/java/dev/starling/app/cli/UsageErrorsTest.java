@@ -85,8 +85,8 @@ class UsageErrorsTest {
   @Test
   void reportsMissingAndUnknownArguments() {
     assertUsageError(
-        "starling: a command is missing: node, demo, certs, nodes, tag, connect, doctor, topology, voters,"
-            + " promote, overlay, entity, waypoint, annotation, map, set, counter, lock, locks, shards,"
+        "starling: a command is missing: node, demo, certs, nodes, tag, connect, forget, doctor, topology,"
+            + " voters, promote, overlay, entity, waypoint, annotation, map, set, counter, lock, locks, shards,"
             + " recover, backup, restore, links, send, topic, events, top, sim, generate-completion; see starling --help",
         Run.of());
     assertUsageError(

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A refused connection or a missing name marks only dead processes as down.
  *   <li>The events lead to the same list as the snapshot. This is checked after each event; in a
  *       large swarm, each second.
- *   <li>Connected nodes are in the list, and incarnations never go back.
+ *   <li>Connected nodes are in the list once they have shown their kind, and incarnations never go
+ *       back.
  * </ul>
  */
 public final class HealthChecker implements Observer {
@@ -95,7 +96,11 @@ public final class HealthChecker implements Observer {
 
   @Override
   public void connected(String node, boolean visible) {
-    peers.get(node).expectedSinceNanos = visible ? self.awakeNanos() : Long.MAX_VALUE;
+    SimulatedProcess other = world.process(node);
+    boolean isKnown =
+        other != null && self.core().monitor().members().hasProcess(node, other.creation());
+    peers.get(node).visible = visible;
+    peers.get(node).expectedSinceNanos = visible && isKnown ? self.awakeNanos() : Long.MAX_VALUE;
     NodeStatus status = peers.get(node).status;
     if (status == null || status == NodeStatus.DOWN) {
       recordSignOfLife(node);
@@ -111,6 +116,10 @@ public final class HealthChecker implements Observer {
 
   @Override
   public void answered(String node) {
+    ObservedPeer peer = peers.get(node);
+    if (peer.visible) {
+      peer.expectedSinceNanos = Math.min(peer.expectedSinceNanos, self.awakeNanos());
+    }
     recordSignOfLife(node);
   }
 

@@ -23,6 +23,8 @@ final class ObservedPeer {
    */
   long expectedSinceNanos = Long.MAX_VALUE;
 
+  boolean visible;
+
   long creation;
   long incarnation = Long.MIN_VALUE;
 
