@@ -21,6 +21,7 @@ record DocumentedProgram(String name, Path folder) {
    */
   static final int LINES_UNTIL_ALL_VOTE = 12;
 
+  private static final String LOGGING = "logging.properties";
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   static DocumentedProgram compile(String name, String source, Path folder) throws IOException {
@@ -29,12 +30,18 @@ record DocumentedProgram(String name, Path folder) {
         ToolProvider.getSystemJavaCompiler()
             .run(null, null, null, "-proc:none", "-cp", CLASS_PATH, "-d", folder + "", file + "");
     assertEquals(0, compiled, name + " compiles");
+    Files.writeString(
+        folder.resolve(LOGGING),
+        "handlers=java.util.logging.ConsoleHandler\ndev.starling.changes.level=WARNING\n");
     return new DocumentedProgram(name, folder);
   }
 
-  /** Starts a process that runs the program, with standard error in its standard output. */
+  /**
+   * Starts a process that runs the program, with its warnings and errors in its standard output.
+   */
   Process start(int epmdPort, String... arguments) throws IOException {
     List<String> command = JavaCommand.withClasses(folder);
+    command.add("-Djava.util.logging.config.file=" + folder.resolve(LOGGING));
     command.add(name);
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
