@@ -158,6 +158,25 @@ class FullLinkTest {
   }
 
   @Test
+  void aBatchOfCriticalValuesIsNoLargerThanAPacketOfTheRadio() {
+    startPair(RADIO, 200);
+    assertEquals(1_360, criticalBatchBytes(), 760);
+  }
+
+  @Test
+  void criticalValuesTravelAloneIfTheLinkBehindARelayMayBeSlow() {
+    var unused = startWithRelay();
+    assertEquals(0, criticalBatchBytes());
+  }
+
+  private long criticalBatchBytes() {
+    var unused = swarm.node("b").topic("notes", Note.class).subscribe(note -> {});
+    swarm.advance(ofSeconds(10));
+    assertEquals(Set.of("b"), swarm.node("a").topic("notes", Note.class).subscribers());
+    return swarm.world().process("a").core().topics().batchBytes("notes", Priority.CRITICAL);
+  }
+
+  @Test
   void connectionsThatShareALinkGetEqualPartsAndItsQueueDoesNotCreep() {
     List<String> others = List.of("b", "c", "d");
     swarm.add("a", "b", "c", "d");

@@ -122,8 +122,7 @@ class TopicFaultsTest {
               }
               for (int i = 0; i < count; i++) {
                 Priority priority = List.of(Priority.values()).get(random.nextInt(4));
-                int together = priority == Priority.CRITICAL ? 1 : 1 + random.nextInt(3);
-                checker.publish(process, now, topic, priority, together);
+                checker.publish(process, now, topic, priority, 1 + random.nextInt(3));
               }
             });
       }

@@ -136,8 +136,7 @@ public final class CommsManager implements Protocol {
    */
   public SendOutcome send(
       Now now, String node, Value body, Priority priority, long lifetimeNanos, Completion last) {
-    return admission.send(
-        now, node, body, 1, priority, lifetimeNanos, false, outcomes.count(priority, last));
+    return admission.send(now, node, body, priority, lifetimeNanos, outcomes.count(priority, last));
   }
 
   @Override

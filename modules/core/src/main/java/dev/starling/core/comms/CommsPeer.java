@@ -79,7 +79,10 @@ final class CommsPeer {
   int queuedTopical;
 
   long queuedBytes;
+
+  /** Without those that the {@link CriticalSender}s count. */
   long sent;
+
   long dropped;
 
   /** Total size of the messages that wait for all nodes. */
@@ -302,7 +305,7 @@ final class CommsPeer {
         rttNanos < 0 ? OptionalLong.empty() : OptionalLong.of(rttNanos),
         loss,
         via,
-        sent,
+        sent + critical.sent() + topical.sent(),
         dropped,
         queued);
   }

@@ -38,6 +38,9 @@ final class CriticalSender {
   private long receiver;
   private long inFlightBytes;
 
+  /** How many messages of users were sent, including repetitions. */
+  private long sent;
+
   /** The number of the next new message. */
   private long next;
 
@@ -88,6 +91,10 @@ final class CriticalSender {
 
   int inFlight() {
     return inFlight.size();
+  }
+
+  long sent() {
+    return sent;
   }
 
   void add(QueuedMessage message) {
@@ -227,6 +234,7 @@ final class CriticalSender {
     List<Value> bodies = new ArrayList<>(batch.size());
     for (QueuedMessage message : batch) {
       bodies.add(message.body);
+      sent += message.count;
     }
     return new CommsMessage.Critical(session, receiver, first.number, floor(), first.again, bodies);
   }
@@ -248,7 +256,7 @@ final class CriticalSender {
     long bytes = 0;
     while (!inFlight.isEmpty() && inFlight.element().number <= ack.handled()) {
       QueuedMessage delivered = inFlight.remove();
-      count++;
+      count += delivered.count;
       bytes += delivered.bytes;
       delivered.complete(
           ack.refused().contains(delivered.number)
@@ -282,7 +290,7 @@ final class CriticalSender {
     int count = 0;
     long bytes = 0;
     for (QueuedMessage head = head(); head != null && nowNanos - head.deadlineNanos >= 0; ) {
-      count++;
+      count += head.count;
       bytes += head.bytes;
       if (inFlight.isEmpty()) {
         waiting.remove();

@@ -210,7 +210,6 @@ final class Outbound implements Source {
     if (message == null) {
       return null;
     }
-    peer.sent += message instanceof CommsMessage.Critical critical ? critical.bodies().size() : 0;
     return relays.address(
         peer,
         incarnation,

@@ -42,26 +42,34 @@ final class SendAdmission {
 
   /** See {@link CommsManager#send}. */
   SendOutcome send(
+      Now now, String node, Value body, Priority priority, long lifetimeNanos, Completion last) {
+    Reason refusal = closed ? Reason.CLOSED : refusal(body);
+    return refusal == null
+        ? sendChecked(
+            now, node, body, 1, OverlayLimits.size(body), priority, lifetimeNanos, false, last)
+        : end(null, 1, SendOutcome.rejected(refusal), last);
+  }
+
+  /** See {@link TopicChannel#send}. */
+  SendOutcome sendChecked(
       Now now,
       String node,
       Value body,
       int count,
+      long bytes,
       Priority priority,
       long lifetimeNanos,
       boolean topical,
       Completion last) {
-    // The values of a topic were checked once for all its subscribers.
-    Reason refusal = closed ? Reason.CLOSED : topical ? null : refusal(body);
-    CommsPeer peer = node.equals(self) || refusal != null ? null : peers.member(node);
-    if (refusal == null && peer == null && !node.equals(self)) {
-      refusal = Reason.UNKNOWN_NODE;
+    if (closed) {
+      return end(null, count, SendOutcome.rejected(Reason.CLOSED), last);
     }
-    if (refusal != null) {
-      return end(null, count, SendOutcome.rejected(refusal), last);
-    }
-    long bytes = OverlayLimits.size(body);
-    if (peer == null) {
+    if (node.equals(self)) {
       return inbound.sendToSelf(now, body, bytes, priority, last);
+    }
+    CommsPeer peer = peers.member(node);
+    if (peer == null) {
+      return end(null, count, SendOutcome.rejected(Reason.UNKNOWN_NODE), last);
     }
     if (!hasRoom(peer, count, bytes, topical)) {
       return end(peer, count, SendOutcome.rejected(Reason.QUEUE_FULL), last);

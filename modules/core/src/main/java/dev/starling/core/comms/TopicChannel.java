@@ -61,17 +61,19 @@ public final class TopicChannel {
   /**
    * Sends a body to another node, as {@link CommsManager#send} does.
    *
-   * @param count the messages that it stands for in limits and counters; 1 if it is critical
+   * @param count the messages that it stands for in limits and counters
+   * @param bytes its size on the wire. The caller has checked it once for all receivers
    */
   public void send(
       Now now,
       String node,
       Value body,
       int count,
+      long bytes,
       Priority priority,
       long lifetimeNanos,
       Completion last) {
-    admission.send(now, node, body, count, priority, lifetimeNanos, true, last);
+    admission.sendChecked(now, node, body, count, bytes, priority, lifetimeNanos, true, last);
   }
 
   /** Sends at once if there is a path, and opens no connection. */
@@ -92,6 +94,12 @@ public final class TopicChannel {
     }
     CommsPeer next = peer.via == null ? peer : peers.get(peer.via);
     return next != null && next.quality().carries(Priority.NORMAL);
+  }
+
+  /** Returns the size of a piece on the whole way to a node; 0 if that is not known. */
+  public int pieceBytes(String node) {
+    CommsPeer peer = peers.get(node);
+    return peer == null || peer.via != null ? 0 : links.pieceBytes(node);
   }
 
   /** Returns whether a critical message could overtake one of that priority that counts as sent. */

@@ -167,7 +167,7 @@ final class Link {
     return (int) Math.max(MIN_PART_BYTES, Math.min(leftBytes, 2L * MAX_PIECE_BYTES));
   }
 
-  private int pieceBytes() {
+  int pieceBytes() {
     return Math.min(window.pieceBytes(), MAX_PIECE_BYTES);
   }
 

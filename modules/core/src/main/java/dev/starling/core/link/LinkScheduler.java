@@ -170,6 +170,12 @@ public final class LinkScheduler implements Protocol, Links {
   }
 
   @Override
+  public int pieceBytes(String node) {
+    Link link = links.get(node);
+    return link == null ? 0 : link.pieceBytes();
+  }
+
+  @Override
   public boolean isIdle(String node) {
     Link link = links.get(node);
     return link == null || link.isIdle();

@@ -24,6 +24,9 @@ public interface Links {
   /** Returns whether a part of a message of that lane has yet to leave. */
   boolean isWriting(String node, Lane lane);
 
+  /** Returns how much a link takes at once without delaying others; 0 without a connection. */
+  int pieceBytes(String node);
+
   /** Returns whether nothing waits for a link. */
   boolean isIdle(String node);
 }

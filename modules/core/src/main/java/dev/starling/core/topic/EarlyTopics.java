@@ -1,7 +1,6 @@
 package dev.starling.core.topic;
 
 import dev.starling.core.api.Priority;
-import dev.starling.core.api.Value;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Completion;
 import dev.starling.core.comms.TopicChannel;
@@ -87,12 +86,13 @@ final class EarlyTopics {
     long ageMillis = (now.nanos() - early.lastNanos()) / 1_000_000;
     for (Subscriber to : audience.of(topic)) {
       if (to.live() && early.informed().add(to.node())) {
-        Value gap = Envelope.gap(topic, to.id(), ageMillis).toValue();
+        Envelope gap = Envelope.gap(topic, to.id(), ageMillis);
         channel.send(
             now,
             to.node(),
-            gap,
+            gap.toValue(),
             1,
+            gap.headBytes(),
             Priority.CRITICAL,
             CommsManager.NO_LIFETIME,
             Completion.IGNORED);

@@ -1,5 +1,6 @@
 package dev.starling.core.topic;
 
+import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.MessageCheck;
 import java.util.ArrayList;
@@ -38,6 +39,12 @@ record Envelope(String topic, long to, long stream, long settled, long number, L
     parts.addAll(List.of(Value.of(to), Value.of(stream), Value.of(settled), Value.of(number)));
     parts.addAll(values);
     return new Value.Tuple(parts);
+  }
+
+  /** Returns about the size of the body on the wire without its values. */
+  long headBytes() {
+    return OverlayLimits.size(
+        new Envelope(topic, to, stream, settled, number, List.of()).toValue());
   }
 
   /** Returns null if the body is malformed. */

@@ -34,7 +34,7 @@ public final class Publication {
    * Describes values to publish. The callbacks run within an input: {@code left} once, and either
    * {@code done} or {@code failed} once.
    *
-   * @param values exactly one if the priority is critical, since a subscriber can refuse each
+   * @param values a subscriber takes all of them or none
    * @param timeoutNanos after this time, outcomes that are not final are reported as queued
    * @param lifetimeNanos after this time, copies that still wait are dropped
    * @param left called when no copy waits for a link that was healthy

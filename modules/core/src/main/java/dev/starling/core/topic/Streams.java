@@ -1,5 +1,6 @@
 package dev.starling.core.topic;
 
+import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
@@ -42,6 +43,19 @@ final class Streams implements Timed {
   private long checkedNanos;
 
   private record Key(String topic, Priority priority) {}
+
+  /** What all readers get alike. It is measured once. */
+  private record Load(List<Value> values, long bytes, long lifetimeNanos) {
+    static final Load MARK = new Load(List.of(), 0, CommsManager.NO_LIFETIME);
+
+    static Load of(Publication message) {
+      long bytes = 0;
+      for (Value value : message.values) {
+        bytes += OverlayLimits.size(value);
+      }
+      return new Load(message.values, bytes, message.lifetimeNanos);
+    }
+  }
 
   private static final class Stream {
     final long id;
@@ -105,12 +119,13 @@ final class Streams implements Timed {
     Stream stream = streams.computeIfAbsent(key, none -> new Stream(random.getAsLong() >>> 1));
     stream.follow(subscribers);
     stream.number += message.values.size();
+    Load load = Load.of(message);
     for (Reader reader : stream.readers) {
       if (reader.subscriber.live()) {
         String node = reader.subscriber.node();
         Completion last = message.copyFor(node, channel.isHealthy(node));
         reader.checks = 0;
-        send(now, key, stream, reader, message.values, key.priority(), message.lifetimeNanos, last);
+        send(now, key, stream, reader, load, key.priority(), last);
       }
     }
     if (!unchecked) {
@@ -124,22 +139,22 @@ final class Streams implements Timed {
       Key key,
       Stream stream,
       Reader reader,
-      List<Value> values,
+      Load load,
       Priority priority,
-      long lifetimeNanos,
       Completion last) {
     long number = stream.number;
     Envelope envelope =
         new Envelope(
-            key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, values);
+            key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, load.values());
     reader.open++;
     channel.send(
         now,
         reader.subscriber.node(),
         envelope.toValue(),
-        Math.max(1, values.size()),
+        Math.max(1, load.values().size()),
+        envelope.headBytes() + load.bytes(),
         priority,
-        lifetimeNanos,
+        load.lifetimeNanos(),
         outcome -> {
           reader.open--;
           if (priority == Priority.CRITICAL && hasArrived(outcome)) {
@@ -154,15 +169,7 @@ final class Streams implements Timed {
     long checks = ++reader.checks;
     if (critical || Long.bitCount(checks) == 1 || checks % MAX_CHECKS_BETWEEN_MARKS == 0) {
       Priority priority = critical ? Priority.CRITICAL : key.priority();
-      send(
-          now,
-          key,
-          stream,
-          reader,
-          List.of(),
-          priority,
-          CommsManager.NO_LIFETIME,
-          Completion.IGNORED);
+      send(now, key, stream, reader, Load.MARK, priority, Completion.IGNORED);
     }
   }
 

@@ -46,6 +46,8 @@ public final class TopicManager implements Protocol {
 
   private static final int MAX_STREAMS = 32_768;
 
+  private static final long MAX_BATCH_BYTES = 16 << 10;
+
   private final String self;
   private final Peers peers;
   private final Audience audience;
@@ -144,6 +146,20 @@ public final class TopicManager implements Protocol {
   /** Sets the subscribers of this process. Call before the first input. */
   public void deliverTo(Subscribers local) {
     subscribers = local;
+  }
+
+  /**
+   * Returns the heap up to which values may be published together. No critical message can overtake
+   * a critical batch, so that one is no larger than a piece of the slowest link.
+   */
+  public long batchBytes(String topic, Priority priority) {
+    long bytes = MAX_BATCH_BYTES;
+    if (priority == Priority.CRITICAL) {
+      for (Audience.Subscriber each : audience.of(topic)) {
+        bytes = each.live() ? Math.min(bytes, channel.pieceBytes(each.node())) : bytes;
+      }
+    }
+    return bytes;
   }
 
   /** Sends values that are together within the {@link #LIMITS} to all subscribers. */

@@ -57,6 +57,11 @@ final class UnlimitedLinks implements Links {
   }
 
   @Override
+  public int pieceBytes(String node) {
+    return Integer.MAX_VALUE;
+  }
+
+  @Override
   public boolean isIdle(String node) {
     return true;
   }

@@ -95,8 +95,13 @@ public final class Backlog {
   }
 
   /** Removes a call. */
-  public synchronized void leave(long valueBytes) {
-    bytes -= CALL_BYTES + valueBytes;
+  public void leave(long valueBytes) {
+    leave(1, valueBytes);
+  }
+
+  /** Removes several calls, with the size of all their values. */
+  public synchronized void leave(int calls, long valueBytes) {
+    bytes -= (long) calls * CALL_BYTES + valueBytes;
     if (waiters > 0) {
       notifyAll();
     }

@@ -13,6 +13,9 @@ final class Pace {
    */
   private static final int MESSAGE_BYTES = 512;
 
+  /** The round of messages that do not count. */
+  static final long NO_ROUND = -1;
+
   private static final long MAX_BYTES = 2 << 20;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -33,20 +36,20 @@ final class Pace {
     this.maxBytes = Math.min(MAX_BYTES, queueBytes / 8);
   }
 
-  /** Counts a message, and returns the action to run once when it has left. */
-  synchronized Runnable enter(long valueBytes, boolean mayWait) {
+  /** Counts a message, and returns the round in which it counts. */
+  synchronized long enter(long valueBytes, boolean mayWait) {
     long size = MESSAGE_BYTES + valueBytes;
     if (mayWait && bytes + size > maxBytes) {
       awaitAtMost(maxBytes / 2, Long.MAX_VALUE);
     }
     bytes += size;
-    long entered = round;
-    return () -> leave(entered, size);
+    return round;
   }
 
-  private synchronized void leave(long entered, long size) {
+  /** Messages of one round have left. */
+  synchronized void leave(long entered, int messages, long valueBytes) {
     if (entered == round) {
-      bytes -= size;
+      bytes -= (long) messages * MESSAGE_BYTES + valueBytes;
       departures++;
       if (waiters > 0 && bytes <= maxBytes / 2) {
         notifyAll();

@@ -30,10 +30,17 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
   private final TopicHub hub;
   private volatile boolean closed;
 
-  /** A message with its size. All queues of its topic share it. */
-  record Waiting(String from, Priority priority, Value value, long bytes) implements Item {
-    Waiting(String from, Priority priority, Value value) {
-      this(from, priority, value, MESSAGE_BYTES + ValueMemory.bytes(value));
+  /** The number of messages in the queue. */
+  private int messages;
+
+  /** Messages that arrived together, with their size. All queues of their topic share them. */
+  record Waiting(String from, Priority priority, List<Value> values, long bytes) implements Item {
+    static Waiting of(String from, Priority priority, List<Value> values) {
+      long bytes = 0;
+      for (Value value : values) {
+        bytes += MESSAGE_BYTES + ValueMemory.bytes(value);
+      }
+      return new Waiting(from, priority, values, bytes);
     }
   }
 
@@ -65,32 +72,30 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
   }
 
   /**
-   * Adds messages. Counts those that do not fit as missed, and then returns false. All queues share
-   * their memory, and each grows only while it holds less than is free. So slow subscribers leave
-   * room for others.
+   * Adds messages. If they do not fit, counts all as missed and returns false, so that their common
+   * receipt is true for each. All queues share their memory, and each grows only while it holds
+   * less than is free. So slow subscribers leave room for others.
    */
-  boolean offer(List<Waiting> messages) {
-    boolean all = addAll(messages);
+  boolean add(Waiting batch) {
+    boolean added = addIfRoom(batch);
     wake();
-    return all;
+    return added;
   }
 
-  private synchronized boolean addAll(List<Waiting> messages) {
+  private synchronized boolean addIfRoom(Waiting batch) {
     if (closed) {
       return false;
     }
-    int added = 0;
-    while (added < messages.size()
-        && bytes() < Math.max(OWN_BYTES, hub.freeBytes.get())
-        && offer(messages.get(added))) {
-      hub.freeBytes.addAndGet(-messages.get(added++).bytes());
+    int count = batch.values().size();
+    if (messages + count > MAX_WAITING || bytes() >= Math.max(OWN_BYTES, hub.freeBytes.get())) {
+      gap().slow += count;
+      hub.count(Cause.SLOW, count);
+      return false;
     }
-    int missed = messages.size() - added;
-    if (missed > 0) {
-      gap().slow += missed;
-      hub.count(Cause.SLOW, missed);
-    }
-    return missed == 0;
+    force(batch);
+    messages += count;
+    hub.freeBytes.addAndGet(-batch.bytes());
+    return true;
   }
 
   void lost(long count) {
@@ -130,12 +135,15 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
   @Override
   protected void taken(Item item) {
     hub.freeBytes.addAndGet(item.bytes());
+    messages -= item instanceof Waiting batch ? batch.values().size() : 0;
   }
 
   @Override
   protected void handle(Item item) {
-    if (item instanceof Waiting taken) {
-      deliver(taken);
+    if (item instanceof Waiting batch) {
+      for (int i = 0; i < batch.values().size() && !closed; i++) {
+        deliver(batch, batch.values().get(i));
+      }
     } else if (item instanceof Gap gap) {
       miss(gap.lost, Cause.LOST, "dropped by their publisher's node, or lost on the way");
       miss(gap.slow, Cause.SLOW, "the subscriber is too slow, and its queue was full");
@@ -145,17 +153,17 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
     }
   }
 
-  private void deliver(Waiting message) {
+  private void deliver(Waiting batch, Value message) {
     T value;
     try {
-      value = Objects.requireNonNull(codec.decode(message.value()), "the codec returned null");
+      value = Objects.requireNonNull(codec.decode(message), "the codec returned null");
     } catch (Throwable t) {
       hub.count(Cause.UNREADABLE, 1);
       String why = Objects.requireNonNullElse(t.getMessage(), t.toString());
-      miss(1, Cause.UNREADABLE, "a value from " + message.from() + " does not fit: " + why);
+      miss(1, Cause.UNREADABLE, "a value from " + batch.from() + " does not fit: " + why);
       return;
     }
-    call(new TopicEvent.Message<>(message.from(), message.priority(), value));
+    call(new TopicEvent.Message<>(batch.from(), batch.priority(), value));
   }
 
   private void miss(long count, Cause cause, String detail) {

@@ -31,6 +31,9 @@ public final class TopicHub implements TopicManager.Subscribers {
 
   static final Logger LOG = BackgroundLogger.of("dev.starling.topics");
 
+  /** Only for the event loop. */
+  final TopicManager manager;
+
   final Labels labels;
   final Pace pace;
   final AtomicLong freeBytes;
@@ -54,6 +57,7 @@ public final class TopicHub implements TopicManager.Subscribers {
    * @param maxBytes the memory for all queues of subscribers, and that for the queues of links
    */
   public TopicHub(TopicManager manager, Labels labels, long maxBytes) {
+    this.manager = manager;
     this.labels = labels;
     this.pace = new Pace(maxBytes);
     this.freeBytes = new AtomicLong(maxBytes);
@@ -103,12 +107,11 @@ public final class TopicHub implements TopicManager.Subscribers {
   @Override
   public boolean take(String topic, String from, Priority priority, List<Value> values) {
     received.add(values.size());
-    List<SubscriberQueue.Waiting> messages = new ArrayList<>(values.size());
-    values.forEach(value -> messages.add(new SubscriberQueue.Waiting(from, priority, value)));
+    SubscriberQueue.Waiting messages = SubscriberQueue.Waiting.of(from, priority, values);
     List<SubscriberQueue<?>> all = of(topic);
     boolean taken = !all.isEmpty();
     for (SubscriberQueue<?> queue : all) {
-      taken &= queue.offer(messages);
+      taken &= queue.add(messages);
     }
     return taken;
   }

@@ -50,9 +50,6 @@ import java.util.function.Consumer;
 /** Implements {@link Topic} for one group of users. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class Topics {
-  /** The heap of the values of one batch. */
-  private static final long BATCH_BYTES = 16 << 10;
-
   private final CoreAccess loop;
   private final TopicHub hub;
   private final Executor executor;
@@ -121,22 +118,23 @@ public final class Topics {
     }
     long bytes = ValueMemory.bytes(value);
     // A value that waited here would be older than its lifetime says.
-    Runnable left =
+    long round =
         lifetimeNanos == CommsManager.NO_LIFETIME
             ? hub.pace.enter(bytes, loop.backlog().mayWait())
-            : () -> {};
+            : Pace.NO_ROUND;
     loop.backlog().enter(bytes);
-    Call call = new Call(value, bytes, left, receipt);
-    if (!loop.input(new Batch(topic, priority, timeoutNanos, lifetimeNanos, call))) {
+    Call call = new Call(value, bytes, receipt);
+    Batch batch = new Batch(topic, priority, timeoutNanos, lifetimeNanos, round, call);
+    if (!loop.input(batch)) {
       loop.backlog().leave(bytes);
-      left.run();
+      batch.left();
       calls.fail(receipt);
     }
     return receipt;
   }
 
   /** One call of {@code publish}. */
-  private record Call(Value value, long bytes, Runnable left, CompletableFuture<Receipt> receipt) {}
+  private record Call(Value value, long bytes, CompletableFuture<Receipt> receipt) {}
 
   /**
    * Calls that waited behind each other for the event loop. They travel together, and so have the
@@ -147,14 +145,23 @@ public final class Topics {
     private final Priority priority;
     private final long timeoutNanos;
     private final long lifetimeNanos;
+    private final long round;
     private final List<Call> all = new ArrayList<>(1);
     private long bytes;
+    private long maxBytes = -1;
 
-    Batch(String topic, Priority priority, long timeoutNanos, long lifetimeNanos, Call first) {
+    Batch(
+        String topic,
+        Priority priority,
+        long timeoutNanos,
+        long lifetimeNanos,
+        long round,
+        Call first) {
       this.topic = topic;
       this.priority = priority;
       this.timeoutNanos = timeoutNanos;
       this.lifetimeNanos = lifetimeNanos;
+      this.round = round;
       this.all.add(first);
       this.bytes = first.bytes();
     }
@@ -166,20 +173,27 @@ public final class Topics {
           && next.priority == priority
           && next.timeoutNanos == timeoutNanos
           && next.lifetimeNanos == lifetimeNanos
-          && priority != Priority.CRITICAL
-          && bytes + next.bytes <= BATCH_BYTES) {
-        all.addAll(next.all);
+          && next.round == round
+          && bytes + next.bytes <= maxBytes()) {
+        all.add(next.all.get(0));
         bytes += next.bytes;
         return true;
       }
       return false;
     }
 
+    private long maxBytes() {
+      if (maxBytes < 0) {
+        maxBytes = hub.manager.batchBytes(topic, priority);
+      }
+      return maxBytes;
+    }
+
     @Override
     public void accept(SwarmCore core, Now now) {
+      loop.backlog().leave(all.size(), bytes);
       List<Value> values = new ArrayList<>(all.size());
       for (Call call : all) {
-        loop.backlog().leave(call.bytes());
         values.add(call.value());
       }
       if (core.sessions().ownRights().contains(Right.SEND)) {
@@ -203,7 +217,7 @@ public final class Topics {
     }
 
     private void left() {
-      all.forEach(call -> call.left().run());
+      hub.pace.leave(round, all.size(), bytes);
     }
 
     private void failed(Throwable cause) {

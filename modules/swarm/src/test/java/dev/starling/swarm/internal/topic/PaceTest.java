@@ -9,14 +9,14 @@ class PaceTest {
   @Test
   void aPublisherWaitsForALinkThatHasStoppedButNotForEver() {
     Pace pace = new Pace(8 * 4_096);
-    Runnable stuck = pace.enter(3_500, true);
+    long stuck = pace.enter(3_500, true);
     long startNanos = System.nanoTime();
 
-    Runnable next = pace.enter(1_000, true);
+    long next = pace.enter(1_000, true);
 
     assertTrue(System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(1));
-    stuck.run();
-    next.run();
+    pace.leave(stuck, 1, 3_500);
+    pace.leave(next, 1, 1_000);
     pace.awaitAtMost(0, Long.MAX_VALUE);
   }
 }
