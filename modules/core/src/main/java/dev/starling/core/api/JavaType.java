@@ -1,6 +1,5 @@
 package dev.starling.core.api;
 
-import java.lang.invoke.MethodType;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -15,6 +14,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A declared type with its type arguments, and the way in which its objects become values. */
 final class JavaType {
+  private static final Map<Class<?>, Class<?>> WRAPPERS =
+      Map.of(
+          boolean.class, Boolean.class,
+          byte.class, Byte.class,
+          char.class, Character.class,
+          short.class, Short.class,
+          int.class, Integer.class,
+          long.class, Long.class,
+          float.class, Float.class,
+          double.class, Double.class);
+
   /** The type of objects about which nothing is declared. */
   static final JavaType ANY = new JavaType(Object.class, List.of());
 
@@ -44,8 +54,7 @@ final class JavaType {
   private JavaType(Class<?> raw, List<JavaType> arguments) {
     this.raw = raw;
     this.arguments = arguments;
-    this.scalar =
-        ScalarType.of(raw.isPrimitive() ? MethodType.methodType(raw).wrap().returnType() : raw);
+    this.scalar = ScalarType.of(WRAPPERS.getOrDefault(raw, raw));
     this.kind = scalar != null ? Kind.SCALAR : kindOf(raw);
   }
 

@@ -1,6 +1,8 @@
 package dev.starling.core.comms;
 
 import dev.starling.core.message.CommsMessage;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
@@ -16,8 +18,8 @@ final class CriticalReceiver {
   private long receiver;
   private long expected = 1;
 
-  /** Numbers of messages that were accepted and not handled yet. */
-  private final TreeSet<Long> open = new TreeSet<>();
+  /** Numbers of messages that were accepted and not handled yet, in the order of both. */
+  private final Deque<Long> open = new ArrayDeque<>(0);
 
   /** Those of them that will never be handled. They block the acknowledgement of later ones. */
   private final TreeSet<Long> abandoned = new TreeSet<>();
@@ -116,7 +118,7 @@ final class CriticalReceiver {
   CommsMessage.CriticalAck ack() {
     long answered = probe;
     probe = 0;
-    long handled = open.isEmpty() ? expected - 1 : open.first() - 1;
+    long handled = open.isEmpty() ? expected - 1 : open.element() - 1;
     return new CommsMessage.CriticalAck(
         session, receiver, expected - 1, handled, refused, answered);
   }

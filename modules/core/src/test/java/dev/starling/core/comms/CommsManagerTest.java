@@ -61,6 +61,7 @@ class CommsManagerTest {
               "b",
               Value.of(1),
               count,
+              8,
               Priority.HIGH,
               CommsManager.NO_LIFETIME,
               ended::add);

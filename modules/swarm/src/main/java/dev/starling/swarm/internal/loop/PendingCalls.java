@@ -4,9 +4,7 @@ import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.SwarmException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -20,8 +18,11 @@ public final class PendingCalls {
   private final Supplier<SwarmException> why;
   private final Executor callbacks;
 
-  private final Set<CompletableFuture<?>> calls =
-      Collections.synchronizedSet(new LinkedHashSet<>());
+  /**
+   * The end of the list of pending calls, guarded by this object. The calls are its links, because
+   * hashing them would cost more than all else that a message needs on its way to the event loop.
+   */
+  private @Nullable Call<?> newest;
 
   private volatile boolean ended;
 
@@ -44,7 +45,7 @@ public final class PendingCalls {
   /** Same as {@link #open()}, but runs functions that depend on the call on {@code attached}. */
   public <T extends @Nullable Object> CompletableFuture<T> open(Executor attached) {
     Call<T> call = new Call<>(attached);
-    calls.add(call);
+    add(call);
     if (ended) {
       fail(call);
     }
@@ -80,36 +81,65 @@ public final class PendingCalls {
   }
 
   /** Returns the calls that are not complete, oldest first. */
-  public List<CompletableFuture<?>> pending() {
-    return new ArrayList<>(calls);
+  public synchronized List<CompletableFuture<?>> pending() {
+    List<CompletableFuture<?>> all = new ArrayList<>();
+    for (Call<?> call = newest; call != null; call = call.older) {
+      all.add(call);
+    }
+    Collections.reverse(all);
+    return all;
+  }
+
+  private synchronized void add(Call<?> call) {
+    call.older = newest;
+    if (newest != null) {
+      newest.newer = call;
+    }
+    newest = call;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A call equals only itself.
+  private synchronized void remove(Call<?> call) {
+    if (call.older != null) {
+      call.older.newer = call.newer;
+    }
+    if (call.newer != null) {
+      call.newer.older = call.older;
+    } else if (newest == call) {
+      newest = call.older;
+    }
+    call.older = null;
+    call.newer = null;
   }
 
   public void fail(CompletableFuture<?> call) {
     call.completeExceptionally(why.get());
   }
 
-  /** A future that leaves the set when it is completed. */
-  @SuppressWarnings("CollectionUndefinedEquality") // A call equals only itself.
+  /** A future that leaves the list when it is completed. */
   private final class Call<T extends @Nullable Object> extends OffloadedFuture<T> {
+    @Nullable Call<?> older;
+    @Nullable Call<?> newer;
+
     Call(Executor attached) {
       super(attached);
     }
 
     @Override
     public boolean complete(T value) {
-      calls.remove(this);
+      remove(this);
       return super.complete(value);
     }
 
     @Override
     public boolean completeExceptionally(Throwable failure) {
-      calls.remove(this);
+      remove(this);
       return super.completeExceptionally(failure);
     }
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-      calls.remove(this);
+      remove(this);
       return super.cancel(mayInterruptIfRunning);
     }
   }

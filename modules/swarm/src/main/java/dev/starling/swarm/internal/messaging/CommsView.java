@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.messaging;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.LinkTraffic;
@@ -11,21 +12,27 @@ import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.port.Now;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Subscription;
-import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
+import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.Lifetime;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Implements {@link Comms}: passes messages to the core, and reads its latest snapshot. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class CommsView implements Comms {
+  /** The heap of the messages of one input, which the event loop cannot interrupt. */
+  private static final long BATCH_BYTES = 64 << 10;
+
   private final CoreAccess loop;
   private final String self;
   private final MessageInbox inbox;
@@ -60,44 +67,79 @@ public final class CommsView implements Comms {
     if (completion.isDone()) {
       return new Dispatch(outcome, completion); // The node is closing.
     }
-    Backlog backlog = loop.backlog();
     long bytes = ValueMemory.bytes(message);
-    backlog.enter(bytes);
-    boolean accepted =
-        loop.input(
-            (core, now) -> {
-              backlog.leave(bytes);
-              if (outcome.isDone()) {
-                return;
-              }
-              if (!core.sessions().ownRights().contains(Right.SEND)) {
-                SendOutcome refused = SendOutcome.rejected(SendOutcome.Reason.NOT_ALLOWED);
-                outcome.complete(refused);
-                completion.complete(refused);
-                return;
-              }
-              try {
-                SendOutcome first =
-                    core.comms()
-                        .send(
-                            now,
-                            node,
-                            message,
-                            priority,
-                            lifetimeNanos,
-                            last -> loop.afterInput(() -> completion.complete(last)));
-                loop.afterInput(() -> outcome.complete(first));
-              } catch (Throwable t) {
-                outcome.completeExceptionally(t);
-                completion.completeExceptionally(t);
-              }
-            });
-    if (!accepted) {
-      backlog.leave(bytes);
+    loop.backlog().enter(bytes);
+    Call call = new Call(node, message, priority, lifetimeNanos, outcome, completion);
+    if (!loop.input(new Batch(call, bytes))) {
+      loop.backlog().leave(bytes);
       calls.fail(outcome);
       calls.fail(completion);
     }
     return new Dispatch(outcome, completion);
+  }
+
+  /** One call of {@code send}. */
+  private record Call(
+      String node,
+      Value message,
+      Priority priority,
+      long lifetimeNanos,
+      CompletableFuture<SendOutcome> outcome,
+      CompletableFuture<SendOutcome> completion) {}
+
+  /** Calls that waited behind each other for the event loop. They are one input of the core. */
+  private final class Batch implements BiConsumer<SwarmCore, Now>, InputQueue.Mergeable {
+    private final List<Call> all = new ArrayList<>(1);
+    private long bytes;
+
+    Batch(Call first, long bytes) {
+      this.all.add(first);
+      this.bytes = bytes;
+    }
+
+    @Override
+    public boolean merge(Object other) {
+      if (other instanceof Batch next && bytes + next.bytes <= BATCH_BYTES) {
+        all.add(next.all.get(0));
+        bytes += next.bytes;
+        return true;
+      }
+      return false;
+    }
+
+    @Override
+    public void accept(SwarmCore core, Now now) {
+      loop.backlog().leave(all.size(), bytes);
+      boolean allowed = core.sessions().ownRights().contains(Right.SEND);
+      for (Call call : all) {
+        if (!allowed) {
+          SendOutcome refused = SendOutcome.rejected(SendOutcome.Reason.NOT_ALLOWED);
+          call.outcome().complete(refused);
+          call.completion().complete(refused);
+        } else if (!call.outcome().isDone()) {
+          pass(core, now, call);
+        }
+      }
+    }
+  }
+
+  private void pass(SwarmCore core, Now now, Call call) {
+    CompletableFuture<SendOutcome> completion = call.completion();
+    try {
+      SendOutcome first =
+          core.comms()
+              .send(
+                  now,
+                  call.node(),
+                  call.message(),
+                  call.priority(),
+                  call.lifetimeNanos(),
+                  last -> loop.afterInput(() -> completion.complete(last)));
+      loop.afterInput(() -> call.outcome().complete(first));
+    } catch (Throwable t) {
+      call.outcome().completeExceptionally(t);
+      completion.completeExceptionally(t);
+    }
   }
 
   @Override
