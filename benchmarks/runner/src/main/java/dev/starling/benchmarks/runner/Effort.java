@@ -126,18 +126,9 @@ record Effort(
     return messages / 20;
   }
 
-  /**
-   * Returns the number of samples. Measurements that take minutes get one sample. Starling's
-   * replication and its swarm of 100 nodes are exceptions, because their results vary too much.
-   */
+  /** Returns the number of samples. What takes minutes and is not published gets one. */
   int pairs(Row row, Contender contender) {
-    return switch (row.kind()) {
-      case REPLICATION, LARGE ->
-          contender == Contender.STARLING && (row == Row.REPLICATION || row == Row.SWARM_OF_100)
-              ? pairs
-              : 1;
-      case CLUSTER -> contender.isPeer() ? 1 : pairs;
-      default -> row == Row.RESTART_HEAP ? 1 : pairs;
-    };
+    boolean variant = contender == Contender.STARLING_C1 || contender == Contender.STARLING_WARM;
+    return variant || row == Row.SIMULATION || row == Row.REPLICATION_MANY ? 1 : pairs;
   }
 }

@@ -99,9 +99,10 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--write",
       description =
-          "Replaces the measured lines of "
+          "Measures what "
               + Page.FILE
-              + ". Without --short, also updates benchmarks/history.tsv.")
+              + " shows, and replaces its lines, those of the README and benchmarks/history.tsv."
+              + " Needs at least five samples of each library.")
   private boolean write;
 
   @Option(
@@ -121,6 +122,9 @@ final class Main implements Callable<Integer> {
   private final Measurements measurements = new Measurements();
   private final List<String> skipped = new ArrayList<>();
   private final List<String> failed = new ArrayList<>();
+
+  /** Rows in which a contender has failed. Without it, the comparison would be wrong. */
+  private final Set<Row> incomplete = EnumSet.noneOf(Row.class);
 
   /** The highest steal time of the disturbed results in the report, in percent. */
   private final Map<Row, Long> disturbed = new LinkedHashMap<>();
@@ -180,23 +184,29 @@ final class Main implements Callable<Integer> {
   }
 
   private void publish(Report report, String commit, String setup) throws IOException {
-    List<String> lines =
-        selectedRows().stream()
-            .filter(row -> !disturbed.containsKey(row))
-            .flatMap(row -> row.metrics().stream())
-            .flatMap(metric -> report.pageLine(metric, commit, brief).stream())
-            .toList();
-    Path page = root.resolve(Page.FILE);
-    Files.writeString(page, Page.update(Files.readString(page), lines, commit, setup));
-    System.out.println("written, except for disturbed rows: " + Page.FILE);
-    if (!brief) {
-      History.update(
-          root.resolve("benchmarks/history.tsv"),
-          LocalDate.now(ZoneOffset.UTC).toString(),
-          commit,
-          Machine.processor(),
-          measurements);
+    List<Metric> metrics = new ArrayList<>();
+    for (Row row : selectedRows()) {
+      if (incomplete.contains(row)
+          || disturbed.containsKey(row)
+          || !row.metrics().stream().allMatch(report::hasEnoughSamples)) {
+        System.out.println("not written, because it lacks five good samples of each: " + row);
+      } else {
+        metrics.addAll(row.metrics());
+      }
     }
+    Path page = root.resolve(Page.FILE);
+    List<String> lines = metrics.stream().map(each -> report.pageLine(each, commit)).toList();
+    Files.writeString(page, Page.update(Files.readString(page), lines, commit, setup));
+    Path readme = root.resolve(Page.README);
+    List<String> headlines = metrics.stream().map(report::readmeLine).toList();
+    Files.writeString(readme, Page.updateReadme(Files.readString(readme), headlines));
+    History.update(
+        root.resolve("benchmarks/history.tsv"),
+        LocalDate.now(ZoneOffset.UTC).toString(),
+        commit,
+        Machine.processor(),
+        measurements);
+    System.out.println("written: " + Page.FILE + ", " + Page.README);
   }
 
   private void printRegressions(History history) {
@@ -215,17 +225,37 @@ final class Main implements Callable<Integer> {
     if (Stream.of("--pairs", "--short", "--quick").filter(this::isGiven).count() > 1) {
       throw usage("use only one of --pairs, --short and --quick");
     }
-    if (quick && write) {
-      throw usage("the figures of --quick mean nothing, so --write does not take them");
+    Effort effort = quick ? Effort.quick() : brief ? Effort.brief() : Effort.full(pairs);
+    if (write && effort.pairs() < Page.MIN_SAMPLES) {
+      throw usage(
+          "--write needs at least %d samples, and this run would have %d"
+              .formatted(Page.MIN_SAMPLES, effort.pairs()));
     }
-    return quick ? Effort.quick() : brief ? Effort.brief() : Effort.full(pairs);
+    if (write && isGiven("--contenders")) {
+      throw usage("--write compares with all libraries, so it takes no --contenders");
+    }
+    return effort;
   }
 
-  Set<Row> selectedRows() {
-    return brief && !isGiven("--rows") ? SHORT_ROWS : rows;
+  Set<Row> selectedRows() throws IOException {
+    if (isGiven("--rows")) {
+      return rows;
+    }
+    if (write) {
+      String page = Files.readString(root.resolve(Page.FILE));
+      Set<Row> shown = EnumSet.allOf(Row.class);
+      shown.removeIf(row -> !Page.shows(page, row));
+      return shown;
+    }
+    return brief ? SHORT_ROWS : rows;
   }
 
   Set<Contender> selectedContenders(Row row) {
+    if (write) {
+      Set<Contender> shown = EnumSet.allOf(Contender.class);
+      shown.removeIf(each -> each != Contender.STARLING && !each.isPeer());
+      return shown;
+    }
     if (!brief || isGiven("--contenders")) {
       return contenders;
     }
@@ -271,6 +301,7 @@ final class Main implements Callable<Integer> {
           String number = pair + "/" + repetitions;
           retries.measure(() -> attempt(bench, row, contender, number), best -> keep(row, best));
         } catch (MeasurementException | IOException e) {
+          incomplete.add(row);
           failed.add("failed: " + row + ", " + contender.title() + ": " + e.getMessage());
         }
       }

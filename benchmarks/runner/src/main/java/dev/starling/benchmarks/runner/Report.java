@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Creates the table in Markdown. */
 final class Report {
@@ -38,26 +40,62 @@ final class Report {
     return table.toString();
   }
 
+  /** Returns whether Starling and each peer that was measured have enough samples to publish. */
+  boolean hasEnoughSamples(Metric metric) {
+    return Stream.concat(Stream.of(Contender.STARLING), peers(metric))
+        .allMatch(each -> measurements.all(metric, each).size() >= Page.MIN_SAMPLES);
+  }
+
   /**
-   * Returns the line of a metric for the {@link Page}; empty if Starling was not measured.
+   * Returns the line of a metric for the {@link Page}.
    *
    * @param commit what was measured
-   * @param brief whether the samples are those of {@code --short}
    */
-  Optional<String> pageLine(Metric metric, String commit, boolean brief) {
+  String pageLine(Metric metric, String commit) {
     int samples = measurements.all(metric, Contender.STARLING).size();
-    if (samples == 0) {
-      return Optional.empty();
+    return "%s %s | %s | %s, %d |"
+        .formatted(
+            firstCell(metric),
+            cell(metric, Contender.STARLING),
+            others(metric, peer -> cell(metric, peer)),
+            commit,
+            samples);
+  }
+
+  /** Returns the line of a metric for the README, which shows no ranges. */
+  String readmeLine(Metric metric) {
+    return "%s %s | %s |"
+        .formatted(
+            firstCell(metric),
+            median(metric, Contender.STARLING),
+            others(metric, peer -> median(metric, peer)));
+  }
+
+  private Stream<Contender> peers(Metric metric) {
+    return measurements.medians(metric).keySet().stream().filter(Contender::isPeer);
+  }
+
+  private String others(Metric metric, Function<Contender, String> figure) {
+    return peers(metric)
+        .map(peer -> peer.title() + " " + figure.apply(peer) + standing(metric, peer))
+        .collect(Collectors.joining("; "));
+  }
+
+  /** Returns the remark for a peer that is not behind in all samples. */
+  private String standing(Metric metric, Contender peer) {
+    boolean someBetter = false;
+    boolean someWorse = false;
+    for (double ours : measurements.all(metric, Contender.STARLING)) {
+      for (double theirs : measurements.all(metric, peer)) {
+        someBetter |= metric.timesBetter(ours, theirs) >= 1;
+        someWorse |= metric.timesBetter(ours, theirs) <= 1;
+      }
     }
-    String peers =
-        measurements.medians(metric).entrySet().stream()
-            .filter(each -> each.getKey().isPeer())
-            .map(each -> each.getKey().title() + " " + Numbers.format(each.getValue()))
-            .collect(Collectors.joining("; "));
-    String origin = commit + ", " + samples + (brief ? " short" : "");
-    return Optional.of(
-        "%s %s | %s | %s |"
-            .formatted(firstCell(metric), cell(metric, Contender.STARLING), peers, origin));
+    return !someWorse ? "" : someBetter ? ", level" : Page.AHEAD;
+  }
+
+  private String median(Metric metric, Contender contender) {
+    return Numbers.format(Numbers.median(measurements.all(metric, contender)));
   }
 
   static String firstCell(Metric metric) {
@@ -88,7 +126,7 @@ final class Report {
     if (all.isEmpty()) {
       return UNKNOWN;
     }
-    String median = Numbers.format(Numbers.median(all));
+    String median = median(metric, contender);
     return all.size() == 1
         ? median
         : "%s (%s–%s)"

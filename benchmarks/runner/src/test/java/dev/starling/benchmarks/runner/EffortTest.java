@@ -8,9 +8,10 @@ class EffortTest {
   private final Effort effort = Effort.full(3);
 
   @Test
-  void replicationAndHundredNodesAreRepeatedForStarling() {
-    assertEquals(3, effort.pairs(Row.REPLICATION, Contender.STARLING));
-    assertEquals(3, effort.pairs(Row.SWARM_OF_100, Contender.STARLING));
+  void peersGetAsManySamplesAsStarling() {
+    assertEquals(3, effort.pairs(Row.CLUSTER, Contender.STARLING));
+    assertEquals(3, effort.pairs(Row.CLUSTER, Contender.PEKKO));
+    assertEquals(3, effort.pairs(Row.REPLICATION, Contender.PEKKO));
   }
 
   @Test
@@ -19,10 +20,8 @@ class EffortTest {
   }
 
   @Test
-  void otherSlowMeasurementsRunOnce() {
-    assertEquals(1, effort.pairs(Row.REPLICATION, Contender.PEKKO));
+  void slowMeasurementsThatAreNotPublishedRunOnce() {
     assertEquals(1, effort.pairs(Row.REPLICATION, Contender.STARLING_C1));
     assertEquals(1, effort.pairs(Row.SIMULATION, Contender.STARLING));
-    assertEquals(1, effort.pairs(Row.CLUSTER, Contender.PEKKO));
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 
 class MainTest {
   @Test
-  void theShortRunOmitsSlowWork() {
+  void theShortRunOmitsSlowWork() throws IOException {
     Main main = parse("--short");
     assertTrue(main.selectedRows().contains(Row.ONE_WAY));
     assertFalse(main.selectedRows().contains(Row.SIMULATION));
@@ -26,7 +27,7 @@ class MainTest {
   }
 
   @Test
-  void theShortRunMeasuresWhatTheUserNames() {
+  void theShortRunMeasuresWhatTheUserNames() throws IOException {
     Main main = parse("--short --rows cluster-of-9 --contenders starling-c1,pekko");
     assertEquals(Set.of(Row.CLUSTER_OF_9), main.selectedRows());
     assertEquals(
@@ -43,11 +44,26 @@ class MainTest {
   }
 
   @Test
-  void aQuickRunIsNeverWritten() {
-    assertThrows(ParameterException.class, parse("--quick --write")::effort);
+  void fewerThanFiveSamplesAreNeverWritten() {
+    for (String options : List.of("--quick", "--short", "--pairs 4")) {
+      String message =
+          assertThrows(ParameterException.class, parse(options + " --write")::effort).getMessage();
+      assertTrue(message.startsWith("--write needs at least 5 samples"), message);
+    }
+    assertEquals(5, parse("--write").effort().pairs());
+  }
+
+  @Test
+  void aRunThatWritesMeasuresThePublishedRowsWithAllPeers() throws IOException {
+    Main main = parse("--write");
+    assertTrue(main.selectedRows().contains(Row.TOPIC));
+    assertFalse(main.selectedRows().contains(Row.SIMULATION));
+    assertTrue(main.selectedContenders(Row.CLUSTER).contains(Contender.SCALECUBE));
+    assertFalse(main.selectedContenders(Row.CLUSTER).contains(Contender.STARLING_C1));
+    assertThrows(ParameterException.class, parse("--write --contenders starling")::effort);
   }
 
   private static Main parse(String options) {
-    return CommandLine.populateCommand(new Main(), ("--root . " + options).split(" ", -1));
+    return CommandLine.populateCommand(new Main(), ("--root ../.. " + options).split(" ", -1));
   }
 }

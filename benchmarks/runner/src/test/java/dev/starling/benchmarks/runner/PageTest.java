@@ -43,6 +43,18 @@ class PageTest {
   }
 
   @Test
+  void theReadmeKeepsALineInWhichAPeerIsAhead() {
+    String head = "| work | Starling | others |\n| --- | --- | --- |\n";
+    String readme = head + "| a | 1 | P 2, ahead |\n\nText, ahead\n";
+    String behind = "| b | 1 | Q 2, ahead |";
+
+    assertEquals(readme, Page.updateReadme(readme, List.of(behind)));
+    assertEquals(
+        head + "| a | 3 | P 2 |\n" + behind + "\n\nText, ahead\n",
+        Page.updateReadme(readme, List.of("| a | 3 | P 2 |", behind)));
+  }
+
+  @Test
   void eachPublishedLineBelongsToAMetric() throws IOException {
     List<String> lines =
         Files.readAllLines(Path.of("..", "..", Page.FILE)).stream()

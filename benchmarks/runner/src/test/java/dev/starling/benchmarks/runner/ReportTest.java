@@ -46,19 +46,34 @@ class ReportTest {
   }
 
   @Test
-  void aPublishedLineNamesItsPeersCommitAndSamples() {
-    add(Metric.ONE_WAY, Contender.STARLING, 900, 1_200, 800);
-    add(Metric.ONE_WAY, Contender.JGROUPS, 300);
-    add(Metric.ONE_WAY, Contender.PEKKO, 200);
-    add(Metric.ONE_WAY, Contender.BARE, 1_000);
-    add(Metric.FAILOVER, Contender.HAZELCAST, 500);
+  void aPublishedLineSaysWhichPeersAreLevelOrAhead() {
+    add(Metric.FAILOVER, Contender.STARLING, 50, 60, 70);
+    add(Metric.FAILOVER, Contender.PEKKO, 71, 80, 90);
+    add(Metric.FAILOVER, Contender.JGROUPS, 70, 80, 90);
+    add(Metric.FAILOVER, Contender.HAZELCAST, 10, 20, 49);
+    add(Metric.FAILOVER, Contender.STARLING_C1, 1);
     Report report = new Report(measurements);
 
+    String work = Report.firstCell(Metric.FAILOVER);
     assertEquals(
-        "| messages of 100 B, one way, k/s | 900 (800–1,200) | Pekko 200; JGroups 300 |"
-            + " abc, 3 short |",
-        report.pageLine(Metric.ONE_WAY, "abc", true).orElseThrow());
-    assertTrue(report.pageLine(Metric.FAILOVER, "abc", false).isEmpty());
+        work
+            + " 60 (50–70) | Pekko 80 (71–90); JGroups 80 (70–90), level;"
+            + " Hazelcast 20 (10–49), ahead | abc, 3 |",
+        report.pageLine(Metric.FAILOVER, "abc"));
+    assertEquals(
+        work + " 60 | Pekko 80; JGroups 80, level; Hazelcast 20, ahead |",
+        report.readmeLine(Metric.FAILOVER));
+  }
+
+  @Test
+  void eachLibraryNeedsFiveSamples() {
+    Report report = new Report(measurements);
+    add(Metric.ONE_WAY, Contender.JGROUPS, 1, 2, 3, 4, 5);
+    assertFalse(report.hasEnoughSamples(Metric.ONE_WAY));
+    add(Metric.ONE_WAY, Contender.STARLING, 1, 2, 3, 4, 5);
+    assertTrue(report.hasEnoughSamples(Metric.ONE_WAY));
+    add(Metric.ONE_WAY, Contender.PEKKO, 1, 2, 3, 4);
+    assertFalse(report.hasEnoughSamples(Metric.ONE_WAY));
   }
 
   @Test
