@@ -129,4 +129,9 @@ public final class LockChecker {
   public void forgive() {
     losses++;
   }
+
+  /** After such a loss, only right clocks make the next tokens higher. */
+  public void forgetTokens() {
+    highest.clear();
+  }
 }

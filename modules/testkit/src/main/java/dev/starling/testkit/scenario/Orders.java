@@ -56,9 +56,10 @@ final class Orders {
     }
   }
 
-  /** The swarm has lost its voters or its record. */
+  /** The swarm has lost its voters or its record, and its clocks may be wrong. */
   void forgive() {
     checker.forgive();
+    checker.forgetTokens();
   }
 
   private void rest(SimulatedProcess process) {
