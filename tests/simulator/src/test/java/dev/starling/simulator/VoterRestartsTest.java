@@ -75,6 +75,19 @@ class VoterRestartsTest {
   }
 
   @Test
+  void aNewCommanderDoesNotCountOnAVoterWhoseLeavingItHasMissed() {
+    Service service = new Service(1, Quorum.majorityOf(3), true).start("a", "b", "c");
+    service.world.stall("c", "b", Duration.ofSeconds(2));
+
+    Shutdown first = service.terminate("c");
+    service.world.advance(Duration.ofMillis(100));
+    assertTrue(first.isOver());
+    assertEquals(List.of(), service.stop("a"));
+
+    assertEquals("b", service.await(20).commander());
+  }
+
+  @Test
   void aVoterThatStaysStillCommandsAlone() {
     Service service = new Service(1, Quorum.majorityOf(3), true).start("a", "b", "c");
 

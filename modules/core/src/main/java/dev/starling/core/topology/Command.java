@@ -172,7 +172,7 @@ final class Command {
   }
 
   private SeatPlan.Member self() {
-    return new SeatPlan.Member(electorate.ownSeat(), electorate.profile(), true, true, false);
+    return new SeatPlan.Member(electorate.ownSeat(), electorate.profile(), true, true, true, false);
   }
 
   private List<SeatPlan.Member> others(Now now) {
@@ -193,6 +193,7 @@ final class Command {
                 peer.seat(),
                 profile,
                 electorate.isVoter(peer),
+                supports,
                 supports && peer.isSettled() && profile.stage() == Profile.Stage.SERVING,
                 order.rank(peer).tier() == 0));
       }

@@ -21,10 +21,17 @@ final class SeatPlan {
    * A node that the commander can reach, or the commander itself.
    *
    * @param eligible whether its role lets it command
-   * @param prepared whether it has the swarm's data and has voted for the commander
+   * @param votes whether it has voted for the commander
+   * @param prepared whether it also has the swarm's data
    * @param promoted whether it was assigned the role of the commander
    */
-  record Member(Seat seat, Profile profile, boolean eligible, boolean prepared, boolean promoted) {
+  record Member(
+      Seat seat,
+      Profile profile,
+      boolean eligible,
+      boolean votes,
+      boolean prepared,
+      boolean promoted) {
     boolean stays() {
       return eligible && !profile.isLeaving();
     }
@@ -123,11 +130,18 @@ final class SeatPlan {
   }
 
   /**
-   * Returns whether the voters will shrink unless the rest leaves, too. If it does, all keep their
-   * seats, and any majority of them can elect after a restart.
+   * Returns whether the voters may have to shrink, for which they need those that leave. They do
+   * unless the rest leaves, too: then all keep their seats, and any majority can elect after a
+   * restart. And they may if the majority depends on a voter that has not voted yet, since it may
+   * have left under the last commander.
    */
   boolean awaitsLeavers() {
-    return majorityLeaves() && leavers().anyMatch(profile -> profile.notes().patient());
+    if (majorityLeaves()) {
+      return leavers().anyMatch(profile -> profile.notes().patient());
+    }
+    return anyoneStays
+        && leavers().findAny().isPresent()
+        && seated.stream().filter(m -> m.stays() && m.votes()).count() < voters.majority();
   }
 
   private boolean majorityLeaves() {
