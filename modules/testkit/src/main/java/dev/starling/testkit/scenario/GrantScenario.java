@@ -109,10 +109,11 @@ public final class GrantScenario implements DeploymentScenario.Service {
         .anyMatch(keeper -> !deployment.hasLeaseStore() || hears(reader, keeper));
   }
 
-  /** A twin that has the keeper's name does not count. */
-  private static boolean hears(SimulatedProcess reader, SimulatedProcess keeper) {
+  /** A twin that has the keeper's name does not count, nor a cut that nobody has noticed yet. */
+  private boolean hears(SimulatedProcess reader, SimulatedProcess keeper) {
     Membership members = reader.core().monitor().members();
     return members.isReachable(keeper.node())
+        && !world.isCut(reader.host(), keeper.host())
         && members.hasProcess(keeper.node(), keeper.creation());
   }
 

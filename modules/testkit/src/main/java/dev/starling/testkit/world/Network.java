@@ -68,6 +68,10 @@ final class Network {
     return bytes;
   }
 
+  boolean isCut(String from, String to) {
+    return wire(from, to).isCut();
+  }
+
   /** Cuts one direction. A node that receives no tick for a minute closes its connection. */
   void cut(String from, String to) {
     Wire wire = wire(from, to);

@@ -460,6 +460,11 @@ public final class World {
     network.cut(from, to);
   }
 
+  /** Returns whether at least one direction between two hosts is cut. */
+  public boolean isCut(String a, String b) {
+    return network.isCut(a, b) || network.isCut(b, a);
+  }
+
   /** Cuts a link with a firewall that resets the connection, and refuses new ones. */
   public void reject(String a, String b) {
     reset(a, b);
