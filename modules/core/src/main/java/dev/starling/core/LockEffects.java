@@ -70,6 +70,11 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   }
 
   @Override
+  public boolean lacksData() {
+    return core.lifecycle().lacksData();
+  }
+
+  @Override
   public boolean numbersSurveys(String node) {
     return core.peers.supports(node, Feature.SURVEYS);
   }

@@ -4,20 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Value;
 import dev.starling.testkit.world.LeaseServer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that reach the lease store, but perhaps not the holder of the lease. */
 class LeaseHolderTest {
   private final Service service = new Service(7, Quorum.ONE, false);
+  private final LeaseServer leases = new LeaseServer(service.world, 7);
 
   @BeforeEach
   void startTheHolder() {
-    service.world.setLeases(new LeaseServer(service.world, 7));
+    service.world.setLeases(leases);
     service.start("a");
   }
 
@@ -46,6 +53,29 @@ class LeaseHolderTest {
     service.start("b").world.cut("a", "b");
     service.await(45);
     assertApartUntilHealed();
+  }
+
+  @Test
+  void aNewNodeThatFindsTheLeaseFreeBeginsItsTaskOnlyWithTheDataOfTheSwarm() {
+    OverlayKey key = new OverlayKey(OverlayKind.ANNOTATION, "checkpoint");
+    Value.Dictionary value = new Value.Dictionary(Map.of());
+    service.start("b").on("a", (core, now) -> core.overlay().put(now, key.kind(), key.id(), value));
+    leases.setCutOff("b", true);
+    service.stop("a");
+
+    List<Boolean> hadCheckpoint = new ArrayList<>();
+    service.world.add("c");
+    service.world.setLatency("b", "c", Duration.ofMillis(300));
+    service.world.start("c");
+    service.on(
+        "c",
+        (core, now) ->
+            core.locks()
+                .inheritCommands(
+                    now, term -> hadCheckpoint.add(core.overlay().staged().get(key) != null)));
+
+    assertEquals("c", service.await(15).commander());
+    assertEquals(List.of(true), hadCheckpoint);
   }
 
   @Test

@@ -253,7 +253,8 @@ public final class Lifecycle implements Protocol {
     return leaving != null;
   }
 
-  private boolean lacksData() {
+  /** Returns whether this node still looks for the shared data of the swarm, or waits for it. */
+  public boolean lacksData() {
     return !joined && (!hasData || awaitsElder);
   }
 

@@ -257,7 +257,14 @@ final class GrantData {
     long untilNanos = surveyNanos + mandate.leaseNanos() / 5 - now.nanos();
     boolean waited = untilNanos <= 0;
     alarm.setWithin(now, waited ? Long.MAX_VALUE : untilNanos);
-    return isQuorum(done) && (isEveryKeeper(done) || (waited && isMajority(now, done)));
+    return !isNewcomer()
+        && isQuorum(done)
+        && (isEveryKeeper(done) || (waited && isMajority(now, done)));
+  }
+
+  /** Without voters, a node can get a grant before it has met those whom it should ask. */
+  private boolean isNewcomer() {
+    return effects.lacksData() && effects.voters().isEmpty();
   }
 
   private void endSurvey() {
@@ -284,6 +291,9 @@ final class GrantData {
 
   /** Returns why a holder cannot begin. */
   String whyBehind() {
+    if (isNewcomer()) {
+      return "this node has just started, and does not have the shared data of the others yet";
+    }
     List<String> awaited =
         keepers().stream().filter(node -> !copies.isCaughtUpWith(node)).sorted().toList();
     return "this node may lack shared data that earlier holders have written. It "

@@ -66,6 +66,9 @@ public final class LockManager implements Protocol, LockKeeper {
     /** Opens connections to the voters, or keeps them open. */
     void connectToVoters(Now now);
 
+    /** Returns whether this node has just started, and still looks or waits for shared data. */
+    boolean lacksData();
+
     /** Returns whether a connected member has {@link Feature#SURVEYS}. */
     boolean numbersSurveys(String node);
 

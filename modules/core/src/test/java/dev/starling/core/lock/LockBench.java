@@ -199,6 +199,11 @@ final class LockBench implements LockManager.Effects {
   public void connectToVoters(Now now) {}
 
   @Override
+  public boolean lacksData() {
+    return false;
+  }
+
+  @Override
   public boolean numbersSurveys(String node) {
     return true;
   }
