@@ -91,6 +91,11 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   }
 
   @Override
+  public boolean releasesEarly(String node) {
+    return core.peers.supports(node, Feature.EARLY_RELEASE);
+  }
+
+  @Override
   public boolean lacksLargeTables(String node) {
     return !core.peers.supports(node, Feature.LARGE_TABLES);
   }

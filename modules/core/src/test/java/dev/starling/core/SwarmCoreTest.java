@@ -80,6 +80,7 @@ class SwarmCoreTest {
                     "topology",
                     "locks",
                     "forced_release",
+                    "early_release",
                     "large_tables",
                     "labels",
                     "bundles",

@@ -82,6 +82,9 @@ public final class Claim {
   /** Whether the claim is only kept until a commander has heard that it is over. */
   boolean overdue;
 
+  /** Whether a commander has freed the lock, and the claim only waits until that is stored. */
+  boolean freed;
+
   /** The longest maximum that was asked for, which the table may still have. */
   long longestMillis;
 

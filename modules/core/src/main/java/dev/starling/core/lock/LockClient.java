@@ -120,7 +120,8 @@ public final class LockClient {
     if (claims.size() >= MAX_CLAIMS) {
       claims.values().removeIf(other -> other.overdue && other.callers.isEmpty());
     }
-    if (claims.size() >= MAX_CLAIMS) {
+    if (claims.size() >= MAX_CLAIMS
+        && claims.values().stream().filter(other -> !other.freed).count() >= MAX_CLAIMS) {
       caller.failed(
           new LockException(
               Reason.FULL, "this node already holds or waits for " + MAX_CLAIMS + " locks"));
@@ -219,6 +220,8 @@ public final class LockClient {
       claim.sendNanos = claim.action == Action.WAIT ? now.nanos() : claim.sendNanos;
     } else if (answer.number() != claim.number) {
       return;
+    } else if (answer.result() == Result.FREED) {
+      handleFreed(claim, answer);
     } else if (claim.securing && answer.result() == Result.DONE) {
       claim.end = end(claim).orLater(now, Deadline.after(claim.sent, answer.validMillis()));
     } else if (!claim.isHeld() && !claim.isAcquiring()) {
@@ -232,6 +235,18 @@ public final class LockClient {
       handleRefused(now, claim, answer);
     }
     advance(now, claim);
+  }
+
+  /** The program goes on. The node waits in its place, also if it leaves. */
+  private static void handleFreed(Claim claim, Answer answer) {
+    if (!claim.isHeld() && !claim.isAcquiring()) {
+      claim.freed = true;
+      claim.callers.replaceAll(
+          caller -> {
+            caller.done(answer);
+            return Claim.Caller.NONE;
+          });
+    }
   }
 
   private void handleHeld(Now now, Claim claim, Answer answer) {

@@ -45,6 +45,9 @@ public final class LockManager implements Protocol, LockKeeper {
     /** Returns whether a connected member lacks {@link Feature#FORCED_RELEASE}. */
     boolean lacksForcedRelease(String node);
 
+    /** Returns whether a connected member, so not this node, has {@link Feature#EARLY_RELEASE}. */
+    boolean releasesEarly(String node);
+
     /** Returns whether a connected member lacks {@link Feature#LARGE_TABLES}. */
     boolean lacksLargeTables(String node);
 
@@ -394,7 +397,7 @@ public final class LockManager implements Protocol, LockKeeper {
           new Replication(
               now, term, self, mandate, table(now), journal, transfers, members, effects);
       server =
-          new LockServer(now, replication, table, lock -> room.fits(mandate, lock), this::send);
+          new LockServer(now, replication, table, lock -> room.fits(mandate, lock), effects::releasesEarly, this::send);
       inheritCommand(now);
     }
     boolean changed = clients(now).link().takeChange(now);

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the requests of one term. An answer leaves only when the table that it describes is
- * confirmed, and only while this node commands.
+ * confirmed, and only while this node commands. The exception is {@link Result#FREED}, which lets a
+ * program go on while its node waits for that answer.
  *
  * <p>A waiter is told when its turn has come, and asks again. So a lease always begins with a
  * recent request, from which its holder can count, and no waiter that has died is granted one.
@@ -45,6 +46,7 @@ final class LockServer {
   final Replication replication;
   private final LockTable table;
   private final Predicate<LockEntry> fits;
+  private final Predicate<String> releasesEarly;
   private final BiConsumer<String, Answer> send;
   private final ShardServer shards;
   private final LockQueues queues = new LockQueues();
@@ -62,16 +64,19 @@ final class LockServer {
    * Begins a term.
    *
    * @param fits whether there is room for a new lock
+   * @param releasesEarly whether a node may be answered with {@link Result#FREED}
    */
   LockServer(
       Now now,
       Replication replication,
       LockTable table,
       Predicate<LockEntry> fits,
+      Predicate<String> releasesEarly,
       BiConsumer<String, Answer> send) {
     this.replication = replication;
     this.table = table;
     this.fits = fits;
+    this.releasesEarly = releasesEarly;
     this.send = send;
     this.shards = new ShardServer(table, replication.term, this::write, send);
     this.rewrittenNanos = now.nanos();
@@ -110,7 +115,7 @@ final class LockServer {
       for (Received next = received.poll(); next != null; next = received.poll()) {
         Answer answer = decide(now, next.from(), next.request());
         if (answer != null) {
-          decided.add(new Decided(next.from(), table.version(), answer));
+          queue(now, next.from(), answer);
         }
       }
       replication.update(now);
@@ -121,6 +126,17 @@ final class LockServer {
     }
     if (swept != 0 && replication.isEverywhere(swept)) {
       expiry.setWithin(now, 0);
+    }
+  }
+
+  private void queue(Now now, String to, Answer answer) {
+    if (answer.result() == Result.FREED) {
+      send.accept(to, answer);
+      Answer done = new Answer(answer.claim(), answer.number(), Result.DONE, 0, answer.locks());
+      decided.add(new Decided(to, replication.latest(), done));
+    } else {
+      replication.writeFreed(now);
+      decided.add(new Decided(to, table.version(), answer));
     }
   }
 
@@ -221,11 +237,18 @@ final class LockServer {
 
   private Result release(Now now, @Nullable LockEntry entry, Request request) {
     queues.remove(request.name(), request.claim());
-    if (entry != null) {
-      legacies.handleReleased(request.name(), request.wrote());
-      long min = request.action() == Action.RELEASE ? entry.minMillis() : 0;
-      write(now, entry.changedBy(request.number(), 0, 0, min));
+    if (entry == null) {
+      return Result.DONE;
     }
+    legacies.handleReleased(request.name(), request.wrote());
+    long min = request.action() == Action.RELEASE ? entry.minMillis() : 0;
+    LockEntry released = entry.changedBy(request.number(), 0, 0, min);
+    // If both nodes fail before it is stored, the lock stays taken. A maximum may be hours.
+    if (min == 0 && entry.leaseMillis() > 0 && releasesEarly.test(entry.token().node())) {
+      replication.free(now, released);
+      return Result.FREED;
+    }
+    write(now, released);
     return Result.DONE;
   }
 

@@ -272,6 +272,11 @@ final class LockTable {
     }
   }
 
+  /** Removes a lock ahead of the version that says so. */
+  void free(Now now, LockEntry released) {
+    put(now, released, false);
+  }
+
   /** In a whole table an entry may have run out, and a new commander may still renew it. */
   private void put(Now now, LockEntry entry, boolean keep) {
     Slot slot = new Slot(entry, clock(now));

@@ -6,6 +6,7 @@ import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.Profile;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,9 @@ import java.util.TreeMap;
  * <p>With a lease store the table is part of the commander's record, and moves with the term.
  */
 final class Replication {
+  /** How long a release waits for another change, with which it shares a write. */
+  static final long FREED_NANOS = 10 * LockTable.NANOS_PER_MILLI;
+
   /** What this commander knows of the copy of one connected member. */
   private static final class Copy {
     boolean fetched;
@@ -48,6 +52,11 @@ final class Replication {
   private final LockManager.Effects effects;
   private final Map<String, Copy> copies = new TreeMap<>();
   private final Copy own = new Copy();
+
+  /** The locks that the table has lost since its version. The next version contains them. */
+  private final List<LockEntry> freed = new ArrayList<>();
+
+  private long freedDueNanos;
   private boolean recovered;
   private long confirmed;
   private long retryNanos;
@@ -97,6 +106,11 @@ final class Replication {
   /** Returns the last version that counts. */
   long confirmed() {
     return confirmed;
+  }
+
+  /** Returns the version that has all changes so far, which may not be written yet. */
+  long latest() {
+    return table.version() + (freed.isEmpty() ? 0 : 1);
   }
 
   boolean mayChangeVoters() {
@@ -174,11 +188,38 @@ final class Replication {
       followed = -1;
       spread(now, table.first(now, term));
     }
-    spread(now, table.next(now, entries));
+    List<LockEntry> all = new ArrayList<>(freed);
+    freed.clear();
+    all.removeIf(old -> entries.stream().anyMatch(entry -> entry.key().equals(old.key())));
+    all.addAll(entries);
+    spread(now, table.next(now, all));
+  }
+
+  /**
+   * Removes a lock that its holder has given back, and leaves it to the next version to store that.
+   * Any copy is safe with or without the removal, since nobody counts on the lease any more.
+   */
+  void free(Now now, LockEntry released) {
+    if (freed.size() >= LockServer.SWEEP_ENTRIES) {
+      writeFreed(now);
+    }
+    if (freed.isEmpty()) {
+      freedDueNanos = now.nanos() + FREED_NANOS;
+    }
+    freed.add(released);
+    table.free(now, released);
+  }
+
+  /** Makes {@link #latest} the version of the table. */
+  void writeFreed(Now now) {
+    if (!freed.isEmpty()) {
+      write(now, List.of());
+    }
   }
 
   /** Writes a version without entries, so that all copies count from the times that are left. */
   void restate(Now now) {
+    writeFreed(now);
     write(now, List.of());
   }
 
@@ -213,6 +254,9 @@ final class Replication {
 
   /** Follows the voters, and finds out what counts. Called after each input. */
   void update(Now now) {
+    if (untilFreedNanos(now) <= 0) {
+      writeFreed(now);
+    }
     if (!recovered || table.term() != 0) {
       updateCopies(now);
     }
@@ -301,6 +345,10 @@ final class Replication {
     for (Copy copy : copies.values()) {
       behind |= copy.stored < copy.sent;
     }
-    return behind ? retryNanos - now.nanos() : Long.MAX_VALUE;
+    return Math.min(untilFreedNanos(now), behind ? retryNanos - now.nanos() : Long.MAX_VALUE);
+  }
+
+  private long untilFreedNanos(Now now) {
+    return freed.isEmpty() ? Long.MAX_VALUE : freedDueNanos - now.nanos();
   }
 }

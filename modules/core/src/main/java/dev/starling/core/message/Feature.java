@@ -49,6 +49,8 @@ public enum Feature {
   LOCKS,
   /** Frees the lock of a holder at the request of another member. */
   FORCED_RELEASE,
+  /** Repeats a release that is only {@linkplain LockMessage.Result#FREED noted} so far. */
+  EARLY_RELEASE,
   /** Keeps a {@linkplain LockChanges#large large} table of locks, and follows its clock. */
   LARGE_TABLES,
   /** Announces and forwards the labels of processes. */

@@ -84,6 +84,8 @@ public sealed interface LockMessage extends Message {
      * request.
      */
     TURN,
+    /** The lock is free, but that is not stored yet. {@link #DONE} follows. */
+    FREED,
     /** The lease has ended. */
     GONE,
     /** There is no room in the table or the queues, or for further locks in a list. */
@@ -216,6 +218,11 @@ public sealed interface LockMessage extends Message {
     /** Returns this answer as a grant. */
     public Answer with(Legacy left) {
       return new Answer(claim, number, result, validMillis, locks, left);
+    }
+
+    @Override
+    public Feature feature() {
+      return result == Result.FREED ? Feature.EARLY_RELEASE : Feature.LOCKS;
     }
 
     @Override

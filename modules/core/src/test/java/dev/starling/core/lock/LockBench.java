@@ -33,6 +33,7 @@ final class LockBench implements LockManager.Effects {
   final SeatsBench election;
   final LockManager locks;
   final long term;
+  final Set<String> early = new HashSet<>();
   boolean sendingParts;
   @Nullable String roomProblem;
   private final Set<String> earlier = new HashSet<>();
@@ -147,6 +148,11 @@ final class LockBench implements LockManager.Effects {
   @Override
   public boolean lacksForcedRelease(String node) {
     return false;
+  }
+
+  @Override
+  public boolean releasesEarly(String node) {
+    return early.contains(node);
   }
 
   @Override
