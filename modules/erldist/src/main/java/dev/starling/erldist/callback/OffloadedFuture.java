@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -191,15 +192,27 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
 
   /**
    * A copy that the executor completes after the original. Threads that wait for the copy are woken
-   * as soon as the original is complete.
+   * as soon as the original is complete, and then complete the copy in place of the executor.
    */
   private static final class AsyncCopy<T extends @Nullable Object> extends OffloadedFuture<T> {
     private final OffloadedFuture<T> original;
+    private final AtomicInteger waiting = new AtomicInteger();
 
     AsyncCopy(OffloadedFuture<T> original) {
       super(original.executor);
       this.original = original;
-      var unused = original.whenCompleteAsync(this::completeLike, original.executor);
+      var unused = original.whenCompleteAsync(this::completeLike, this::executeUnlessAwaited);
+    }
+
+    private void executeUnlessAwaited(Runnable completion) {
+      if (waiting.get() == 0) {
+        original.executor.execute(completion);
+      }
+    }
+
+    private void endWaiting() {
+      waiting.decrementAndGet();
+      catchUp();
     }
 
     private void completeLike(T value, @Nullable Throwable failure) {
@@ -218,29 +231,32 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
 
     @Override
     public T join() {
+      waiting.incrementAndGet();
       try {
         return original.join();
       } finally {
-        catchUp();
+        endWaiting();
       }
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
+      waiting.incrementAndGet();
       try {
         return original.get();
       } finally {
-        catchUp();
+        endWaiting();
       }
     }
 
     @Override
     public T get(long timeout, TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException {
+      waiting.incrementAndGet();
       try {
         return original.get(timeout, unit);
       } finally {
-        catchUp();
+        endWaiting();
       }
     }
 

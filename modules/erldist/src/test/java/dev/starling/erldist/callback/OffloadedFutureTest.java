@@ -123,6 +123,36 @@ class OffloadedFutureTest {
   }
 
   @Test
+  void aWaitingThreadCompletesTheCopyWithoutTheExecutor() throws Exception {
+    List<Runnable> tasks = new ArrayList<>();
+    OffloadedFuture<String> future = new OffloadedFuture<>(tasks::add);
+    CompletableFuture<String> seen = future.toCompletableFuture();
+    CompletableFuture<Void> dependent = CompletableFuture.allOf(seen);
+    Thread waiter = new Thread(seen::join);
+    waiter.start();
+    while (waiter.getState() != Thread.State.WAITING) {
+      Thread.yield();
+    }
+    future.complete("x");
+    dependent.get(1, TimeUnit.MINUTES);
+    waiter.join();
+
+    assertEquals(List.of(), tasks);
+  }
+
+  @Test
+  void theExecutorCompletesTheCopyAfterAWaitHasTimedOut() throws Exception {
+    OffloadedFuture<String> future = new OffloadedFuture<>(callbacks);
+    CompletableFuture<String> seen = future.toCompletableFuture();
+    CompletableFuture<Void> dependent = CompletableFuture.allOf(seen);
+    assertThrows(TimeoutException.class, () -> seen.get(1, TimeUnit.MILLISECONDS));
+    future.complete("x");
+
+    dependent.get(1, TimeUnit.MINUTES);
+    assertEquals("x", seen.getNow("incomplete"));
+  }
+
+  @Test
   void aWaitingThreadCanCancel() {
     OffloadedFuture<String> future = new OffloadedFuture<>(callbacks);
     CompletableFuture<String> seen = future.toCompletableFuture();
