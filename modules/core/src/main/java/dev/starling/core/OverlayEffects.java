@@ -9,7 +9,6 @@ import dev.starling.core.message.Message;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
 import dev.starling.core.session.Session;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,20 +29,13 @@ final class OverlayEffects extends NodeEffects implements TacticalOverlay.Effect
                         || core.peers.supports(member.node(), Feature.OVERLAY));
   }
 
-  /**
-   * A new process under the name of a voter counts as that voter, so that writes go on after a lost
-   * majority. Not so for a holder: the real voters may run behind a partition, and choose the next.
-   */
   @Override
   public boolean isMajority(Now now, Predicate<String> has) {
-    List<String> voters = core.topology().voterNames();
-    if (!core.majority.isReached(voters, has)) {
-      return false;
-    }
-    List<String> missing = core.topology().voters().missing();
-    return missing.isEmpty()
-        || core.majority.isReached(voters, node -> has.test(node) && !missing.contains(node))
-        || !(core.topology().commands() || core.locks().holdsAny(now));
+    return core.majority.isReached(
+        core.topology().voterNames(),
+        core.topology().voters(),
+        () -> core.topology().commands() || core.locks().holdsAny(now),
+        has);
   }
 
   @Override

@@ -140,6 +140,10 @@ final class GrantData {
    */
   boolean secure(Now now, BooleanSupplier waits, Secured to) {
     VersionVector writes = ownChanges();
+    // Also if a majority has them, since the next holder may be on another node.
+    if (!writes.isEmpty()) {
+      copies.hurryOwnWrites(now);
+    }
     if (isSafe(now, writes)) {
       return false;
     }

@@ -397,7 +397,13 @@ public final class LockManager implements Protocol, LockKeeper {
           new Replication(
               now, term, self, mandate, table(now), journal, transfers, members, effects);
       server =
-          new LockServer(now, replication, table, lock -> room.fits(mandate, lock), effects::releasesEarly, this::send);
+          new LockServer(
+              now,
+              replication,
+              table,
+              lock -> room.fits(mandate, lock),
+              effects::releasesEarly,
+              this::send);
       inheritCommand(now);
     }
     boolean changed = clients(now).link().takeChange(now);

@@ -16,9 +16,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The callers that wait until other nodes have the writes of this one. */
+/**
+ * The callers that wait until other nodes have the writes of this one.
+ *
+ * <p>A write for a majority is hurried only to the members that made up the last one, as long as
+ * they answer quickly. The others get it like any write, together with many more.
+ */
 final class AwaitedAcks {
   static final int MAX_WAITING = 65_536;
+
+  /** A write that has no majority after this time is hurried to all members. */
+  static final long QUICK_NANOS = 5_000_000;
 
   private static final Duration LONGEST = Duration.ofDays(365);
 
@@ -26,6 +34,7 @@ final class AwaitedAcks {
     final long number;
     final Ack ack;
     final Duration timeout;
+    final long sinceNanos;
     final long deadlineNanos;
     final AckCallback callback;
 
@@ -36,6 +45,7 @@ final class AwaitedAcks {
       this.number = number;
       this.ack = ack;
       this.timeout = timeout;
+      this.sinceNanos = now.nanos();
       this.deadlineNanos = now.nanos() + timeout.toNanos();
       this.changes = changes;
       this.callback = callback;
@@ -50,6 +60,10 @@ final class AwaitedAcks {
   private final Map<Ack, Set<Waiter>> byAck = new EnumMap<>(Ack.class);
 
   private final NavigableSet<Waiter> byDeadline = new TreeSet<>(AwaitedAcks::compare);
+
+  /** The members that completed the last majority; empty if that was not quick. */
+  private List<String> quickest = List.of();
+
   private long calls;
   private boolean left;
 
@@ -104,11 +118,42 @@ final class AwaitedAcks {
         done.add(waiter);
       }
     }
-    done.forEach(this::remove);
-    if (needsManyMembers() || isAwaited(Ack.ONE)) {
-      synchronizer.hurryOwnWrites(now, needsManyMembers());
+    Waiter last = null;
+    for (Waiter waiter : done) {
+      remove(waiter);
+      last = waiter.ack == Ack.MAJORITY ? waiter : last;
     }
+    if (last != null) {
+      quickest = now.nanos() - last.sinceNanos < QUICK_NANOS ? confirmers(last) : List.of();
+    }
+    hurry(now);
     done.forEach(waiter -> waiter.callback.acknowledged());
+  }
+
+  private List<String> confirmers(Waiter waiter) {
+    List<String> found = new ArrayList<>(synchronizer.members());
+    found.removeIf(node -> !synchronizer.hasConfirmed(node, waiter.changes));
+    return found;
+  }
+
+  private void hurry(Now now) {
+    if (untilSlowNanos(now) <= 0) {
+      quickest = List.of();
+    }
+    if (needsManyMembers()) {
+      boolean all = quickest.isEmpty() || isAwaited(Ack.ALL);
+      synchronizer.hurryOwnWrites(now, all ? synchronizer.members() : quickest);
+    }
+    if (isAwaited(Ack.ONE)) {
+      synchronizer.hurryOwnWrites(now, synchronizer.directTargets());
+    }
+  }
+
+  private long untilSlowNanos(Now now) {
+    Set<Waiter> waiters = byAck.getOrDefault(Ack.MAJORITY, Set.of());
+    return quickest.isEmpty() || waiters.isEmpty()
+        ? Long.MAX_VALUE
+        : waiters.iterator().next().sinceNanos + QUICK_NANOS - now.nanos();
   }
 
   private boolean isAcknowledged(Now now, Waiter waiter) {
@@ -155,7 +200,7 @@ final class AwaitedAcks {
     if (untilNextNanos(now) <= 0) {
       settle(now);
     }
-    while (untilNextNanos(now) <= 0) {
+    while (untilDeadlineNanos(now) <= 0) {
       Waiter late = byDeadline.first();
       fail(late, describe(late));
     }
@@ -166,11 +211,7 @@ final class AwaitedAcks {
     if (!isStored(late)) {
       return "the disk of this node has not stored the write" + time;
     }
-    long confirmed =
-        synchronizer.members().stream()
-            .filter(node -> synchronizer.hasConfirmed(node, late.changes))
-            .count();
-    return confirmed
+    return confirmers(late).size()
         + " of "
         + synchronizer.members().size()
         + " connected members confirmed the write"
@@ -190,6 +231,10 @@ final class AwaitedAcks {
   }
 
   long untilNextNanos(Now now) {
+    return Math.min(untilSlowNanos(now), untilDeadlineNanos(now));
+  }
+
+  private long untilDeadlineNanos(Now now) {
     return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadlineNanos - now.nanos();
   }
 }

@@ -83,7 +83,7 @@ public final class Copies {
 
   /** Sends the writes of this node without a pause, and has them acknowledged at once. */
   public void hurryOwnWrites(Now now) {
-    synchronizer.hurryOwnWrites(now, true);
+    synchronizer.hurryOwnWrites(now, members());
   }
 
   /** Forgets all answers so far, and ignores those that are on their way. */

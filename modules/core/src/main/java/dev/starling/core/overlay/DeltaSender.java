@@ -9,6 +9,7 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,7 @@ final class DeltaSender {
       peer.answered(ack.number(), !ack.dropped());
       if (!ack.goOn()) {
         peer.holdBack();
-      } else if (probed) {
+      } else if (probed || peer.urgent) {
         sendTo(now, peer);
       }
     }
@@ -161,14 +162,10 @@ final class DeltaSender {
     followers.forEach(peer -> sendTo(now, peer));
   }
 
-  /**
-   * Sends the writes of this node without a pause, and has them acknowledged at once.
-   *
-   * @param toAll whether members that usually receive them through others get them directly, too
-   */
-  void hurryOwnWrites(Now now, boolean toAll) {
+  /** Sends the writes of this node directly to members, and has them acknowledged at once. */
+  void hurryOwnWrites(Now now, Collection<String> nodes) {
     List<Dot> written = replica.lastOwnChanges();
-    for (String node : toAll ? peers.keySet() : fanout.targets(replica.node())) {
+    for (String node : nodes) {
       SyncPeer peer = peers.get(node);
       if (peer == null || peer.urgent) {
         continue;

@@ -13,6 +13,9 @@ final class MergePause {
   /** The same while there are more than {@link #BUSY} changes per {@link #BUSY_WINDOW_NANOS}. */
   private static final long BUSY_GAP_NANOS = 60_000_000;
 
+  /** The longest that awaited changes wait for the acknowledgement of the ones before. */
+  private static final long URGENT_GAP_NANOS = 2_000_000;
+
   private static final int BUSY = 20;
   private static final long BUSY_WINDOW_NANOS = 500_000_000;
 
@@ -47,8 +50,12 @@ final class MergePause {
 
   /** Returns the nanoseconds until changes may be sent to the member; 0 or less if at once. */
   long untilSendNanos(Now now, SyncPeer peer) {
-    if (peer.number == 0 || peer.hasMore() || peer.urgent || peer.unsentChanges >= MANY_CHANGES) {
+    if (peer.number == 0 || peer.hasMore() || peer.unsentChanges >= MANY_CHANGES) {
       return 0;
+    }
+    if (peer.urgent) {
+      boolean answered = peer.acknowledged >= peer.awaited;
+      return answered ? 0 : URGENT_GAP_NANOS - (now.nanos() - peer.sentNanos);
     }
     boolean merges = isBusy(now) && peer.singleChanges < MAX_FAILED_MERGES;
     // A part of a long round trip adds little to the age of a value. The more members share the

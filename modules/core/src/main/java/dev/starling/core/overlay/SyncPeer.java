@@ -111,6 +111,9 @@ final class SyncPeer {
   /** Number of the last message with changes that was sent to it. */
   long number;
 
+  /** Number of the last message that it is to acknowledge at once. */
+  long awaited;
+
   /** Number of the last message that it has acknowledged or rejected. */
   long acknowledged;
 
@@ -248,8 +251,9 @@ final class SyncPeer {
   }
 
   /** Returns the number of the next message with changes, and remembers what it contains. */
-  long numberFor(Delta<?, ?> delta, boolean awaited) {
-    if (awaited) {
+  long numberFor(Delta<?, ?> delta, boolean atOnce) {
+    if (atOnce) {
+      awaited = number + 1;
       for (Delta.Span span : delta.spans()) {
         promptedVector = promptedVector.with(span.replica(), span.upTo());
       }

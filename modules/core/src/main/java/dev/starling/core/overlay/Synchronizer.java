@@ -10,6 +10,7 @@ import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -164,8 +165,13 @@ final class Synchronizer {
   }
 
   /** See {@link DeltaSender#hurryOwnWrites}. */
-  void hurryOwnWrites(Now now, boolean toAll) {
-    deltas.hurryOwnWrites(now, toAll);
+  void hurryOwnWrites(Now now, Collection<String> nodes) {
+    deltas.hurryOwnWrites(now, nodes);
+  }
+
+  /** Returns the members that usually get the writes of this node directly. */
+  List<String> directTargets() {
+    return fanout.targets(replica.node());
   }
 
   /** See {@link DeltaSender#hurryAll}. */

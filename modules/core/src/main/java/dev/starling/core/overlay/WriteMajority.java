@@ -8,12 +8,14 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Voters;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -79,9 +81,31 @@ public final class WriteMajority implements Protocol {
   /**
    * Returns whether this node and the members that {@code has} accepts are a majority.
    *
+   * <p>A new process under the name of a voter counts as that voter, so that writes go on after a
+   * lost majority. Not so for a holder: the real voters may run behind a partition, and choose the
+   * next.
+   *
    * @param voters the voters of a swarm with {@link Quorum#majorityOf}; empty before it has any
+   * @param states tells whose seats have no process
+   * @param holds whether this node commands, or holds a lock or a shard
    */
-  public boolean isReached(Collection<String> voters, Predicate<String> has) {
+  public boolean isReached(
+      Collection<String> voters, Voters states, BooleanSupplier holds, Predicate<String> has) {
+    return isReached(voters, has)
+        && (isReached(voters, node -> has.test(node) && !isMissing(states, node))
+            || !holds.getAsBoolean());
+  }
+
+  private static boolean isMissing(Voters states, String node) {
+    for (Voters.Voter seat : states.seats()) {
+      if (seat.state() == Voters.Voter.State.MISSING && seat.node().equals(node)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isReached(Collection<String> voters, Predicate<String> has) {
     if (voters.isEmpty()) {
       return 1 + count(listed, has) >= Math.max(quorum.size(), (others + 1) / 2 + 1);
     }
