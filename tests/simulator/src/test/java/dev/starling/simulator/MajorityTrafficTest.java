@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.Token;
+import dev.starling.core.lock.Claim;
+import dev.starling.core.lock.Deadline;
+import dev.starling.core.lock.LockTerms;
 import dev.starling.core.message.OverlayMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** How many messages the writes cost that wait for a majority, and how long they wait. */
-class MajorityTrafficTest {
+class MajorityTrafficTest implements Claim.Holder {
   private static final Duration STEP = Duration.ofNanos(10_000);
 
   private final DataWorld swarm = new DataWorld(1);
@@ -21,6 +25,7 @@ class MajorityTrafficTest {
   private final List<String> asked = new ArrayList<>();
 
   private int ids;
+  private boolean held;
 
   @BeforeEach
   void start() {
@@ -89,6 +94,33 @@ class MajorityTrafficTest {
 
     assertTrue(millisUntil(put(Ack.ALL)) < 2);
   }
+
+  @Test
+  void theReleaseOfALockHurriesItsWritesToAll() {
+    Claim[] claim = new Claim[1];
+    LockTerms terms = new LockTerms("job", "", 0, 0);
+    swarm.world.advance(Duration.ofSeconds(15));
+    swarm.input(
+        "a",
+        (core, now) ->
+            claim[0] = core.locks().client(now).acquire(now, terms, 0, this, Claim.Caller.NONE));
+    swarm.await("the grant", () -> held);
+    learnQuickest();
+    swarm.input(
+        "a",
+        (core, now) -> core.locks().client(now).release(now, claim[0], true, Claim.Caller.NONE));
+    swarm.world.advance(Duration.ofMillis(4));
+
+    assertTrue(swarm.has("b", "k1") && swarm.has("c", "k1"), "the next holder may be anywhere");
+  }
+
+  @Override
+  public void held(Token token, Deadline end) {
+    held = true;
+  }
+
+  @Override
+  public void lost(String why) {}
 
   private String learnQuickest() {
     millisUntil(put(Ack.MAJORITY));

@@ -15,6 +15,10 @@ final class Alarm {
     }
   }
 
+  void clear() {
+    set = false;
+  }
+
   long untilNanos(Now now) {
     return set ? dueNanos - now.nanos() : Long.MAX_VALUE;
   }

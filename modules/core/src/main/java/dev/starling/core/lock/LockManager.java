@@ -16,8 +16,10 @@ import dev.starling.core.topology.Mandate;
 import dev.starling.core.topology.Unfinished;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -99,6 +101,9 @@ public final class LockManager implements Protocol, LockKeeper {
 
   /** Messages between the client and the server of this node. */
   private final Queue<LockMessage> local = new ArrayDeque<>();
+
+  /** The last version of each commander that this input has found on disk. One answer is enough. */
+  private final Map<String, LockMessage.Stored> stored = new TreeMap<>();
 
   /** The table from the journal, until the first input gives it a time to count from. */
   private LockChanges kept;
@@ -309,7 +314,9 @@ public final class LockManager implements Protocol, LockKeeper {
       server = null;
       table.apply(now, changes);
       journal.store(
-          now, changes, version -> send(from, new LockMessage.Stored(changes.term(), version)));
+          now,
+          changes,
+          version -> stored.put(from, new LockMessage.Stored(changes.term(), version)));
       if (changes.whole()) {
         for (Transfers.Early early : transfers.takeEarly()) {
           if (early.changes().isAfter(changes.term(), changes.version())) {
@@ -388,6 +395,8 @@ public final class LockManager implements Protocol, LockKeeper {
   /** Processes the inputs since the last call, and performs what is due. */
   @Override
   public void settle(Now now) {
+    stored.forEach(this::send);
+    stored.clear();
     Mandate mandate = mandates.apply(now);
     long term = mandate.ownTerm(now);
     if (term == 0) {

@@ -23,11 +23,14 @@ import java.util.TreeMap;
  * a majority of the present ones has all confirmed changes. So the majorities overlap, as in the
  * logless reconfiguration of Schultz, Zhou, Dardik and Tripakis (2021).
  *
+ * <p>A voter that was not needed for the last majority is a <i>spare</i>. It gets the changes a
+ * little later, and stores many with one sync. If it then completes a majority, it is needed again.
+ *
  * <p>With a lease store the table is part of the commander's record, and moves with the term.
  */
 final class Replication {
-  /** How long a release waits for another change, with which it shares a write. */
-  static final long FREED_NANOS = 10 * LockTable.NANOS_PER_MILLI;
+  /** How long a release, or a change for a spare, waits for others with which it shares a sync. */
+  static final long SHARE_NANOS = 10 * LockTable.NANOS_PER_MILLI;
 
   /** What this commander knows of the copy of one connected member. */
   private static final class Copy {
@@ -40,6 +43,11 @@ final class Replication {
 
     /** Whether it has answered since the last retry. */
     boolean moved = true;
+
+    boolean spare;
+
+    /** The changes that count as sent, and still wait here. */
+    final List<LockChanges> late = new ArrayList<>();
   }
 
   final long term;
@@ -56,7 +64,8 @@ final class Replication {
   /** The locks that the table has lost since its version. The next version contains them. */
   private final List<LockEntry> freed = new ArrayList<>();
 
-  private long freedDueNanos;
+  private final Alarm freedDue = new Alarm();
+  private final Alarm lateDue = new Alarm();
   private boolean recovered;
   private long confirmed;
   private long retryNanos;
@@ -190,6 +199,7 @@ final class Replication {
     }
     List<LockEntry> all = new ArrayList<>(freed);
     freed.clear();
+    freedDue.clear();
     all.removeIf(old -> entries.stream().anyMatch(entry -> entry.key().equals(old.key())));
     all.addAll(entries);
     spread(now, table.next(now, all));
@@ -203,9 +213,7 @@ final class Replication {
     if (freed.size() >= LockServer.SWEEP_ENTRIES) {
       writeFreed(now);
     }
-    if (freed.isEmpty()) {
-      freedDueNanos = now.nanos() + FREED_NANOS;
-    }
+    freedDue.setWithin(now, SHARE_NANOS);
     freed.add(released);
     table.free(now, released);
   }
@@ -246,16 +254,31 @@ final class Replication {
   }
 
   private void send(Now now, String node, Copy copy, LockChanges changes) {
-    if (transfers.send(now, node, 0, changes)) {
-      copy.moved |= copy.stored == copy.sent;
-      copy.sent = changes.version();
+    if (changes.large() && transfers.isEarlier(node)) {
+      return;
     }
+    copy.moved |= copy.stored == copy.sent;
+    copy.sent = changes.version();
+    copy.late.add(changes);
+    if (copy.spare && !changes.whole() && !changes.isBulky()) {
+      lateDue.setWithin(now, SHARE_NANOS);
+    } else {
+      sendLate(now, node, copy);
+    }
+  }
+
+  private void sendLate(Now now, String node, Copy copy) {
+    copy.late.forEach(changes -> transfers.send(now, node, 0, changes));
+    copy.late.clear();
   }
 
   /** Follows the voters, and finds out what counts. Called after each input. */
   void update(Now now) {
-    if (untilFreedNanos(now) <= 0) {
+    if (freedDue.take(now)) {
       writeFreed(now);
+    }
+    if (lateDue.take(now)) {
+      copies.forEach((node, copy) -> sendLate(now, node, copy));
     }
     if (!recovered || table.term() != 0) {
       updateCopies(now);
@@ -266,6 +289,9 @@ final class Replication {
     if (mandate.mode() != Profile.Mode.STORE) {
       while (table.term() == term && confirmed < table.version() && isStored(confirmed + 1)) {
         confirmed++;
+        // Without seats, a change may count before any member has it.
+        boolean seats = mandate.mode() == Profile.Mode.SEATS;
+        copies.values().forEach(copy -> copy.spare = seats && copy.stored < confirmed);
       }
     }
     if (awaited && isSafe()) {
@@ -345,10 +371,7 @@ final class Replication {
     for (Copy copy : copies.values()) {
       behind |= copy.stored < copy.sent;
     }
-    return Math.min(untilFreedNanos(now), behind ? retryNanos - now.nanos() : Long.MAX_VALUE);
-  }
-
-  private long untilFreedNanos(Now now) {
-    return freed.isEmpty() ? Long.MAX_VALUE : freedDueNanos - now.nanos();
+    long until = Math.min(freedDue.untilNanos(now), lateDue.untilNanos(now));
+    return behind ? Math.min(until, retryNanos - now.nanos()) : until;
   }
 }

@@ -156,8 +156,7 @@ class LargeTableRulesTest {
     assertEquals(List.of(), bench.take("a", Stored.class));
 
     parts.forEach(part -> bench.receive("a", part));
-    assertEquals(
-        List.of(new Stored(LATER, 1), new Stored(LATER, 2)), bench.take("a", Stored.class));
+    assertEquals(List.of(new Stored(LATER, 2)), bench.take("a", Stored.class));
     assertEquals(50_000, leftMillis());
   }
 

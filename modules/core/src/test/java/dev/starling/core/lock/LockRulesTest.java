@@ -190,6 +190,7 @@ class LockRulesTest {
     assertEquals(List.of("2 whole"), stores("b"));
     confirmed("x", Action.RELEASE);
     assertEquals(List.of("3"), stores("a"));
+    bench.advance(Duration.ofNanos(Replication.SHARE_NANOS));
     assertEquals(List.of("3"), stores("b"));
 
     bench.advance(Duration.ofSeconds(3));

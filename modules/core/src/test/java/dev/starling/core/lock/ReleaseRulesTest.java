@@ -53,7 +53,7 @@ class ReleaseRulesTest {
   void aReleaseThatNothingFollowsIsStoredAlone() {
     grant("x", "door", 0, 0);
     ask("x", Action.RELEASE, "door");
-    bench.advance(Duration.ofNanos(Replication.FREED_NANOS));
+    bench.advance(Duration.ofNanos(Replication.SHARE_NANOS));
     assertEquals(List.of(List.of("door is free")), written());
     assertEquals(FREED, results("x"));
 
@@ -77,7 +77,7 @@ class ReleaseRulesTest {
     List<String> names = IntStream.range(0, 40).mapToObj(i -> "door-" + i).toList();
     names.forEach(name -> grant("x", name, 0, 0));
     names.forEach(name -> ask("x", Action.RELEASE, name));
-    bench.advance(Duration.ofNanos(Replication.FREED_NANOS));
+    bench.advance(Duration.ofNanos(Replication.SHARE_NANOS));
 
     assertEquals(List.of(32, 8), written().stream().map(List::size).toList());
   }
