@@ -79,18 +79,22 @@ public final class Membership implements MembershipView {
   /** Returns whether a member is down, and as many of its kind are live as before that. */
   public boolean isReplaced(String node) {
     MonitoredNode member = members.get(node);
-    return member != null && member.isDown() && members.live(member.kind) >= member.liveBeforeDown;
+    return member != null && member.isDown() && isReplaced(member);
+  }
+
+  private boolean isReplaced(MonitoredNode down) {
+    return members.live(down.kind) >= down.liveBeforeDown;
   }
 
   /**
    * Returns the number of Starling nodes that are down and not {@linkplain #isReplaced replaced}.
    */
   public long missing() {
-    int live = members.live(PeerKind.STARLING);
-    return members.sorted().stream()
-        .filter(
-            each -> each.kind == PeerKind.STARLING && each.isDown() && live < each.liveBeforeDown)
-        .count();
+    long missing = 0;
+    for (MonitoredNode each : members.sorted()) {
+      missing += each.kind == PeerKind.STARLING && each.isDown() && !isReplaced(each) ? 1 : 0;
+    }
+    return missing;
   }
 
   /** Returns whether this process of a node is a member, whatever its status. */
