@@ -149,10 +149,13 @@ class LargeLockTableTest {
 
   /** Returns all bytes between the nodes in a minute with 100 locks. Voters store what they get. */
   private double bytesOfAMinute() {
+    service.await(1); // Until the spare voter has confirmed the earlier locks.
     long before = service.world.bytes();
     long endNanos = service.world.nowNanos() + 60_000_000_000L;
     for (int i = 0; i < 100; i++) {
       assertEquals(Map.of("granted", 1), take("b", 900_000, 900_001, 0));
+      // Otherwise chance decides whether the release shares a message with the next grant.
+      service.world.advance(Duration.ofMillis(100));
     }
     service.world.advance(Duration.ofNanos(endNanos - service.world.nowNanos()));
     return (double) (service.world.bytes() - before);
