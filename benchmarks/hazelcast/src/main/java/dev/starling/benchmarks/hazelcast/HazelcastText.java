@@ -31,17 +31,24 @@ public final class HazelcastText implements SharedText {
     map = startMember(settings).getReplicatedMap("units");
   }
 
-  /** Returns when the cluster is complete. */
-  static HazelcastInstance startMember(StateSettings settings) throws InterruptedException {
+  /** Returns the settings of a member that looks for no others. */
+  static Config onLoopback() {
     Config config = new Config().setClusterName("benchmark");
     config.setProperty("hazelcast.phone.home.enabled", "false");
     config.setProperty("hazelcast.socket.bind.any", "false");
     NetworkConfig network = config.getNetworkConfig();
-    network.setPort(settings.ports().get(settings.node() - 1)).setPortAutoIncrement(false);
     network.getInterfaces().setEnabled(true).addInterface(LOOPBACK);
+    network.getJoin().getAutoDetectionConfig().setEnabled(false);
+    network.getJoin().getMulticastConfig().setEnabled(false);
+    return config;
+  }
+
+  /** Returns when the cluster is complete. */
+  static HazelcastInstance startMember(StateSettings settings) throws InterruptedException {
+    Config config = onLoopback();
+    NetworkConfig network = config.getNetworkConfig();
+    network.setPort(settings.ports().get(settings.node() - 1)).setPortAutoIncrement(false);
     JoinConfig join = network.getJoin();
-    join.getAutoDetectionConfig().setEnabled(false);
-    join.getMulticastConfig().setEnabled(false);
     join.getTcpIpConfig().setEnabled(true);
     settings.ports().forEach(port -> join.getTcpIpConfig().addMember(LOOPBACK + ":" + port));
     HazelcastInstance member = Hazelcast.newHazelcastInstance(config);

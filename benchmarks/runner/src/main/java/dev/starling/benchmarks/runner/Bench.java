@@ -60,7 +60,8 @@ final class Bench implements AutoCloseable {
       case CODEC -> codec(row, contender, measurements);
       case MESSAGES -> messages(row, contender, measurements);
       case STATE -> state(row, contender, measurements);
-      case HEAP -> heap(row, contender, measurements);
+      case HEAP -> heap(row, contender, "Heap", measurements);
+      case MAP_HEAP -> heap(row, contender, "MapHeap", measurements);
       case REPLICATION -> replication(row, contender, measurements);
       case MAP, MAJORITY -> map(row, contender, measurements);
       case TOPIC -> topic(row, contender, measurements);
@@ -142,9 +143,9 @@ final class Bench implements AutoCloseable {
     }
   }
 
-  private void heap(Row row, Contender contender, Measurements measurements)
+  private void heap(Row row, Contender contender, String work, Measurements measurements)
       throws IOException, MeasurementException, InterruptedException {
-    try (Child process = run(commands.heap(contender), row + "-" + contender)) {
+    try (Child process = run(commands.heap(contender, work), row + "-" + contender)) {
       for (Metric metric : row.metrics()) {
         double bytes = Numbers.median(process.results(metric.resultName()));
         measurements.add(metric, contender, metric.inUnit(bytes));

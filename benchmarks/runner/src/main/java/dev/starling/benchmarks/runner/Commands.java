@@ -196,10 +196,10 @@ record Commands(Path benchmarks, Path java) {
    * Returns the command that measures the heap. This collector always compacts, so the used memory
    * is that of live objects.
    */
-  List<String> heap(Contender contender) {
+  List<String> heap(Contender contender, String work) {
     List<String> command = new ArrayList<>(List.of(java.toString(), HEAP));
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:MarkSweepAlwaysCompactCount=1"));
-    command.addAll(List.of("-cp", classPath(contender), contender.className("Heap")));
+    command.addAll(List.of("-cp", classPath(contender), contender.className(work)));
     command.add(Integer.toString(HEAP_ELEMENTS));
     return command;
   }

@@ -19,6 +19,8 @@ enum Kind {
   STATE,
   /** Measures the heap of a set in one process. */
   HEAP,
+  /** Measures the heap of the entries of a map on one node. */
+  MAP_HEAP,
   /** Replicates shared state between three processes. */
   REPLICATION,
   /** Writes and reads a map that three processes share. */
@@ -43,7 +45,7 @@ enum Kind {
       case CODEC -> contender == STARLING || contender == BEAM || contender == JINTERFACE;
       case MESSAGES -> contender != PEKKO_MAP && contender != HAZELCAST;
       case STATE, HEAP -> contender == STARLING || contender == PEKKO;
-      case MAP -> contender == STARLING || contender == HAZELCAST;
+      case MAP, MAP_HEAP -> contender == STARLING || contender == HAZELCAST;
       case MAJORITY -> contender == STARLING || contender == HAZELCAST || contender == PEKKO;
       case TOPIC -> contender == STARLING || contender == HAZELCAST || contender == JGROUPS;
       case WRITES, NODE, LARGE, STORE -> contender == STARLING;

@@ -35,6 +35,7 @@ enum Row {
   RESTORE(Kind.STORE),
   RESTART_AND_JOIN(Kind.STORE),
   RESTART_HEAP(Kind.STORE),
+  ENTRY_HEAP(Kind.MAP_HEAP),
   CLUSTER(Kind.CLUSTER),
   CLUSTER_OF_9(Kind.CLUSTER),
   NODE(Kind.NODE),
@@ -92,6 +93,7 @@ enum Row {
       case RESTART_AND_JOIN ->
           List.of(Metric.STORE_WRITE, Metric.RESTART_SHARE, Metric.LATE_JOIN_SHARE);
       case RESTART_HEAP -> List.of(Metric.WRITE_HEAP, Metric.RESTART_HEAP_SHARE);
+      case ENTRY_HEAP -> List.of(Metric.ENTRY_HEAP_FIRST, Metric.ENTRY_HEAP_FURTHER);
       case CLUSTER -> List.of(Metric.JOIN, Metric.MEMBER_MEMORY, Metric.FORMATION, Metric.FAILOVER);
       case CLUSTER_OF_9 -> List.of(Metric.FAILOVER_OF_9);
       case NODE -> List.of(Metric.NODE_START, Metric.NODE_MEMORY, Metric.NODE_FORMATION);

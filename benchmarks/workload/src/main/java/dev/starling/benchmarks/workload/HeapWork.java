@@ -75,7 +75,7 @@ public final class HeapWork {
     }
   }
 
-  private static long used() {
+  static long used() {
     for (int i = 0; i < COLLECTIONS; i++) {
       System.gc();
     }
