@@ -324,8 +324,12 @@ public final class CausalStore<K, V> {
     Leaf[] group = new Leaf[existing.length + entry.writes().size()];
     int size = 0;
     Collection<Dot> replaced = searchable(entry.replaced());
+    // A key stays the same object, which an index outside of the store may share.
+    Object key = entry.key();
     for (Leaf leaf : existing) {
-      if (!leaf.key.equals(entry.key()) || survives(leaf.dot(), delta, entry, replaced)) {
+      boolean sameKey = leaf.key.equals(key);
+      key = sameKey ? leaf.key : key;
+      if (!sameKey || survives(leaf.dot(), delta, entry, replaced)) {
         group[size++] = leaf;
       }
     }
@@ -335,8 +339,7 @@ public final class CausalStore<K, V> {
         throw new IllegalArgumentException(write.dot() + " is outside the spans " + delta.spans());
       }
       if (!seen.contains(write.dot())) {
-        group[size++] =
-            new StampedLeaf(write.key(), hash, write.dot(), write.stamp(), write.value());
+        group[size++] = new StampedLeaf(key, hash, write.dot(), write.stamp(), write.value());
       }
     }
     return size == existing.length && kept == size ? trie : trie.withFirst(hash, group, size);

@@ -199,7 +199,7 @@ final class DotTrie {
       return;
     }
     if (left == null || right == null) {
-      new LeafIterator(left == null ? right : left, 0).forEachRemaining(action);
+      forEach(left == null ? right : left, action);
     } else if (left instanceof Branch || right instanceof Branch) {
       Branch leftBranch = Merge.asBranch(left, shift);
       Branch rightBranch = Merge.asBranch(right, shift);
@@ -223,7 +223,17 @@ final class DotTrie {
   }
 
   void forEach(Consumer<? super Leaf> action) {
-    iterator(0).forEachRemaining(action);
+    forEach(root, action);
+  }
+
+  private static void forEach(@Nullable TrieNode node, Consumer<? super Leaf> action) {
+    if (node instanceof Leaf leaf) {
+      action.accept(leaf);
+    } else if (node != null) {
+      for (TrieNode below : node instanceof Branch branch ? branch.children : leaves(node)) {
+        forEach(below, action);
+      }
+    }
   }
 
   /**

@@ -60,7 +60,8 @@ enum Metric {
   LATE_JOIN_SHARE("a new node gets them, against writing them", "times"),
   WRITE_HEAP("smallest heap to write 100k entries", "MB"),
   RESTART_HEAP_SHARE("smallest heap to restart with them, against that", "times"),
-  ENTRY_HEAP_FIRST("heap for each of the first 100k numbers in a map", "B", "first_bytes", 1, false),
+  ENTRY_HEAP_FIRST(
+      "heap for each of the first 100k numbers in a map", "B", "first_bytes", 1, false),
   ENTRY_HEAP_FURTHER("heap for each of 100k more", "B", "further_bytes", 1, false),
   JOIN("third member joins, with the start of its JVM", "s", "", 1e3, false),
   MEMBER_MEMORY("resident memory of a member after its start", "MB"),

@@ -12,7 +12,7 @@ public record OverlayKey(OverlayKind kind, String id) implements Comparable<Over
   /** This object, and the share of an entry in the store. */
   private static final int ENTRY_BYTES = 100;
 
-  /** The entries of collections have a second id in a sorted index. */
+  /** An entry of a collection is in a hash table and, once listed, with a second id in a tree. */
   private static final int INDEX_BYTES = 70;
 
   /** Equal on all nodes, since replicas compare their stores in the order of hash codes. */

@@ -48,7 +48,7 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
   public void checkValue(Value value) {
     if (value instanceof Value.Dictionary map) {
       SortedEntries size = map.sorted();
-      check(size.depth, size.wireBytes, size.invalidText);
+      check(size.depth(), size.wireBytes(), size.hasInvalidText());
     } else {
       ValueSize size = ValueSize.of(value);
       check(size.depth, size.wireBytes, size.invalidText);
@@ -72,8 +72,8 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
   /** Returns the approximate size of a value in the external term format, in bytes. */
   public static long size(Value value) {
     if (value instanceof Value.Dictionary map) {
-      checkText(map.sorted().invalidText);
-      return map.sorted().wireBytes;
+      checkText(map.sorted().hasInvalidText());
+      return map.sorted().wireBytes();
     }
     ValueSize size = ValueSize.of(value);
     checkText(size.invalidText);

@@ -1,8 +1,7 @@
 package dev.starling.core.api;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,11 +50,8 @@ public record SharedEntry(Value value, long ttlMillis) {
 
   /** Returns the value under which the entry is stored. */
   public Value.Dictionary toStored() {
-    Map<Value, Value> entries = new LinkedHashMap<>();
-    entries.put(VALUE, value);
-    if (ttlMillis > 0) {
-      entries.put(TTL, Value.of(ttlMillis));
-    }
-    return new Value.Dictionary(entries);
+    return ttlMillis > 0
+        ? Value.map(List.of(VALUE, TTL), List.of(value, Value.of(ttlMillis)))
+        : Value.map(List.of(VALUE), List.of(value));
   }
 }

@@ -170,7 +170,7 @@ public sealed interface Value extends ValueReader {
           "a map has a value for each key, got " + keys.size() + " and " + values.size());
     }
     return new Dictionary(
-        new SortedEntries(
+        SortedEntries.of(
             keys.toArray(new Value[keys.size()]), values.toArray(new Value[values.size()])));
   }
 
@@ -274,7 +274,7 @@ public sealed interface Value extends ValueReader {
 
     @Override
     public long heapBytes() {
-      return sorted().heapBytes;
+      return sorted().heapBytes();
     }
 
     /**

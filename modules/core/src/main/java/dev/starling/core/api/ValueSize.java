@@ -19,6 +19,10 @@ final class ValueSize {
   /** A {@code BigInteger} and its array. */
   private static final long INTEGER_BYTES = 60;
 
+  private static final long LONG_BYTES = 24;
+
+  private static final long INTEGER_WIRE_BYTES = 7;
+
   /** A list and its array. */
   private static final long LIST_BYTES = 40;
 
@@ -58,8 +62,30 @@ final class ValueSize {
     return empty.plus(keys);
   }
 
-  /** Returns the size of this map with more keys or values. */
-  ValueSize plus(Value[] elements) {
+  static boolean isLong(Value.Int integer) {
+    return integer.value().bitLength() < Long.SIZE;
+  }
+
+  /** Returns the size of an integer on the wire. */
+  static long wireBytes(long number) {
+    int bitLength = Long.SIZE - Long.numberOfLeadingZeros(number < 0 ? ~number : number);
+    return INTEGER_WIRE_BYTES + bitLength / Byte.SIZE;
+  }
+
+  /** Returns the size of this map with its values, in the form that {@link SortedEntries} keeps. */
+  ValueSize plusValues(Value[] values) {
+    ValueSize sum = plus(values);
+    for (Value value : values) {
+      if (value instanceof Value.Text) {
+        sum.heapBytes -= VALUE_BYTES;
+      } else if (value instanceof Value.Int integer && isLong(integer)) {
+        sum.heapBytes -= VALUE_BYTES + INTEGER_BYTES - LONG_BYTES;
+      }
+    }
+    return sum;
+  }
+
+  private ValueSize plus(Value[] elements) {
     ValueSize sum = new ValueSize();
     sum.wireBytes = wireBytes;
     sum.heapBytes = heapBytes;
@@ -74,10 +100,10 @@ final class ValueSize {
   private void add(Value value, int level) {
     if (value instanceof Value.Dictionary map) {
       SortedEntries entries = map.sorted();
-      wireBytes += entries.wireBytes;
-      heapBytes += entries.heapBytes;
-      depth = Math.max(depth, level + entries.depth);
-      invalidText |= entries.invalidText;
+      wireBytes += entries.wireBytes();
+      heapBytes += entries.heapBytes();
+      depth = Math.max(depth, level + entries.depth());
+      invalidText |= entries.hasInvalidText();
       return;
     }
     depth = Math.max(depth, level);
@@ -88,7 +114,7 @@ final class ValueSize {
       wireBytes += 9;
     } else if (value instanceof Value.Int integer) {
       int bytes = integer.value().bitLength() / Byte.SIZE;
-      wireBytes += 7 + bytes;
+      wireBytes += INTEGER_WIRE_BYTES + bytes;
       heapBytes += INTEGER_BYTES + bytes;
     } else if (value instanceof Value.Sequence list) {
       addElements(6, list.elements(), level);

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the events for changed entries of the store, except those of counters. */
 final class ChangeEvents {
-  private ChangeEvents() {}
+  /** The events of a large transfer wait in memory together, and share this name. */
+  private String recentCollection = "";
 
   /** Returns the event for a key that may have changed; null if its visible value is the same. */
-  static @Nullable SwarmEvent of(
+  @Nullable SwarmEvent of(
       Now now,
       OverlayKey key,
       @Nullable Write<OverlayKey, Value.Dictionary> old,
@@ -24,10 +25,13 @@ final class ChangeEvents {
     if (!changed) {
       return null;
     } else if (shared != null) {
+      if (!shared.collection().equals(recentCollection)) {
+        recentCollection = shared.collection();
+      }
       return new SwarmEvent.SharedChanged(
           now.epochMillis(),
           shared.kind(),
-          shared.collection(),
+          recentCollection,
           shared.key(),
           valueOf(old),
           valueOf(shown));

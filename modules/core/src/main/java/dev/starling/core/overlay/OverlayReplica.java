@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class OverlayReplica {
   final Expiry expiry;
   private final StoreLimits limits;
   private final EventSink events;
+  private final ChangeEvents changeEvents = new ChangeEvents();
   private final Durability durability;
   private Replica self;
   private OwnWrites past = new OwnWrites();
@@ -65,6 +67,9 @@ final class OverlayReplica {
   private final Queue<List<Delta<OverlayKey, Value.Dictionary>>> waiting = new ArrayDeque<>();
 
   private OverlaySnapshot snapshot;
+
+  /** See {@link TacticalOverlay#watchEntries}. */
+  BiConsumer<OverlayKey, Value.@Nullable Dictionary> watcher = (key, value) -> {};
 
   OverlayReplica(
       OverlayConfig config,
@@ -481,7 +486,10 @@ final class OverlayReplica {
       shares.update(now.epochMillis(), key, store, staged.get(key) != null, events);
       return;
     }
-    SwarmEvent event = ChangeEvents.of(now, key, before.write(key), shown);
+    SwarmEvent event = changeEvents.of(now, key, before.write(key), shown);
+    if (event instanceof SwarmEvent.SharedChanged) {
+      watcher.accept(shown == null ? key : shown.key(), shown == null ? null : shown.value());
+    }
     if (event != null) {
       events.emit(event);
     }

@@ -401,6 +401,16 @@ public final class TacticalOverlay implements Protocol {
   }
 
   /**
+   * Reports each change of a map or set from now on, just before its event. Unlike the event, it
+   * passes the objects of the store, so an index needs no copies.
+   *
+   * @param watcher gets the key, and its value; null if it is removed
+   */
+  public void watchEntries(BiConsumer<OverlayKey, Value.@Nullable Dictionary> watcher) {
+    replica.watcher = watcher;
+  }
+
+  /**
    * Reports the keys that readers must no longer see, or see again, although they have not changed.
    * They are kept for a while after their life has ended by the wall clock.
    *

@@ -45,7 +45,7 @@ class StoreMemoryTest {
     assertEquals(OverlayException.Reason.FULL, refused.reason());
     assertEquals(
         "the shared data takes 0.1 MiB, and the limit of this node (store-memory) is 0.1 MiB, but"
-            + " this write needs 1375 bytes more; remove entries, or start the nodes with more"
+            + " this write needs 1359 bytes more; remove entries, or start the nodes with more"
             + " store-memory",
         refused.getMessage());
     assertTrue(overlay.memory().usedBytes() <= LIMIT);

@@ -5,8 +5,10 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
+import dev.starling.crdt.Write;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +33,13 @@ final class OverlayIndex {
   private volatile Published published =
       new Published(OverlaySnapshot.EMPTY, Map.of(), OverlaySnapshot.EMPTY);
 
-  void load(OverlaySnapshot stored) {
+  /** Takes the entities, waypoints and annotations that a store has. */
+  void load(OverlaySnapshot stored, List<Write<OverlayKey, Value.Dictionary>> writes) {
     Map<OverlayKind, Map<String, Value.Dictionary>> all = new HashMap<>();
-    stored.forEach(
-        (key, value) -> all.computeIfAbsent(key.kind(), k -> new HashMap<>()).put(key.id(), value));
+    for (Write<OverlayKey, Value.Dictionary> write : writes) {
+      all.computeIfAbsent(write.key().kind(), kind -> new HashMap<>())
+          .put(write.key().id(), write.value());
+    }
     all.forEach(
         (kind, entries) -> {
           kinds.put(kind, TextTree.copyOf(entries, value -> value));

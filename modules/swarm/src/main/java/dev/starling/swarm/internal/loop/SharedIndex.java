@@ -4,7 +4,6 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
-import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
@@ -13,6 +12,7 @@ import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
+import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,15 +55,14 @@ public final class SharedIndex {
   /** A key with drafts, oldest first, and the stored value that they hide. */
   private static final class Hidden {
     final Deque<EntryDraft> drafts = new ArrayDeque<>(1);
-    @Nullable Value stored;
+    Value.@Nullable Dictionary stored;
 
-    Hidden(@Nullable Value stored) {
+    Hidden(Value.@Nullable Dictionary stored) {
       this.stored = stored;
     }
   }
 
-  private final TextTable<TextTable<Value>> maps = new TextTable<>();
-  private final TextTable<TextTable<Value>> sets = new TextTable<>();
+  private final CollectionIndex collections = new CollectionIndex();
   private final Map<String, CounterTotal> counters = new ConcurrentHashMap<>();
   private volatile TextTree<Boolean> counterNames = TextTree.empty();
   private final OverlayIndex overlay = new OverlayIndex();
@@ -75,58 +74,49 @@ public final class SharedIndex {
    */
   private final Object writers = new Object();
 
-  /** By {@link SharedKey} or {@link OverlayKey}. The {@link Backlog} limits their number. */
-  private final Map<Object, Hidden> hidden = new HashMap<>();
+  /** The {@link Backlog} limits their number. */
+  private final Map<OverlayKey, Hidden> hidden = new HashMap<>();
 
   // What the current input has done. Only for the event loop.
   private List<SwarmEvent> changes = new ArrayList<>();
   private final List<List<Draft>> ended = new ArrayList<>();
 
-  /** Adds all stored entries. Call it before anything else. */
+  /** Adds all stored entries, and follows their changes. Call it before anything else. */
   public synchronized void load(TacticalOverlay data) {
     OverlaySnapshot snapshot = data.snapshot();
+    List<Write<OverlayKey, Value.Dictionary>> others = new ArrayList<>();
     snapshot
         .store()
         .forEach(
             write -> {
-              SharedKey key = SharedKey.of(write.key());
-              SharedEntry entry = key == null ? null : SharedEntry.of(write.value());
-              if (key != null && key.kind() != SharedKind.COUNTER && entry != null) {
-                table(key).set(key.key(), entry.value());
+              if (SharedKey.isShared(write.key())) {
+                collections.set(write.key(), write.value());
+              } else {
+                others.add(write);
               }
             });
+    data.watchEntries(this::setStored);
     data.counterTotals()
         .forEach((key, total) -> counter(key.collection()).setShare(key.key(), total));
     counters.keySet().forEach(this::publishCounter);
-    overlay.load(snapshot);
+    overlay.load(snapshot, others);
   }
 
   /** Takes a change that the core has reported. Only for the event loop. */
   public void apply(SwarmEvent event) {
-    if (event instanceof SharedChanged change && change.kind() != SharedKind.COUNTER) {
-      synchronized (this) {
-        setStored(new SharedKey(change.kind(), change.collection(), change.key()), change.after());
-      }
-    } else if (event instanceof SharedChanged || event instanceof OverlayChanged) {
+    if (event instanceof OverlayChanged
+        || (event instanceof SharedChanged change && change.kind() == SharedKind.COUNTER)) {
       changes.add(event);
     }
   }
 
   /** Shows what an input has changed. Only for the event loop. */
   public void afterInput(SwarmCore core, Now now) {
-    core.overlay().takeHidden(this::showOrHide);
+    core.overlay().takeHidden(this::setStored);
     publish(core.overlay().snapshot());
     faults.advance(core.problems(), now);
     if (core.lifecycle().knowsSwarm() != early.hasArrived()) {
       early.update(!early.hasArrived(), core.overlay().hasMembers(), this::hasEntries);
-    }
-  }
-
-  private synchronized void showOrHide(OverlayKey stored, Value.@Nullable Dictionary value) {
-    SharedKey key = SharedKey.of(stored);
-    SharedEntry entry = value == null ? null : SharedEntry.of(value);
-    if (key != null && key.kind() != SharedKind.COUNTER) {
-      setStored(key, entry == null ? null : entry.value());
     }
   }
 
@@ -140,7 +130,9 @@ public final class SharedIndex {
   }
 
   private boolean hasEntries(SharedKind kind, String name) {
-    return kind == SharedKind.COUNTER ? counters.containsKey(name) : tables(kind).get(name) != null;
+    return kind == SharedKind.COUNTER
+        ? counters.containsKey(name)
+        : collections.tables(kind).get(name) != null;
   }
 
   public DataFaults faults() {
@@ -211,12 +203,7 @@ public final class SharedIndex {
     ended.add(drafts);
   }
 
-  /** Returns the draft of a write to a map or set; of a removal if the value is null. */
-  public Draft draft(SharedKey key, @Nullable Value value) {
-    return new EntryDraft(key, value);
-  }
-
-  /** Returns the draft of a write to the overlay; of a removal if the value is null. */
+  /** Returns the draft of a write; of a removal if the value is null. */
   public Draft draft(OverlayKey key, Value.@Nullable Dictionary value) {
     return new EntryDraft(key, value);
   }
@@ -241,17 +228,17 @@ public final class SharedIndex {
   }
 
   private final class EntryDraft implements Draft {
-    private final Object key;
-    private final @Nullable Value value;
+    private final OverlayKey key;
+    private final Value.@Nullable Dictionary value;
 
-    EntryDraft(Object key, @Nullable Value value) {
+    EntryDraft(OverlayKey key, Value.@Nullable Dictionary value) {
       this.key = key;
       this.value = value;
     }
 
     @Override
     public void show() {
-      Value before = setVisible(key, value);
+      Value.Dictionary before = setVisible(key, value);
       hidden.computeIfAbsent(key, unused -> new Hidden(before)).drafts.add(this);
     }
 
@@ -264,7 +251,7 @@ public final class SharedIndex {
       if (latest == null) {
         hidden.remove(key);
       }
-      Value visible = latest == null ? place.stored : latest.value;
+      Value.Dictionary visible = latest == null ? place.stored : latest.value;
       @SuppressWarnings("ReferenceEquality") // A stored write has the value of its draft.
       boolean differs = visible != value;
       if (wasVisible && differs) {
@@ -273,7 +260,7 @@ public final class SharedIndex {
     }
   }
 
-  private void setStored(Object key, @Nullable Value value) {
+  private synchronized void setStored(OverlayKey key, Value.@Nullable Dictionary value) {
     Hidden place = hidden.isEmpty() ? null : hidden.get(key);
     if (place == null) {
       setVisible(key, value);
@@ -283,31 +270,8 @@ public final class SharedIndex {
   }
 
   /** Returns the value that was visible before. */
-  private @Nullable Value setVisible(Object place, @Nullable Value value) {
-    if (!(place instanceof SharedKey key)) {
-      return overlay.set((OverlayKey) place, (Value.Dictionary) value);
-    }
-    if (value == null && tables(key.kind()).get(key.collection()) == null) {
-      return null;
-    }
-    TextTable<Value> table = table(key);
-    Value before = table.set(key.key(), value);
-    if (table.size() == 0) {
-      tables(key.kind()).set(key.collection(), null);
-    }
-    return before;
-  }
-
-  private TextTable<TextTable<Value>> tables(SharedKind kind) {
-    return kind == SharedKind.MAP ? maps : sets;
-  }
-
-  private TextTable<Value> table(SharedKey key) {
-    return requireTable(tables(key.kind()), key.collection());
-  }
-
-  private static TextTable<Value> requireTable(TextTable<TextTable<Value>> tables, String name) {
-    return tables.getOrAdd(name, TextTable::new);
+  private Value.@Nullable Dictionary setVisible(OverlayKey key, Value.@Nullable Dictionary value) {
+    return SharedKey.isShared(key) ? collections.set(key, value) : overlay.set(key, value);
   }
 
   private CounterTotal counter(String name) {
@@ -329,20 +293,19 @@ public final class SharedIndex {
   /** Returns the value of a key of a map, or of an element of a set. */
   public @Nullable Value get(SharedKind kind, String collection, String key) {
     early.note(kind, collection);
-    TextTable<Value> table = tables(kind).get(collection);
-    return table == null ? null : table.get(key);
+    return collections.get(kind, collection, key);
   }
 
   /** Returns the keys of a map or the elements of a set. */
   public TextTree<Boolean> keys(SharedKind kind, String collection) {
     early.note(kind, collection);
-    TextTable<Value> table = tables(kind).get(collection);
+    TextTable<Value.Dictionary> table = collections.tables(kind).get(collection);
     return table == null ? TextTree.empty() : table.keys();
   }
 
   public int size(SharedKind kind, String collection) {
     early.note(kind, collection);
-    TextTable<Value> table = tables(kind).get(collection);
+    TextTable<Value.Dictionary> table = collections.tables(kind).get(collection);
     return table == null ? 0 : table.size();
   }
 
@@ -354,7 +317,7 @@ public final class SharedIndex {
 
   /** Returns the names of all collections of a kind that have an entry. */
   public TextTree<Boolean> names(SharedKind kind) {
-    return kind == SharedKind.COUNTER ? counterNames : tables(kind).keys();
+    return kind == SharedKind.COUNTER ? counterNames : collections.tables(kind).keys();
   }
 
   public TextTree<Value.Dictionary> entries(OverlayKind kind) {

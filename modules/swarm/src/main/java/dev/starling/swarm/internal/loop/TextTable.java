@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +13,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The reader that asks for the order sorts the keys that have come or gone since the last one
  * did. So a large transfer does not hold up the event loop, and a table that nobody lists is never
  * sorted.
+ *
+ * <p>Entries are set by their <i>id</i>, which is a prefix followed by the key. The table keeps
+ * that string, and so can share it with the store.
  */
 final class TextTable<V> {
   /** With more changed keys than this and a quarter of the table, sorting all keys is faster. */
   private static final int FEW = 64;
 
+  private final String prefix;
   private final Map<String, V> values = new ConcurrentHashMap<>(1);
   private final Object sorting = new Object();
   private volatile int size;
@@ -26,12 +29,54 @@ final class TextTable<V> {
   private volatile boolean sorted = true;
 
   /**
-   * The keys that {@link #keys} may show wrongly; null if there are many. Guarded by this object.
+   * The ids that {@link #keys} may show wrongly; null if there are many. Guarded by this object.
    */
   private @Nullable List<String> changed = new ArrayList<>(0);
 
+  /** Creates a table whose ids are its keys. */
+  TextTable() {
+    this("");
+  }
+
+  TextTable(String prefix) {
+    this.prefix = prefix;
+  }
+
+  boolean covers(String id) {
+    return id.startsWith(prefix);
+  }
+
+  private String keyOf(String id) {
+    return id.substring(prefix.length());
+  }
+
   @Nullable V get(String key) {
-    return values.get(key);
+    Object id = prefix.isEmpty() ? key : new Wanted(prefix, key);
+    return values.get(id);
+  }
+
+  /**
+   * Stands for an id in a look-up, which would take twice as long if it joined both parts. {@link
+   * ConcurrentHashMap#get} specifies that it calls {@code equals} of its argument.
+   */
+  private record Wanted(String prefix, String key) {
+    /** Follows the formula of {@link String#hashCode}. */
+    @Override
+    public int hashCode() {
+      int hash = prefix.hashCode();
+      for (int i = 0; i < key.length(); i++) {
+        hash *= 31;
+      }
+      return hash + key.hashCode();
+    }
+
+    /** All ids of a table have its prefix. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof String id
+          && id.length() == prefix.length() + key.length()
+          && id.endsWith(key);
+    }
   }
 
   int size() {
@@ -49,9 +94,10 @@ final class TextTable<V> {
   private void sort() {
     synchronized (sorting) {
       List<String> due = takeChanged();
-      TextTree<Boolean> next = due == null ? TextTree.copyOf(values, value -> true) : keys;
-      for (String key : due == null ? List.<String>of() : due) {
-        next = next.with(key, values.containsKey(key) ? true : null);
+      TextTree<Boolean> next =
+          due == null ? TextTree.copyOf(values, this::keyOf, value -> true) : keys;
+      for (String id : due == null ? List.<String>of() : due) {
+        next = next.with(keyOf(id), values.containsKey(id) ? true : null);
       }
       setKeys(next);
     }
@@ -68,31 +114,22 @@ final class TextTable<V> {
     sorted = changed != null && changed.isEmpty();
   }
 
-  /** Sets the value of a key, or removes the key if it is null. Returns the previous value. */
-  @Nullable V set(String key, @Nullable V value) {
-    V before = value == null ? values.remove(key) : values.put(key, value);
+  /** Sets the value of an id, or removes it if the value is null. Returns the previous value. */
+  @Nullable V set(String id, @Nullable V value) {
+    V before = value == null ? values.remove(id) : values.put(id, value);
     if ((before == null) != (value == null)) {
-      keyChanged(key);
+      keyChanged(id);
     }
     return before;
   }
 
-  private synchronized void keyChanged(String key) {
+  private synchronized void keyChanged(String id) {
     size = values.size();
     sorted = false;
     if (changed != null && changed.size() < FEW + keys.size() / 4) {
-      changed.add(key);
+      changed.add(id);
     } else {
       changed = null;
     }
-  }
-
-  V getOrAdd(String key, Supplier<V> create) {
-    V value = values.get(key);
-    if (value == null) {
-      value = create.get();
-      set(key, value);
-    }
-    return value;
   }
 }

@@ -12,6 +12,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,14 @@ public final class TextTree<V> extends AbstractMap<String, V> {
 
   /** Builds a tree from all entries at once, which is faster than adding them one by one. */
   static <T, V> TextTree<V> copyOf(Map<String, T> entries, Function<T, V> value) {
-    List<Map.Entry<String, T>> sorted = new ArrayList<>(entries.entrySet());
+    return copyOf(entries, key -> key, value);
+  }
+
+  /** Same as the other {@code copyOf} with other keys. */
+  static <T, V> TextTree<V> copyOf(
+      Map<String, T> entries, UnaryOperator<String> key, Function<T, V> value) {
+    List<Map.Entry<String, V>> sorted = new ArrayList<>(entries.size());
+    entries.forEach((text, each) -> sorted.add(Map.entry(key.apply(text), value.apply(each))));
     sorted.sort(Map.Entry.comparingByKey());
     // A concurrent map may return a key twice if it is removed and added again meanwhile.
     int size = 0;
@@ -59,21 +67,20 @@ public final class TextTree<V> extends AbstractMap<String, V> {
         sorted.set(size++, sorted.get(i));
       }
     }
-    return new TextTree<>(build(sorted, 0, size, value));
+    return new TextTree<>(build(sorted, 0, size));
   }
 
-  private static <T, V> @Nullable Node<V> build(
-      List<Map.Entry<String, T>> sorted, int from, int to, Function<T, V> value) {
+  private static <V> @Nullable Node<V> build(List<Map.Entry<String, V>> sorted, int from, int to) {
     if (from == to) {
       return null;
     }
     int middle = (from + to) >>> 1;
-    Map.Entry<String, T> entry = sorted.get(middle);
+    Map.Entry<String, V> entry = sorted.get(middle);
     return new Node<>(
         entry.getKey(),
-        value.apply(entry.getValue()),
-        build(sorted, from, middle, value),
-        build(sorted, middle + 1, to, value),
+        entry.getValue(),
+        build(sorted, from, middle),
+        build(sorted, middle + 1, to),
         to - from);
   }
 

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
@@ -62,14 +63,14 @@ record NamedCollection(
   }
 
   CompletionStage<Void> put(String key, SharedEntry entry) {
-    SharedKey place = new SharedKey(kind, name, key);
-    return writes.put(
-        place.toOverlayKey(), entry.toStored(), List.of(index.draft(place, entry.value())));
+    OverlayKey place = new SharedKey(kind, name, key).toOverlayKey();
+    Value.Dictionary stored = entry.toStored();
+    return writes.put(place, stored, List.of(index.draft(place, stored)));
   }
 
   CompletionStage<Boolean> remove(String key) {
-    SharedKey place = new SharedKey(kind, name, key);
-    return writes.remove(place.toOverlayKey(), List.of(index.draft(place, null)));
+    OverlayKey place = new SharedKey(kind, name, key).toOverlayKey();
+    return writes.remove(place, List.of(index.draft(place, null)));
   }
 
   /** Removes all entries, also those that cannot be converted. */

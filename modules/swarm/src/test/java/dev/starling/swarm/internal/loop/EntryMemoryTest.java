@@ -47,9 +47,9 @@ class EntryMemoryTest {
   /** The sizes in {@code docs/reference/limits.md}. */
   @Test
   void entriesTakeAsMuchMemoryAsDocumented() {
-    check(400, 550, i -> mapKey(i), i -> entry(Value.of(i)));
-    check(550, 850, i -> mapKey(i), i -> entry(Value.from(new Price("EUR", i))));
-    check(600, 700, i -> mapKey(i), i -> new SharedEntry(Value.of(i), 1_000_000).toStored());
+    check(250, 460, i -> mapKey(i), i -> entry(Value.of(i)));
+    check(350, 780, i -> mapKey(i), i -> entry(Value.from(new Price("EUR", i))));
+    check(450, 600, i -> mapKey(i), i -> new SharedEntry(Value.of(i), 1_000_000).toStored());
     check(
         500,
         800,
@@ -63,11 +63,19 @@ class EntryMemoryTest {
                     "name", Value.of("unit " + i))));
   }
 
-  /** The estimate must protect the heap even if no two maps can share their field names. */
+  @Test
+  void anEntryThatWasWrittenAgainTakesNoMoreMemory() {
+    IntFunction<OverlayKey> longKey = i -> mapKey("k".repeat(150) + i);
+    Size once = measure(longKey, i -> entry(Value.of(i)), Use.WRITTEN);
+    Size twice = measure(longKey, i -> entry(Value.of(i)), Use.WRITTEN_TWICE);
+    assertEquals(once.measured, twice.measured, ERROR * once.measured);
+  }
+
+  /** The estimate must protect the heap even if a map is listed and shares no field names. */
   @Test
   void theEstimateHoldsForUniqueNames() {
     for (int fields : new int[] {1, 4}) {
-      Size size = measure(i -> mapKey(i), i -> withUniqueNames(i, fields));
+      Size size = measure(i -> mapKey(i), i -> withUniqueNames(i, fields), Use.LISTED);
       assertEquals(size.measured, size.estimated, ERROR * size.measured);
     }
   }
@@ -80,13 +88,23 @@ class EntryMemoryTest {
     return entry(Value.map(values));
   }
 
+  private enum Use {
+    WRITTEN,
+    WRITTEN_TWICE,
+    LISTED
+  }
+
   /** Bytes for each entry. */
   private record Size(double measured, double estimated) {}
 
   record Price(String currency, long cents) {}
 
   private static OverlayKey mapKey(int i) {
-    return new SharedKey(SharedKind.MAP, "prices", "key" + i).toOverlayKey();
+    return mapKey("key" + i);
+  }
+
+  private static OverlayKey mapKey(String key) {
+    return new SharedKey(SharedKind.MAP, "prices", key).toOverlayKey();
   }
 
   private static Value.Dictionary entry(Value value) {
@@ -95,17 +113,20 @@ class EntryMemoryTest {
 
   private static void check(
       int onHeap, int counted, IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value) {
-    Size size = measure(key, value);
+    Size size = measure(key, value, Use.WRITTEN);
     assertEquals(onHeap, size.measured, ERROR * size.measured);
     assertEquals(counted, size.estimated, ERROR * size.estimated);
     assertTrue(size.estimated >= (1 - ERROR) * size.measured, "the estimate is too low: " + size);
   }
 
-  private static Size measure(IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value) {
+  private static Size measure(
+      IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value, Use use) {
+    int rounds = use == Use.WRITTEN_TWICE ? 2 : 1;
     SharedIndex index = new SharedIndex();
     TacticalOverlay overlay = start(index);
-    for (int i = 0; i < ENTRIES; i++) {
-      OverlayKey place = key.apply(i);
+    index.load(overlay);
+    for (int i = 0; i < rounds * ENTRIES; i++) {
+      OverlayKey place = key.apply(i % ENTRIES);
       // As received from another node, which shares only field names with other values.
       Value received = ValueCodec.fromExactTerm(ValueCodec.toExactTerm(value.apply(i)));
       overlay.put(
@@ -115,6 +136,9 @@ class EntryMemoryTest {
           (Value.Dictionary) received,
           WriteCallback.IGNORED);
       index.publish(overlay.snapshot());
+    }
+    if (use == Use.LISTED) {
+      assertEquals(ENTRIES, index.keys(SharedKind.MAP, "prices").size());
     }
     double estimated = (double) overlay.memory().usedBytes() / ENTRIES;
     long with = usedBytes();

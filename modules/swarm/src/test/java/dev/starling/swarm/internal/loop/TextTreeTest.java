@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.swarm.Page;
@@ -59,6 +60,23 @@ class TextTreeTest {
       assertEquals(List.copyOf(model.keySet()), List.copyOf(table.keys().keySet()));
     }
     other.join();
+  }
+
+  @Test
+  void aTableFindsAndListsTheKeysBehindItsPrefix() {
+    // Several have the same hash code, and some are the end of another id.
+    List<String> keys = List.of("", "\0", "\0\0", "/", "Aa", "AaAa", "AaBB", "BB", "a", "ключ");
+    for (String prefix : List.of("\0", "карта/")) {
+      TextTable<String> table = new TextTable<>(prefix);
+      for (String key : keys) {
+        assertNull(table.get(key));
+        table.set(prefix + key, key);
+      }
+      keys.forEach(key -> assertEquals(key, table.get(key)));
+      assertEquals(keys, List.copyOf(table.keys().keySet()));
+      IntStream.range(0, 100).forEach(i -> table.set(prefix + "я" + i, ""));
+      assertEquals(keys, List.copyOf(table.keys().keySet()).subList(0, keys.size()));
+    }
   }
 
   /** A tree that is not balanced would overflow the stack. */
