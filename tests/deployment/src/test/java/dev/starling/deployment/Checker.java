@@ -31,6 +31,7 @@ final class Checker {
     OrderRules.check(events, verdict);
     ShardRules.check(events, verdict);
     CounterRules.check(events, verdict);
+    CalmRules.check(events, verdict);
     return verdict;
   }
 

@@ -62,6 +62,19 @@ class DeploymentTest {
         "--steps=surge,scale,crash,partition,freeze,replace_unreachable");
   }
 
+  @Test
+  @Tag("long")
+  void noNeedlessTermWithAQuarterOfACore() throws Exception {
+    assumeTrue(CpuQuotas.arePossible(), "this user cannot create control groups that limit the CPU");
+    Lan.runScenario(
+        Orchestrator.class,
+        "--devices",
+        "--cpu-percent=25",
+        "--seed=1",
+        "--lease-ms=5000",
+        "--steps=surge,rolling_restart");
+  }
+
   @ParameterizedTest
   @MethodSource("upgrades")
   @Tag("upgrade")

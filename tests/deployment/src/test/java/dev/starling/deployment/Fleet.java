@@ -29,6 +29,7 @@ final class Fleet implements AutoCloseable {
   private final History history;
   private final Network network;
   private final Identities identities;
+  private final @Nullable CpuQuotas quotas;
   private final List<Instance> running = new CopyOnWriteArrayList<>();
   private final List<Instance> listed = new ArrayList<>();
   private final Map<Instance, String> services = new ConcurrentHashMap<>();
@@ -41,6 +42,7 @@ final class Fleet implements AutoCloseable {
     this.history = history;
     network = new Network(options.hasHostNames(), directory);
     identities = new Identities(options, directory);
+    quotas = options.cpuPercent > 0 ? new CpuQuotas(options.cpuPercent) : null;
   }
 
   Identities identities() {
@@ -129,7 +131,8 @@ final class Fleet implements AutoCloseable {
     if (disk != null) {
       settings.put("disk", disk);
     }
-    List<String> command = new ArrayList<>(host.prefix());
+    List<String> command = new ArrayList<>(quotas == null ? List.of() : quotas.prefix(id));
+    command.addAll(host.prefix());
     command.addAll(java(earlier));
     settings.forEach((key, value) -> command.add(key + "=" + value));
     history.add("start", id, node, host.address(), disk == null ? "no-disk" : disk.getFileName());
@@ -151,6 +154,10 @@ final class Fleet implements AutoCloseable {
       command.removeIf(option -> option.startsWith("-XX:SharedArchiveFile"));
       String classes = Service.class.getProtectionDomain().getCodeSource().getLocation().getPath();
       command.set(command.size() - 1, jar + ":" + classes);
+    }
+    if (quotas != null) {
+      // A service starts without these savings, and its start is when the quota hurts.
+      command.removeIf(option -> option.matches("-XX:(SharedArchiveFile|TieredStopAtLevel).*"));
     }
     if (options.devices) {
       command.set(command.size() - 1, command.get(command.size() - 1) + ":" + directory);
@@ -289,6 +296,9 @@ final class Fleet implements AutoCloseable {
       Thread.currentThread().interrupt();
     } finally {
       network.close();
+      if (quotas != null) {
+        quotas.close();
+      }
     }
   }
 }

@@ -65,6 +65,13 @@ final class Options {
       description = "Fails if nobody leads for longer during a rollout (default: no limit).")
   long maxGapMillis = Fleet.PATIENCE.toMillis();
 
+  @Option(
+      names = "--cpu-percent",
+      description =
+          "Limits each instance to this share of one core. Without faults among the steps, also"
+              + " fails on a needless term (default: no limit).")
+  int cpuPercent;
+
   @Option(names = "--quorum-size", description = "Uses quorumSize(2) instead of majorityOf(3).")
   boolean quorumSize;
 

@@ -81,6 +81,9 @@ final class Orchestrator {
           Event.seconds(options.leaseMillis * 1_000),
           Event.seconds(options.maxGapMillis * 1_000),
           arguments);
+      if (options.cpuPercent > 0 && plan.stream().allMatch(s -> s.kind() == Step.Kind.ROLLOUT)) {
+        history.add("calm");
+      }
       try (Writers writers = new Writers(fleet, history, new Random(seeds.nextLong()));
           Shop shop = options.services ? openShop(fleet, history, seeds.nextLong()) : null) {
         fleet.found();
