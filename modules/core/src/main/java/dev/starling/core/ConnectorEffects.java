@@ -1,5 +1,6 @@
 package dev.starling.core;
 
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.monitor.Connector;
@@ -15,8 +16,10 @@ final class ConnectorEffects implements Connector.Effects {
   private final EventSink events;
   private final Problems problems;
   private final Membership members;
+  private final Punctuality punctuality;
 
-  ConnectorEffects(Transport transport, EventSink events, Problems problems, Membership members) {
+  ConnectorEffects(Transport transport, EventSink events, Problems problems, Membership members, Punctuality punctuality) {
+    this.punctuality = punctuality;
     this.members = members;
     this.transport = transport;
     this.events = events;
@@ -43,6 +46,11 @@ final class ConnectorEffects implements Connector.Effects {
   @Override
   public boolean isReplaced(String node) {
     return members.isReplaced(node);
+  }
+
+  @Override
+  public boolean isLagging() {
+    return punctuality.isLagging();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.starling.core;
 
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
@@ -105,6 +106,7 @@ public final class SwarmCore implements Timed {
   final LinkSampler sampler;
   final OwnIncarnation incarnation;
   final WriteMajority majority;
+  final Punctuality punctuality;
 
   /** Events of the monitor that other protocols have not processed yet. */
   final Queue<SwarmEvent> monitorEvents = new ArrayDeque<>();
@@ -146,13 +148,14 @@ public final class SwarmCore implements Timed {
     this.events = events;
     this.links = new LinkScheduler(self, transport, problems);
     this.vote = kept.vote();
+    this.punctuality = new Punctuality(config.health(), problems);
     this.discovery = new DiscoveryStatus(problems, events);
     this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
     this.connector =
         new Connector(
-            self, random, new ConnectorEffects(transport, events, problems, monitor.members()));
+            self, random, new ConnectorEffects(transport, events, problems, monitor.members(), punctuality));
     this.silentConnections =
-        new SilentConnections(monitor.unansweredAfterNanos(), transport, problems);
+        new SilentConnections(monitor.unansweredAfterNanos(), punctuality, transport, problems);
     this.durability = new Durability(journal, this::image);
     this.majority =
         new WriteMajority(
@@ -305,6 +308,7 @@ public final class SwarmCore implements Timed {
    * @param input calls methods of the protocols
    */
   public void handle(Now now, BiConsumer<SwarmCore, Now> input) {
+    punctuality.handleInput(now);
     input.accept(this, now);
     if (sessions.hasLeft()) {
       return;
@@ -326,6 +330,7 @@ public final class SwarmCore implements Timed {
   @Override
   public void advance(Now now) {
     if (!sessions.hasLeft()) {
+      punctuality.handleTimer(now);
       monitor.expectManyMembers(connector.isJoiningLargeSwarm());
       protocols.advance(now);
     }
@@ -333,7 +338,7 @@ public final class SwarmCore implements Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    return sessions.hasLeft() ? Long.MAX_VALUE : protocols.untilNextNanos(now);
+    return sessions.hasLeft() ? Long.MAX_VALUE : punctuality.expectTimer(now, protocols.untilNextNanos(now));
   }
 
   /** Returns the component that greets connected nodes and receives their messages. */

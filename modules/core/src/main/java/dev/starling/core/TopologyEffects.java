@@ -47,6 +47,16 @@ final class TopologyEffects extends NodeEffects implements TopologyManager.Effec
   }
 
   @Override
+  public boolean isLagging() {
+    return core.punctuality.isLagging();
+  }
+
+  @Override
+  public boolean isSlow() {
+    return core.punctuality.isSlow();
+  }
+
+  @Override
   public LockKeeper locks() {
     return core.locks();
   }

@@ -1,5 +1,6 @@
 package dev.starling.core;
 
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.port.Now;
 import dev.starling.core.view.PartialView;
 
@@ -18,6 +19,11 @@ final class ViewEffects extends NodeEffects implements PartialView.Effects {
   @Override
   public long incarnation() {
     return core.incarnation.micros();
+  }
+
+  @Override
+  public Punctuality punctuality() {
+    return core.punctuality;
   }
 
   /** Only the commander collects confirmations. The others adopt what it has retired. */

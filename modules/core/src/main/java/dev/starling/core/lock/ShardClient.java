@@ -268,7 +268,7 @@ public final class ShardClient {
       Action action,
       @Nullable ShardSet held) {
     long term = commander.token().term();
-    String state = claim.failing || claim.behind ? LockEntry.FAILING : "";
+    String state = claim.failing || claim.behind ? LockEntry.FAILING : link.mandate.isSlow() ? LockEntry.SLOW : "";
     link.send(
         now,
         commander,

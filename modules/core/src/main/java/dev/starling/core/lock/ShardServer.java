@@ -3,6 +3,7 @@ package dev.starling.core.lock;
 import static dev.starling.core.lock.LockServer.answer;
 import static dev.starling.core.message.LockEntry.FAILING;
 import static dev.starling.core.message.LockEntry.LEAVING;
+import static dev.starling.core.message.LockEntry.SLOW;
 
 import dev.starling.core.api.Token;
 import dev.starling.core.message.LockChanges;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * and need not start them all again.
  */
 final class ShardServer {
+  private static final Set<String> HINDERED = Set.of(FAILING, SLOW);
+
   private final LockTable table;
   private final long term;
   private final BiConsumer<Now, LockEntry> write;
@@ -60,7 +63,7 @@ final class ShardServer {
     Token token = new Token(term, table.version() + 1, from);
     long lease = request.leaseMillis();
     boolean leaves = request.action() == Action.LEAVE;
-    String state = leaves ? LEAVING : request.owner().equals(FAILING) ? FAILING : "";
+    String state = leaves ? LEAVING : HINDERED.contains(request.owner()) ? request.owner() : "";
     LockEntry asked =
         new LockEntry(
             request.name(), state, token, request.claim(), request.number(), 0, lease, 0, held);
@@ -105,7 +108,8 @@ final class ShardServer {
   /**
    * Returns how many shards each claim should have. Those that already have more than the even
    * share get the remainder, so that as few shards as possible move. A participant whose tasks fail
-   * keeps what it does not give back, and gains shards only if the tasks of all fail.
+   * keeps what it does not give back, and gains shards only if the tasks of all fail. A slow
+   * one keeps up to an even share, and gains shards only if all others are slow, too.
    */
   private Map<Long, Integer> quotas(List<LockEntry> group) {
     List<LockEntry> present = new ArrayList<>(group);
@@ -120,6 +124,15 @@ final class ShardServer {
         }
         present.removeIf(ShardServer::fails);
       }
+      if (!present.stream().allMatch(ShardServer::isSlow)) {
+        int most = (count + present.size() - 1) / present.size();
+        for (LockEntry entry : present.stream().filter(ShardServer::isSlow).toList()) {
+          int kept = Math.min(shards(entry).size(), most);
+          quotas.put(entry.claim(), kept);
+          count -= kept;
+        }
+        present.removeIf(ShardServer::isSlow);
+      }
       int share = count / present.size();
       present.sort(
           Comparator.comparing((LockEntry entry) -> shards(entry).size() <= share)
@@ -133,6 +146,10 @@ final class ShardServer {
 
   private static boolean fails(LockEntry participant) {
     return participant.owner().equals(FAILING);
+  }
+
+  private static boolean isSlow(LockEntry participant) {
+    return participant.owner().equals(SLOW);
   }
 
   private static ShardSet free(List<LockEntry> group) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * entry is sent or stored, so that no clocks are compared. An entry without any time left removes
  * the lock.
  *
- * @param owner describes the holder; for a participant, empty, {@link #LEAVING} or {@link #FAILING}
+ * @param owner describes the holder; for a participant, empty, {@link #LEAVING}, {@link #FAILING} or {@link #SLOW}
  * @param token the term of the grant, its version in that term, and the holder's node
  * @param claim the random number by which the holder names its lease
  * @param number of the holder's last request that has changed this entry
@@ -36,6 +36,9 @@ public record LockEntry(
 
   /** The owner of a participant whose tasks keep failing. It is no longer than {@link #LEAVING}. */
   public static final String FAILING = "failing";
+
+  /** The owner of a participant whose timers keep running late. */
+  public static final String SLOW = "slow";
 
   private static final int MAX_TEXT_BYTES = 128;
   private static final int MAX_NODE_BYTES = 255;

@@ -29,11 +29,12 @@ public record Profile(
    * @param diskFails whether its disk has refused writes for a lease, so that it cannot vote in a
    *     new term
    * @param patient whether it leaves, and still waits to see whether the other voters leave too
+   * @param slow whether its timers keep running late, so that others should command
    * @param jobs a hash for each of its tasks of a commander; null if they are unknown
    */
-  public record Notes(boolean diskFails, boolean patient, @Nullable List<Integer> jobs) {
+  public record Notes(boolean diskFails, boolean patient, boolean slow, @Nullable List<Integer> jobs) {
     public static final int MAX_JOBS = 256;
-    public static final Notes NONE = new Notes(false, false, null);
+    public static final Notes NONE = new Notes(false, false, false, null);
   }
 
   /** Creates a profile without notes. */

@@ -88,6 +88,11 @@ public final class Connector implements Timed {
       return false;
     }
 
+    /** See {@link Punctuality#isLagging}. */
+    default boolean isLagging() {
+      return false;
+    }
+
     void emit(SwarmEvent event);
   }
 
@@ -404,6 +409,7 @@ public final class Connector implements Timed {
   @Override
   public void advance(Now now) {
     candidates.sweep(now);
+    queue.setLagging(effects.isLagging());
     for (Candidate candidate = queue.due(now.nanos());
         candidate != null;
         candidate = queue.due(now.nanos())) {

@@ -22,10 +22,13 @@ final class DialQueue {
   /** A member that is out of reach counts as absent after this many failures. */
   private static final int FAILURES_OF_ABSENT = 3;
 
+  /** Handshakes that share too little processor time all end late, and then time out together. */
+  private static final int MAX_LAGGING_DIALS = 2;
+
   /** Candidates of the same priority. */
   static final class Lane {
     private final NavigableSet<Place> waiting = new TreeSet<>();
-    private final int maxDials;
+    private int maxDials;
     private int dials;
     private @Nullable Long pausedUntilNanos;
 
@@ -62,6 +65,11 @@ final class DialQueue {
   private int dials;
   private int waiting;
   private long added;
+
+  /** Sets whether the timers of this node are late. It dials few strangers at a time then. */
+  void setLagging(boolean lagging) {
+    strangers.maxDials = lagging ? MAX_LAGGING_DIALS : Connector.MAX_STRANGER_DIALS;
+  }
 
   /** Adds, moves or removes a candidate, according to its state. */
   void update(Candidate candidate) {

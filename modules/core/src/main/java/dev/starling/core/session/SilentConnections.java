@@ -1,5 +1,6 @@
 package dev.starling.core.session;
 
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.api.Problem;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
@@ -35,6 +36,7 @@ public final class SilentConnections implements Protocol {
   private final Transport transport;
   private final Problems problems;
   private final long quietNanos;
+  private final Punctuality punctuality;
 
   /** When each connection was established, unless it has been unanswered since. */
   private final Map<String, Long> connectedNanos = new HashMap<>();
@@ -50,7 +52,8 @@ public final class SilentConnections implements Protocol {
    *
    * @param quietNanos how long the monitor waits until it reports a connection as unanswered
    */
-  public SilentConnections(long quietNanos, Transport transport, Problems problems) {
+  public SilentConnections(long quietNanos, Punctuality punctuality, Transport transport, Problems problems) {
+    this.punctuality = punctuality;
     this.transport = transport;
     this.problems = problems;
     this.quietNanos = quietNanos;
@@ -70,12 +73,17 @@ public final class SilentConnections implements Protocol {
   /** The pings on the connection to a node get no answers. */
   public void handleUnanswered(Now now, String node) {
     if (unanswered.add(node) && !dialing.contains(node)) {
-      dueNanos.put(node, now.nanos());
+      dueNanos.put(node, now.nanos() + patienceNanos());
     }
     Long sinceNanos = connectedNanos.remove(node);
-    if (sinceNanos != null && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
+    if (sinceNanos != null && !punctuality.isSlow() && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
       problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
     }
+  }
+
+  /** Where the processor is short, answers are late rather than lost, and dials add to the load. */
+  private long patienceNanos() {
+    return punctuality.isSlow() ? punctuality.patienceNanos() : 0;
   }
 
   /** A node answers on its connection again. */
@@ -87,7 +95,7 @@ public final class SilentConnections implements Protocol {
   /** A call of {@link Transport#redial} has ended, with a new connection or without. */
   public void handleRedialed(Now now, String node) {
     if (dialing.remove(node) && unanswered.contains(node)) {
-      dueNanos.put(node, now.nanos() + PAUSE_NANOS);
+      dueNanos.put(node, now.nanos() + PAUSE_NANOS + patienceNanos());
     }
   }
 

@@ -23,15 +23,15 @@ final class CandidateOrder {
   }
 
   Rank selfRank() {
-    return lastIfLeaving(electorate.selfRank(), electorate.isLeaving());
+    return adjust(electorate.selfRank(), electorate.isLeaving(), electorate.notes.isSlow());
   }
 
   Rank rank(PeerState peer) {
-    return lastIfLeaving(electorate.rank(peer), peer.isLeaving());
+    return adjust(electorate.rank(peer), peer.isLeaving(), peer.notes().slow());
   }
 
-  private static Rank lastIfLeaving(Rank rank, boolean leaving) {
-    return leaving ? new Rank(LEAVING, rank.birth(), rank.node(), rank.incarnation()) : rank;
+  private static Rank adjust(Rank rank, boolean leaving, boolean slow) {
+    return new Rank(leaving ? LEAVING : rank.tier(), slow, rank.birth(), rank.node(), rank.incarnation());
   }
 
   /** Returns whether a member could be the next commander. */

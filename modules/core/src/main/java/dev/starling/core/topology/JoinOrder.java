@@ -21,6 +21,9 @@ final class JoinOrder {
    */
   static final long MAX_CONTACT_NANOS = 5_000_000_000L;
 
+  /** The same for a node whose own timers are late, and which reads all answers late. */
+  private static final long MAX_SLOW_CONTACT_NANOS = 60_000_000_000L;
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final long startNanos;
@@ -38,6 +41,7 @@ final class JoinOrder {
   private boolean discovering;
   private long discoveryStartNanos;
   private boolean contacting;
+  private long contactNanos = MAX_CONTACT_NANOS;
   private boolean meeting;
   private long settleNanos;
 
@@ -95,7 +99,12 @@ final class JoinOrder {
   }
 
   private long untilPatienceEndsNanos(Now now) {
-    return untilGraceEndsNanos(now) + MAX_CONTACT_NANOS;
+    return untilGraceEndsNanos(now) + contactNanos;
+  }
+
+  /** A timer has been late before this node knew any commander. */
+  void extendPatience() {
+    contactNanos = MAX_SLOW_CONTACT_NANOS;
   }
 
   /** The discovery grace begins. */

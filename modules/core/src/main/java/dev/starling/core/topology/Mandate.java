@@ -56,6 +56,11 @@ public final class Mandate {
     return electorate.durable;
   }
 
+  /** Returns whether the timers of this node keep running late. */
+  public boolean isSlow() {
+    return electorate.notes.isSlow();
+  }
+
   /** Returns the length of the commander's lease, as this node is configured. */
   public long leaseNanos() {
     return electorate.leaseNanos;

@@ -12,6 +12,7 @@ final class OwnNotes {
   private @Nullable Long patientUntilNanos;
   private boolean diskFails;
   private boolean patient;
+  private boolean slow;
   private @Nullable List<Integer> jobs = List.of();
 
   OwnNotes(long leaseNanos) {
@@ -19,11 +20,15 @@ final class OwnNotes {
   }
 
   Notes get() {
-    return new Notes(diskFails, patient, jobs);
+    return new Notes(diskFails, patient, slow, jobs);
   }
 
   boolean diskFails() {
     return diskFails;
+  }
+
+  boolean isSlow() {
+    return slow;
   }
 
   void setJobs(List<Integer> hashes) {
@@ -39,11 +44,11 @@ final class OwnNotes {
   }
 
   /**
-   * Follows the time and the disk. A single failed write moves no seat.
+   * Follows the time, the disk and the timers. A single failed write moves no seat.
    *
    * @return whether the notes have changed
    */
-  boolean advance(Now now, boolean diskRefuses) {
+  boolean advance(Now now, boolean diskRefuses, boolean isSlow) {
     if (!diskRefuses) {
       refusingSinceNanos = null;
     } else if (refusingSinceNanos == null) {
@@ -51,9 +56,10 @@ final class OwnNotes {
     }
     boolean fails = refusingSinceNanos != null && now.nanos() - refusingSinceNanos >= leaseNanos;
     boolean waits = patientUntilNanos != null && patientUntilNanos - now.nanos() > 0;
-    boolean changed = fails != diskFails || waits != patient;
+    boolean changed = fails != diskFails || waits != patient || isSlow != slow;
     diskFails = fails;
     patient = waits;
+    slow = isSlow;
     return changed;
   }
 

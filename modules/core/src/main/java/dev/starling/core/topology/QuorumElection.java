@@ -87,9 +87,16 @@ final class QuorumElection implements Election {
     return Math.min(Math.max(claimNanos, disksNanos), electorate.leaseNanos);
   }
 
-  /** Until its own vote is stored, a candidate does not know how slow its disk is. */
+  /**
+   * Until its own vote is stored, a candidate does not know how slow its disk is. Among slow nodes,
+   * it waits for as long as a vote can count.
+   */
   private long untilGivingUpNanos(Now now, Candidacy own) {
-    long waitNanos = own.hasRequested() ? timeoutNanos() : electorate.leaseNanos;
+    boolean slow =
+        electorate.notes.isSlow()
+            || peers.all().stream()
+                .anyMatch(peer -> peer.notes().slow() && own.asked.contains(peer.node));
+    long waitNanos = own.hasRequested() && !slow ? timeoutNanos() : electorate.leaseNanos;
     return own.startNanos + waitNanos - now.nanos();
   }
 

@@ -105,6 +105,6 @@ final class RoleTable {
           case WINGMATE -> 2;
           default -> 1;
         };
-    return new Rank(tier, birth, node, incarnation);
+    return new Rank(tier, false, birth, node, incarnation);
   }
 }

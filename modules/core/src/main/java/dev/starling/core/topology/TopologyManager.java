@@ -66,6 +66,12 @@ public final class TopologyManager implements Protocol {
     /** Returns whether the disk would refuse a vote now. */
     boolean isDiskRefusing(Now now);
 
+    /** Returns whether a timer of this node has been late recently. */
+    boolean isLagging();
+
+    /** Returns whether the timers of this node keep running late. */
+    boolean isSlow();
+
     /** Returns the named locks, which must outlast commanders and voters. */
     LockKeeper locks();
   }
@@ -542,12 +548,15 @@ public final class TopologyManager implements Protocol {
     Running run = running(now);
     run.participation.setRefused(now, effects.isRefusedTwin());
     boolean paused = run.election.detectPause(now);
+    if (effects.isLagging() && run.electorate.highest() == null) {
+      run.joinOrder.extendPatience();
+    }
     if (run.joinOrder.mayHaveToWait(now)) {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
     run.urgent |= run.electorate.search.advance(now, effects);
     boolean storesVotes = run.election instanceof QuorumElection;
-    run.urgent |= run.electorate.notes.advance(now, storesVotes && effects.isDiskRefusing(now));
+    run.urgent |= run.electorate.notes.advance(now, storesVotes && effects.isDiskRefusing(now), effects.isSlow());
     if (!paused && untilDueNanos(now, run) > 0) {
       return;
     }

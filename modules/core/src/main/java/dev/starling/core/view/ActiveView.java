@@ -269,8 +269,9 @@ final class ActiveView implements Timed, DistantMembers {
 
     int size = table.reachable().size();
     int lost = table.others().size() + 1 - size;
-    boolean findsMany = discovered.update(now, rings.size());
-    growing = joined.update(now, size) || findsMany;
+    long patienceNanos = effects.punctuality().patienceNanos();
+    boolean findsMany = discovered.update(now, rings.size(), patienceNanos);
+    growing = joined.update(now, size, patienceNanos) || findsMany;
     hasStoppedGrowing |= !growing;
     incomplete = growing && (rings.size() > size || lost > 0 || table.lacksRecords());
     waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;

@@ -137,7 +137,10 @@ final class Connections {
   }
 
   private boolean works(Now now, Connection connection) {
-    return connection.heard && monitor.members().answersPings(now, connection.node);
+    // A slow node reads all answers late. Each link that it withdrew would cost all nodes a record.
+    return connection.heard
+        && (monitor.members().answersPings(now, connection.node)
+            || (effects.punctuality().isSlow() && monitor.members().isReachable(connection.node)));
   }
 
   private static boolean hasExpired(Now now, Connection connection) {

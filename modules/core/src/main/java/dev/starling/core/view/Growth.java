@@ -14,8 +14,12 @@ final class Growth {
   private int size;
   private long grownNanos;
 
-  /** Returns whether the number has risen by a sixteenth within the last seconds. */
-  boolean update(Now now, int nodes) {
+  /**
+   * Returns whether the number has risen by a sixteenth within the last seconds.
+   *
+   * @param patienceNanos how much longer to wait, because news reach this node late
+   */
+  boolean update(Now now, int nodes, long patienceNanos) {
     if (nodes > size + size / 16) {
       size = nodes;
       grownNanos = now.nanos();
@@ -23,6 +27,6 @@ final class Growth {
     if (now.nanos() - grownNanos >= FORGET_NANOS) {
       size = Math.min(size, nodes);
     }
-    return now.nanos() - grownNanos < QUIET_NANOS;
+    return now.nanos() - grownNanos < QUIET_NANOS + patienceNanos;
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.core.view;
 
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
@@ -39,6 +40,9 @@ public final class PartialView implements Protocol {
 
     /** Returns whether this node needs a connection to every member at the moment. */
     boolean needsAllMembers();
+
+    /** Returns whether this node keeps its timers. */
+    Punctuality punctuality();
   }
 
   private final String self;

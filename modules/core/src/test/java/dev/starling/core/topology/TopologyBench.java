@@ -251,6 +251,16 @@ final class TopologyBench implements TopologyManager.Effects {
   }
 
   @Override
+  public boolean isLagging() {
+    return false;
+  }
+
+  @Override
+  public boolean isSlow() {
+    return false;
+  }
+
+  @Override
   public boolean isRefusedTwin() {
     return false;
   }

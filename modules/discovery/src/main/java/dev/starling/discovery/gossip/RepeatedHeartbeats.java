@@ -30,7 +30,11 @@ final class RepeatedHeartbeats {
     while (oldest.hasNext() && nowNanos - oldest.next() >= SKIP_NANOS) {
       oldest.remove();
     }
-    return reportedNanos.size() >= MANY_NODES && reportedNanos.containsKey(key(heartbeat));
+    return areMany() && reportedNanos.containsKey(key(heartbeat));
+  }
+
+  boolean areMany() {
+    return reportedNanos.size() >= MANY_NODES;
   }
 
   private static String key(byte[] heartbeat) {

@@ -36,7 +36,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   static final int DATAGRAMS_PER_SECOND = 10_000;
 
   /**
-   * Repeated heartbeats are read in batches, because waking for one takes longer than reading it.
+   * Among many nodes, heartbeats are read in batches, because waking for one takes longer than reading it.
    */
   private static final long BATCH_NANOS = 200_000_000;
 
@@ -225,9 +225,11 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     long nowNanos = System.nanoTime();
     if (repeated.canSkip(plain, nowNanos)) {
       countHeard(plain, nowNanos);
-      nextReadNanos = nowNanos + BATCH_NANOS;
     } else {
       handlePlain(datagram, plain, nowNanos);
+    }
+    if (repeated.areMany()) {
+      nextReadNanos = nowNanos + BATCH_NANOS;
     }
   }
 

@@ -1,5 +1,10 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.swarm.internal.loop.InputQueue;
+import dev.starling.core.port.Now;
+import dev.starling.core.SwarmCore;
+import java.util.function.BiConsumer;
+import java.util.ArrayList;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.connection.NodeName;
@@ -43,25 +48,49 @@ final class DiscoveryReports implements DiscoveryRunner.Reports {
       String found,
       Duration holds,
       @Nullable InetAddress sourceAddress) {
+    NodeName parsed;
     try {
-      NodeName.parse(found);
+      parsed = NodeName.parse(found);
     } catch (IllegalArgumentException e) {
       failed(strategy.name(), Causes.describe(e));
       return;
     }
     strategies.put(found, strategy);
-    if (sourceAddress != null) {
+    if (sourceAddress != null && Addresses.literal(parsed.host()) == null) {
       node.suggestAddress(found, sourceAddress);
     }
-    String name = strategy.name();
-    int maxCandidates = strategy.maxCandidates();
     loop.input(
-        (core, now) -> {
-          core.connector().handleDiscovered(now, name, maxCandidates, found, holds);
-          if (sourceAddress != null) {
-            core.connector().handleHeard(now, found);
-          }
-        });
+        new Sightings(
+            new Sighting(
+                strategy.name(), strategy.maxCandidates(), found, holds, sourceAddress != null)));
+  }
+
+  private record Sighting(
+      String strategy, int maxCandidates, String node, Duration holds, boolean heard) {}
+
+  /** Each node of a large swarm finds all others. Reports that wait together are one input. */
+  private static final class Sightings implements BiConsumer<SwarmCore, Now>, InputQueue.Mergeable {
+    private final List<Sighting> all = new ArrayList<>(1);
+
+    Sightings(Sighting first) {
+      all.add(first);
+    }
+
+    @Override
+    public boolean merge(Object next) {
+      return next instanceof Sightings more && all.addAll(more.all);
+    }
+
+    @Override
+    public void accept(SwarmCore core, Now now) {
+      for (Sighting each : all) {
+        core.connector()
+            .handleDiscovered(now, each.strategy, each.maxCandidates, each.node, each.holds);
+        if (each.heard) {
+          core.connector().handleHeard(now, each.node);
+        }
+      }
+    }
   }
 
   @Override

@@ -19,6 +19,9 @@ final class NotesCodec {
     if (notes.patient()) {
       out.put("patient", true);
     }
+    if (notes.slow()) {
+      out.put("slow", true);
+    }
     List<Integer> jobs = notes.jobs();
     if (jobs != null) {
       out.put("jobs", new ListTerm(jobs.stream().<Term>map(IntegerTerm::of).toList()));
@@ -29,6 +32,7 @@ final class NotesCodec {
     return new Notes(
         in.get("disk_fails") != null && in.bool("disk_fails"),
         in.get("patient") != null && in.bool("patient"),
+        in.get("slow") != null && in.bool("slow"),
         in.get("jobs") == null ? null : jobs(in.list("jobs")));
   }
 

@@ -1,0 +1,122 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.Problem;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+
+/**
+ * Measures whether this node keeps its timers. A node that lacks processor time cannot tell late
+ * answers from lost ones, and each retry takes more of what it lacks. The protocols therefore ask
+ * here how long to wait, and whether to leave work to other nodes.
+ *
+ * <p>Source: the local health of Lifeguard (Dadgar et al. 2018). Not thread-safe.
+ */
+public final class Punctuality {
+  private static final Problems.Cause LATE =
+      new Problems.Cause(Problem.Kind.PROCESS, "timers-late");
+
+  private static final String SUBJECT = "event loop";
+
+  private static final String TEXT =
+      "the timers of this node keep running %d ms late or more, so it may lose its leases, and"
+          + " leaves new work to nodes that are on time; give the process more CPU or heap, or"
+          + " raise suspect-after";
+
+  /** Shorter delays are normal on any shared machine, whatever the settings are. */
+  private static final long MIN_LATE_NANOS = 250_000_000;
+
+  /** A connection with its greeting takes about this many turns of the event loop. */
+  private static final int TURNS = 10;
+
+  private final Problems problems;
+  private final long intervalNanos;
+
+  /** A timer is late if it runs this much after its time. */
+  private final long lateNanos;
+
+  /** A series of late timers is a problem once it is this long. It ends after twice this time. */
+  private final long lastingNanos;
+
+  /** When the next timer should run; valid if {@link #expectsTimer}. */
+  private long dueNanos;
+
+  private boolean expectsTimer;
+
+  /** The smoothed delay in the current series of late timers; 0 if there is no series. */
+  private long lagNanos;
+
+  private long firstLateNanos;
+  private long lastLateNanos;
+
+  /** Creates the measure of a node that starts. */
+  public Punctuality(HealthConfig health, Problems problems) {
+    this.problems = problems;
+    this.intervalNanos = health.pingInterval().toNanos();
+    this.lateNanos = Math.max(MIN_LATE_NANOS, health.suspectAfter().toNanos() / 10);
+    this.lastingNanos = 10 * lateNanos;
+  }
+
+  /** Returns whether a timer has been late recently. */
+  public boolean isLagging() {
+    return lagNanos > 0;
+  }
+
+  /** Returns whether timers have been late repeatedly. A single pause does not count. */
+  public boolean isSlow() {
+    return isLagging() && lastLateNanos != firstLateNanos;
+  }
+
+  /** Returns how much longer than usual to wait for other nodes; 0 while timers are on time. */
+  public long patienceNanos() {
+    return TURNS * lagNanos;
+  }
+
+  /**
+   * Notes when the next timer should run.
+   *
+   * @param untilNanos how long the protocols can sleep
+   * @return how long the node can sleep
+   */
+  public long expectTimer(Now now, long untilNanos) {
+    if (expectsTimer && dueNanos - now.nanos() < 0) {
+      return 0; // The old time stays, so that the delay can be measured.
+    }
+    long sleepNanos = isLagging() ? Math.min(untilNanos, untilEndNanos(now)) : untilNanos;
+    expectsTimer = sleepNanos != Long.MAX_VALUE;
+    dueNanos = now.nanos() + Math.max(sleepNanos, 0);
+    return sleepNanos;
+  }
+
+  /** An input begins. After a delay, other inputs can run before the timer that is overdue. */
+  public void handleInput(Now now) {
+    if (expectsTimer && now.nanos() - dueNanos >= lateNanos) {
+      handleLate(now, Math.min(now.nanos() - dueNanos, lastingNanos));
+      dueNanos = now.nanos();
+    }
+  }
+
+  /** The current input runs the timers. */
+  public void handleTimer(Now now) {
+    if (isLagging() && untilEndNanos(now) <= 0) {
+      lagNanos = 0;
+      problems.solved(LATE, SUBJECT);
+    }
+    // Provisional, so that a delay within this turn of the loop counts, too.
+    expectsTimer = true;
+    dueNanos = now.nanos() + intervalNanos;
+  }
+
+  private void handleLate(Now now, long delayNanos) {
+    firstLateNanos = isLagging() ? firstLateNanos : now.nanos();
+    lastLateNanos = now.nanos();
+    lagNanos = isLagging() ? (lagNanos + delayNanos) / 2 : delayNanos;
+    if (lastLateNanos - firstLateNanos >= lastingNanos) {
+      problems.report(now.epochMillis(), LATE, SUBJECT, TEXT.formatted(lateNanos / 1_000_000));
+    }
+  }
+
+  private long untilEndNanos(Now now) {
+    return lastLateNanos + 2 * lastingNanos - now.nanos();
+  }
+}
