@@ -53,6 +53,11 @@ final class MonitorEffects extends NodeEffects implements NodeMonitor.Effects {
   }
 
   @Override
+  public long patienceNanos() {
+    return core.punctuality.patienceNanos();
+  }
+
+  @Override
   public void emit(SwarmEvent event) {
     core.monitorEvents.add(event);
     super.emit(event);

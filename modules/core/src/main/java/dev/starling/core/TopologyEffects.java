@@ -52,8 +52,8 @@ final class TopologyEffects extends NodeEffects implements TopologyManager.Effec
   }
 
   @Override
-  public boolean isSlow() {
-    return core.punctuality.isSlow();
+  public long patienceNanos() {
+    return core.punctuality.patienceNanos();
   }
 
   @Override

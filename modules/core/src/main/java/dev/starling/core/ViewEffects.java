@@ -1,6 +1,5 @@
 package dev.starling.core;
 
-import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.port.Now;
 import dev.starling.core.view.PartialView;
 
@@ -22,8 +21,8 @@ final class ViewEffects extends NodeEffects implements PartialView.Effects {
   }
 
   @Override
-  public Punctuality punctuality() {
-    return core.punctuality;
+  public long patienceNanos() {
+    return core.punctuality.patienceNanos();
   }
 
   /** Only the commander collects confirmations. The others adopt what it has retired. */

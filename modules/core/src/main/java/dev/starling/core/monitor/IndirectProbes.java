@@ -37,11 +37,14 @@ final class IndirectProbes {
     this.effects = effects;
   }
 
-  /** Asks helpers once per interval, starting one interval before the member becomes suspect. */
-  void askIfDue(Now now, MonitoredNode silent) {
+  /**
+   * Asks helpers once per interval, starting one interval before the member becomes suspect. A slow
+   * node asks less often, and alerts nobody else.
+   */
+  void askIfDue(Now now, MonitoredNode silent, long patienceNanos) {
     if (deadlines.untilProbeNanos(silent, now.nanos()) <= 0) {
-      silent.nextProbeNanos = now.nanos() + deadlines.intervalNanos;
-      boolean firstToNotice = silent.status == NodeStatus.HEALTHY && !silent.alerted;
+      silent.nextProbeNanos = now.nanos() + deadlines.intervalNanos + patienceNanos;
+      boolean firstToNotice = silent.status == NodeStatus.HEALTHY && !silent.alerted && patienceNanos == 0;
       ask(
           silent,
           (schedule.isSparse() || silent.alwaysWatched) && firstToNotice

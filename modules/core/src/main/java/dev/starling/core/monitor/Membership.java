@@ -55,9 +55,17 @@ public final class Membership implements MembershipView {
     return member != null && member.contact != MonitoredNode.Contact.ANSWERING;
   }
 
-  /** Returns whether a member answers direct pings, and is not about to become suspect. */
-  public boolean answersPings(Now now, String node) {
+  /**
+   * Returns whether a member answers direct pings, and is not about to become suspect.
+   *
+   * @param patienceNanos if positive, any answer counts that is at most this much too old
+   */
+  public boolean answersPings(Now now, String node, long patienceNanos) {
     MonitoredNode member = members.get(node);
+    if (member != null && patienceNanos > 0) {
+      return member.connected
+          && member.isProven(now.nanos(), deadlines.suspectAfterNanos + patienceNanos);
+    }
     return member != null
         && member.isReachable()
         && member.silentNanos(now.nanos()) < deadlines.probeAfterNanos

@@ -79,6 +79,11 @@ public final class NodeMonitor implements Timed {
 
     /** A node was removed from the list of members. */
     void forgotten(String node);
+
+    /** See {@link Punctuality#patienceNanos}. */
+    default long patienceNanos() {
+      return 0;
+    }
   }
 
   private final HealthConfig config;
@@ -386,7 +391,7 @@ public final class NodeMonitor implements Timed {
       setStatus(now, member, NodeStatus.SUSPECT);
     }
     checkContact(now, member);
-    probes.askIfDue(now, member);
+    probes.askIfDue(now, member, effects.patienceNanos());
   }
 
   private void checkContact(Now now, MonitoredNode member) {

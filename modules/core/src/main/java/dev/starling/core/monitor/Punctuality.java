@@ -67,9 +67,9 @@ public final class Punctuality {
     return isLagging() && lastLateNanos != firstLateNanos;
   }
 
-  /** Returns how much longer than usual to wait for other nodes; 0 while timers are on time. */
+  /** Returns how much longer than usual to wait for other nodes; 0 unless this node is slow. */
   public long patienceNanos() {
-    return TURNS * lagNanos;
+    return isSlow() ? TURNS * lagNanos : 0;
   }
 
   /**

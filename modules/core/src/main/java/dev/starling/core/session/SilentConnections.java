@@ -18,7 +18,8 @@ import java.util.Set;
  * its pause after each loss, so it resumes long after an outage has ended, and never after a change
  * of address. The transport replaces a connection only by one that works.
  *
- * <p>At most {@value #MAX_DIALS} of these dials run at once, and the nodes take turns.
+ * <p>At most {@value #MAX_DIALS} of these dials run at once, and the nodes take turns. A slow node waits
+ * before each, because its answers are late rather than lost, and dials add to its load.
  */
 public final class SilentConnections implements Protocol {
   static final int MAX_DIALS = 8;
@@ -73,17 +74,12 @@ public final class SilentConnections implements Protocol {
   /** The pings on the connection to a node get no answers. */
   public void handleUnanswered(Now now, String node) {
     if (unanswered.add(node) && !dialing.contains(node)) {
-      dueNanos.put(node, now.nanos() + patienceNanos());
+      dueNanos.put(node, now.nanos() + punctuality.patienceNanos());
     }
     Long sinceNanos = connectedNanos.remove(node);
     if (sinceNanos != null && !punctuality.isSlow() && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
       problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
     }
-  }
-
-  /** Where the processor is short, answers are late rather than lost, and dials add to the load. */
-  private long patienceNanos() {
-    return punctuality.isSlow() ? punctuality.patienceNanos() : 0;
   }
 
   /** A node answers on its connection again. */
@@ -95,7 +91,7 @@ public final class SilentConnections implements Protocol {
   /** A call of {@link Transport#redial} has ended, with a new connection or without. */
   public void handleRedialed(Now now, String node) {
     if (dialing.remove(node) && unanswered.contains(node)) {
-      dueNanos.put(node, now.nanos() + PAUSE_NANOS + patienceNanos());
+      dueNanos.put(node, now.nanos() + PAUSE_NANOS + punctuality.patienceNanos());
     }
   }
 

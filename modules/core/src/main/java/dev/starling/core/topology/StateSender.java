@@ -4,7 +4,6 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage.State;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.ProtocolEffects;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +20,14 @@ final class StateSender {
 
   private final String self;
   private final ConnectedMembers members;
-  private final ProtocolEffects effects;
+  private final TopologyManager.Effects effects;
   private @Nullable State sent;
   private long sentNanos;
 
   /** When the connection to a commander last ended; null if none has. */
   private @Nullable Long lostNanos;
 
-  StateSender(String self, ConnectedMembers members, ProtocolEffects effects) {
+  StateSender(String self, ConnectedMembers members, TopologyManager.Effects effects) {
     this.self = self;
     this.members = members;
     this.effects = effects;
@@ -55,12 +54,10 @@ final class StateSender {
       if (known && current.highest() == last.highest()) {
         return Long.MAX_VALUE;
       }
-      boolean canWait =
-          members.areMany()
-              && (known
-                  || isOnlyAnotherCandidate(current, last)
-                  || isOnlyAnotherSet(current, last));
-      long untilNanos = sentNanos + (canWait ? LONG_GAP_NANOS : GAP_NANOS) - now.nanos();
+      boolean minor = known || isOnlyAnotherCandidate(current, last);
+      boolean canWait = members.areMany() && (minor || isOnlyAnotherSet(current, last));
+      long gapNanos = (canWait ? LONG_GAP_NANOS : GAP_NANOS) + (minor ? effects.patienceNanos() : 0);
+      long untilNanos = sentNanos + gapNanos - now.nanos();
       Commander next = current.commander();
       if (lostNanos != null && next != null && !next.node().equals(self)) {
         untilNanos = Math.max(untilNanos, lostNanos + FAILOVER_NANOS - now.nanos());

@@ -69,8 +69,8 @@ public final class TopologyManager implements Protocol {
     /** Returns whether a timer of this node has been late recently. */
     boolean isLagging();
 
-    /** Returns whether the timers of this node keep running late. */
-    boolean isSlow();
+    /** Returns how much longer than usual to wait for others; positive if this node is slow. */
+    long patienceNanos();
 
     /** Returns the named locks, which must outlast commanders and voters. */
     LockKeeper locks();
@@ -556,7 +556,7 @@ public final class TopologyManager implements Protocol {
     }
     run.urgent |= run.electorate.search.advance(now, effects);
     boolean storesVotes = run.election instanceof QuorumElection;
-    run.urgent |= run.electorate.notes.advance(now, storesVotes && effects.isDiskRefusing(now), effects.isSlow());
+    run.urgent |= run.electorate.notes.advance(now, storesVotes && effects.isDiskRefusing(now), effects.patienceNanos() > 0);
     if (!paused && untilDueNanos(now, run) > 0) {
       return;
     }

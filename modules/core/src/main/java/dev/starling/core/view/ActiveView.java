@@ -247,7 +247,7 @@ final class ActiveView implements Timed, DistantMembers {
     nextTickNanos = now.nanos() + TICK_NANOS;
     outdated |=
         demand.expire(now) || waiting || effects.incarnation() != table.self().record.incarnation();
-    exchange.repair(now);
+    exchange.repair(now, effects.patienceNanos());
     if (!growing) {
       strangers.dialOverdue(now);
     }
@@ -269,7 +269,7 @@ final class ActiveView implements Timed, DistantMembers {
 
     int size = table.reachable().size();
     int lost = table.others().size() + 1 - size;
-    long patienceNanos = effects.punctuality().patienceNanos();
+    long patienceNanos = effects.patienceNanos();
     boolean findsMany = discovered.update(now, rings.size(), patienceNanos);
     growing = joined.update(now, size, patienceNanos) || findsMany;
     hasStoppedGrowing |= !growing;

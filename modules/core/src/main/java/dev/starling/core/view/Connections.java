@@ -139,8 +139,7 @@ final class Connections {
   private boolean works(Now now, Connection connection) {
     // A slow node reads all answers late. Each link that it withdrew would cost all nodes a record.
     return connection.heard
-        && (monitor.members().answersPings(now, connection.node)
-            || (effects.punctuality().isSlow() && monitor.members().isReachable(connection.node)));
+        && monitor.members().answersPings(now, connection.node, effects.patienceNanos());
   }
 
   private static boolean hasExpired(Now now, Connection connection) {

@@ -1,6 +1,5 @@
 package dev.starling.core.view;
 
-import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
@@ -41,8 +40,8 @@ public final class PartialView implements Protocol {
     /** Returns whether this node needs a connection to every member at the moment. */
     boolean needsAllMembers();
 
-    /** Returns whether this node keeps its timers. */
-    Punctuality punctuality();
+    /** Returns how much longer than usual to wait for others, because this node is slow. */
+    long patienceNanos();
   }
 
   private final String self;

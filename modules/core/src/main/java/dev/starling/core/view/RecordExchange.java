@@ -100,8 +100,8 @@ final class RecordExchange {
   }
 
   /** Sends the digest to the next partner in turn, if that is due. */
-  void repair(Now now) {
-    if (now.nanos() - repairedNanos >= REPAIR_NANOS && !partners.isEmpty()) {
+  void repair(Now now, long patienceNanos) {
+    if (now.nanos() - repairedNanos >= REPAIR_NANOS + patienceNanos && !partners.isEmpty()) {
       repairedNanos = now.nanos();
       requested = new HashMap<>();
       effects.send(

@@ -256,8 +256,8 @@ final class TopologyBench implements TopologyManager.Effects {
   }
 
   @Override
-  public boolean isSlow() {
-    return false;
+  public long patienceNanos() {
+    return 0;
   }
 
   @Override
