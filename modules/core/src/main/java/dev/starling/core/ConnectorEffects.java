@@ -1,10 +1,10 @@
 package dev.starling.core;
 
-import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.Membership;
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Transport;
@@ -18,7 +18,12 @@ final class ConnectorEffects implements Connector.Effects {
   private final Membership members;
   private final Punctuality punctuality;
 
-  ConnectorEffects(Transport transport, EventSink events, Problems problems, Membership members, Punctuality punctuality) {
+  ConnectorEffects(
+      Transport transport,
+      EventSink events,
+      Problems problems,
+      Membership members,
+      Punctuality punctuality) {
     this.punctuality = punctuality;
     this.members = members;
     this.transport = transport;

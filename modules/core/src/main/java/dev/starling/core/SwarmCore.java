@@ -1,6 +1,5 @@
 package dev.starling.core;
 
-import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
@@ -22,6 +21,7 @@ import dev.starling.core.message.ViewMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.MemoryWarning;
 import dev.starling.core.overlay.StoreMemory;
@@ -146,14 +146,16 @@ public final class SwarmCore implements Timed {
     String self = config.node();
     this.transport = transport;
     this.events = events;
-    this.links = new LinkScheduler(self, transport, problems);
+    this.links = new LinkScheduler(self, transport, problems, this::busyNanos);
     this.vote = kept.vote();
     this.punctuality = new Punctuality(config.health(), problems);
     this.discovery = new DiscoveryStatus(problems, events);
     this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
     this.connector =
         new Connector(
-            self, random, new ConnectorEffects(transport, events, problems, monitor.members(), punctuality));
+            self,
+            random,
+            new ConnectorEffects(transport, events, problems, monitor.members(), punctuality));
     this.silentConnections =
         new SilentConnections(monitor.unansweredAfterNanos(), punctuality, transport, problems);
     this.durability = new Durability(journal, this::image);
@@ -293,6 +295,10 @@ public final class SwarmCore implements Timed {
         .requireAllReaders();
   }
 
+  private long busyNanos(String node) {
+    return punctuality.busyNanos(topology.isSlow(node));
+  }
+
   private static List<String> announcedFeatures(CoreConfig config) {
     List<String> all = new ArrayList<>(config.features());
     all.addAll(Feature.wireNames());
@@ -338,7 +344,9 @@ public final class SwarmCore implements Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    return sessions.hasLeft() ? Long.MAX_VALUE : punctuality.expectTimer(now, protocols.untilNextNanos(now));
+    return sessions.hasLeft()
+        ? Long.MAX_VALUE
+        : punctuality.expectTimer(now, protocols.untilNextNanos(now));
   }
 
   /** Returns the component that greets connected nodes and receives their messages. */

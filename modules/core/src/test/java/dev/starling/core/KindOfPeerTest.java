@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,21 @@ class KindOfPeerTest {
     bench.advance(HealthConfig.DEFAULT.downAfter());
     assertEquals(List.of(B), bench.disconnects);
     assertEquals(List.of(), announced());
+  }
+
+  @Test
+  void aNodeThatShowsNothingIsAProblemUntilItSpeaks() {
+    bench.connect(B, 1);
+    bench.advance(HealthConfig.DEFAULT.downAfter().plusSeconds(1));
+    bench.connect(B, 1);
+    assertEquals(List.of("silent"), problemCodes());
+
+    bench.hello(B, 1_000, OptionalLong.empty());
+    assertEquals(List.of(), problemCodes());
+  }
+
+  private List<String> problemCodes() {
+    return bench.core.problems().all().stream().map(Problem::code).toList();
   }
 
   private List<PeerKind> announced() {

@@ -65,7 +65,8 @@ class DeploymentTest {
   @Test
   @Tag("long")
   void noNeedlessTermWithAQuarterOfACore() throws Exception {
-    assumeTrue(CpuQuotas.arePossible(), "this user cannot create control groups that limit the CPU");
+    assumeTrue(
+        CpuQuotas.arePossible(), "this user cannot create control groups that limit the CPU");
     Lan.runScenario(
         Orchestrator.class,
         "--devices",

@@ -82,6 +82,8 @@ final class Link {
 
     Tides tides();
 
+    long busyNanos(String node);
+
     void pingBeam(String node, long sequence);
 
     /** The link has to be {@linkplain Link#resume resumed} in time. */
@@ -208,7 +210,7 @@ final class Link {
     usage.setFull(now.nanos(), full);
     boolean isOld = now.nanos() - flight.last().sentNanos() >= MARK_AGAIN_NANOS;
     boolean tellsLoad = format == Format.BUNDLES && shared.tides().isLoadedItself(now);
-    if (isOld && (full || (wrote && tellsLoad))) {
+    if (isOld && (full || (wrote && tellsLoad && shared.busyNanos(node) == 0))) {
       mark(now);
     } else {
       markIfDue(now);
@@ -331,7 +333,8 @@ final class Link {
     if (mark != null) {
       long roundTripNanos = now.nanos() - mark.sentNanos();
       long period = shared.tides().period(now);
-      delay.sample(period, roundTripNanos, aheadMillis + roundTripNanos / 1_000_000, -aheadMillis);
+      long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
+      delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
       confirmedNanos = now.nanos();
       usage.confirmed(mark.bytes() - before, 2 * delay.queueNanos() >= window.targetNanos());
       boolean full = usage.wasFullSince(mark.sentNanos());

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public final class LinkScheduler implements Protocol, Links {
   private final String self;
   private final Transport transport;
   private final Problems problems;
+  private final ToLongFunction<String> busyNanos;
   private final Map<String, Link> links = new HashMap<>();
   private final Map<Lane, Source> sources = new EnumMap<>(Lane.class);
   private final Tides tides = new Tides(this::commonClockAheadMillis);
@@ -50,8 +52,14 @@ public final class LinkScheduler implements Protocol, Links {
 
   private long trafficNanos;
 
-  /** Creates a scheduler without links. */
-  public LinkScheduler(String self, Transport transport, Problems problems) {
+  /**
+   * Creates a scheduler without links.
+   *
+   * @param busyNanos how much of the delay to a node is a lack of processor time, and no queue
+   */
+  public LinkScheduler(
+      String self, Transport transport, Problems problems, ToLongFunction<String> busyNanos) {
+    this.busyNanos = busyNanos;
     this.self = self;
     this.transport = transport;
     this.problems = problems;
@@ -354,6 +362,11 @@ public final class LinkScheduler implements Protocol, Links {
     @Override
     public Tides tides() {
       return tides;
+    }
+
+    @Override
+    public long busyNanos(String node) {
+      return busyNanos.applyAsLong(node);
     }
 
     @Override

@@ -43,8 +43,12 @@ final class PathDelay {
     }
   }
 
-  /** Takes the times of a mark of this node, in a {@linkplain Tides#period period}. */
-  void sample(long period, long roundTrip, long there, long back) {
+  /**
+   * Takes the times of a mark of this node, in a {@linkplain Tides#period period}.
+   *
+   * @param busyNanos a delay up to this is no queue, and a smaller window would not shorten it
+   */
+  void sample(long period, long roundTrip, long there, long back, long busyNanos) {
     boolean isFirst = !isMeasured();
     sampleReturn(period, back);
     roundTripNanos.add(period, roundTrip);
@@ -52,6 +56,7 @@ final class PathDelay {
     // The round trip bounds the error of clocks that drift, and of a peer that lies.
     double oneWayNanos = (there - thereMillis.get()) * 1e6;
     queueNanos = (long) Math.min(oneWayNanos, (double) roundTrip - baseNanos());
+    queueNanos = Math.max(0, queueNanos - busyNanos);
     recentQueueNanos = Math.max(queueNanos, recentQueueNanos - (recentQueueNanos - queueNanos) / 8);
     smoothedNanos = smoothedNanos == 0 ? roundTrip : (3 * smoothedNanos + roundTrip) / 4;
     probedNanos = isFirst ? baseNanos() : Math.min(probedNanos, baseNanos());

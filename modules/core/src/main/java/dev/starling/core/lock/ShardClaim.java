@@ -89,6 +89,15 @@ public final class ShardClaim {
     return end != null && end.leftNanos(now) > 0 && !(owned.isEmpty() && stopping.isEmpty());
   }
 
+  /** Returns for how long a task may still run without a renewal, by the monotonic clock. */
+  long reliedNanos(Now now) {
+    long nanos = end == null ? 0 : Math.max(0, end.nanos() - now.nanos());
+    for (Stopping shard : stopping.values()) {
+      nanos = Math.max(nanos, shard.end().nanos() - now.nanos());
+    }
+    return nanos;
+  }
+
   boolean hasLease() {
     return end != null;
   }

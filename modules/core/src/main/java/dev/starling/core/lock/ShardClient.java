@@ -39,6 +39,9 @@ public final class ShardClient {
 
   private static final int RENEWALS = 6;
 
+  /** Between slow nodes, a stored renewal can take as long as the commander's lease. */
+  private static final int SLOW_FACTOR = 2;
+
   private final CommanderLink link;
   private final GrantData data;
   private final LongSupplier ids;
@@ -268,15 +271,22 @@ public final class ShardClient {
       Action action,
       @Nullable ShardSet held) {
     long term = commander.token().term();
-    String state = claim.failing || claim.behind ? LockEntry.FAILING : link.mandate.isSlow() ? LockEntry.SLOW : "";
+    String state =
+        claim.failing || claim.behind
+            ? LockEntry.FAILING
+            : link.mandate.isSlow() ? LockEntry.SLOW : "";
+    // The request replaces the lease in the table even if its answer is lost, so it must cover it.
+    long reliedMillis = (claim.reliedNanos(now) + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
+    long leaseMillis = Math.max(leaseMillis(), (reliedMillis * 11 + 9) / 10);
     link.send(
         now,
         commander,
-        new Request(term, claim.id, number, action, claim.name, state, leaseMillis(), 0, 0, held));
+        new Request(term, claim.id, number, action, claim.name, state, leaseMillis, 0, 0, held));
   }
 
   private long leaseMillis() {
-    return link.mandate.leaseNanos() / NANOS_PER_MILLI * LEASE_TENTHS / 10;
+    long millis = link.mandate.leaseNanos() / NANOS_PER_MILLI * LEASE_TENTHS / 10;
+    return link.mandate.isSlow() || link.mandate.isCommanderSlow() ? SLOW_FACTOR * millis : millis;
   }
 
   int owned() {

@@ -108,8 +108,8 @@ final class ShardServer {
   /**
    * Returns how many shards each claim should have. Those that already have more than the even
    * share get the remainder, so that as few shards as possible move. A participant whose tasks fail
-   * keeps what it does not give back, and gains shards only if the tasks of all fail. A slow
-   * one keeps up to an even share, and gains shards only if all others are slow, too.
+   * keeps what it does not give back, and gains shards only if the tasks of all fail. A slow one
+   * keeps up to an even share, and gains shards only if all others are slow, too.
    */
   private Map<Long, Integer> quotas(List<LockEntry> group) {
     List<LockEntry> present = new ArrayList<>(group);

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * entry is sent or stored, so that no clocks are compared. An entry without any time left removes
  * the lock.
  *
- * @param owner describes the holder; for a participant, empty, {@link #LEAVING}, {@link #FAILING} or {@link #SLOW}
+ * @param owner describes the holder; for a participant, empty, {@link #LEAVING}, {@link #FAILING}
+ *     or {@link #SLOW}
  * @param token the term of the grant, its version in that term, and the holder's node
  * @param claim the random number by which the holder names its lease
  * @param number of the holder's last request that has changed this entry

@@ -32,7 +32,8 @@ public record Profile(
    * @param slow whether its timers keep running late, so that others should command
    * @param jobs a hash for each of its tasks of a commander; null if they are unknown
    */
-  public record Notes(boolean diskFails, boolean patient, boolean slow, @Nullable List<Integer> jobs) {
+  public record Notes(
+      boolean diskFails, boolean patient, boolean slow, @Nullable List<Integer> jobs) {
     public static final int MAX_JOBS = 256;
     public static final Notes NONE = new Notes(false, false, false, null);
   }

@@ -44,7 +44,8 @@ final class IndirectProbes {
   void askIfDue(Now now, MonitoredNode silent, long patienceNanos) {
     if (deadlines.untilProbeNanos(silent, now.nanos()) <= 0) {
       silent.nextProbeNanos = now.nanos() + deadlines.intervalNanos + patienceNanos;
-      boolean firstToNotice = silent.status == NodeStatus.HEALTHY && !silent.alerted && patienceNanos == 0;
+      boolean firstToNotice =
+          silent.status == NodeStatus.HEALTHY && !silent.alerted && patienceNanos == 0;
       ask(
           silent,
           (schedule.isSparse() || silent.alwaysWatched) && firstToNotice

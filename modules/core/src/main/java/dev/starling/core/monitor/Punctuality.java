@@ -29,6 +29,9 @@ public final class Punctuality {
   /** A connection with its greeting takes about this many turns of the event loop. */
   private static final int TURNS = 10;
 
+  /** A message is written, flushed and read in turns of their own. */
+  private static final int TURNS_OF_A_MESSAGE = 3;
+
   private final Problems problems;
   private final long intervalNanos;
 
@@ -73,6 +76,15 @@ public final class Punctuality {
   }
 
   /**
+   * Returns how much of the delay of a message is due to the processes at both ends of a link.
+   *
+   * @param isPeerSlow whether the other node has said that it is slow
+   */
+  public long busyNanos(boolean isPeerSlow) {
+    return TURNS_OF_A_MESSAGE * (isSlow() ? lagNanos : isPeerSlow ? lateNanos : 0);
+  }
+
+  /**
    * Notes when the next timer should run.
    *
    * @param untilNanos how long the protocols can sleep
@@ -80,7 +92,7 @@ public final class Punctuality {
    */
   public long expectTimer(Now now, long untilNanos) {
     if (expectsTimer && dueNanos - now.nanos() < 0) {
-      return 0; // The old time stays, so that the delay can be measured.
+      return Math.min(untilNanos, 0); // The old time stays, so that the delay can be measured.
     }
     long sleepNanos = isLagging() ? Math.min(untilNanos, untilEndNanos(now)) : untilNanos;
     expectsTimer = sleepNanos != Long.MAX_VALUE;

@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
 public final class SessionManager implements Timed {
   private static final int MAX_NAME_BYTES = 255;
 
+  private static final Problems.Cause SILENT = new Problems.Cause(Problem.Kind.CANDIDATE, "silent");
+
+  private static final String SILENT_TEXT =
+      "it has connected, but has sent nothing for down-after, and was disconnected; it may be"
+          + " suspended, or lack processor time";
+
   /**
    * Sequence number of the ping that is sent before a peer is a member. The monitor counts from
    * one.
@@ -416,6 +422,7 @@ public final class SessionManager implements Timed {
     if (monitor.handleConnected(now, session.peer, session.kind, silentSinceNanos)) {
       sessions.joined(session);
       connector.handleJoined(session.node());
+      problems.solved(SILENT, session.node());
     } else {
       String text =
           "the list of members is full, so "
@@ -552,6 +559,7 @@ public final class SessionManager implements Timed {
     }
     first = sessions.firstOverdue();
     while (first != null && now.nanos() - first.joinNanos >= 0) {
+      problems.occurred(now, SILENT, first.node(), 1, SILENT_TEXT);
       close(now, first.node());
       first = sessions.firstOverdue();
     }

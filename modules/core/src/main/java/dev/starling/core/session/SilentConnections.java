@@ -1,7 +1,7 @@
 package dev.starling.core.session;
 
-import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.api.Problem;
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
@@ -18,8 +18,8 @@ import java.util.Set;
  * its pause after each loss, so it resumes long after an outage has ended, and never after a change
  * of address. The transport replaces a connection only by one that works.
  *
- * <p>At most {@value #MAX_DIALS} of these dials run at once, and the nodes take turns. A slow node waits
- * before each, because its answers are late rather than lost, and dials add to its load.
+ * <p>At most {@value #MAX_DIALS} of these dials run at once, and the nodes take turns. A slow node
+ * waits before each, because its answers are late rather than lost, and dials add to its load.
  */
 public final class SilentConnections implements Protocol {
   static final int MAX_DIALS = 8;
@@ -53,7 +53,8 @@ public final class SilentConnections implements Protocol {
    *
    * @param quietNanos how long the monitor waits until it reports a connection as unanswered
    */
-  public SilentConnections(long quietNanos, Punctuality punctuality, Transport transport, Problems problems) {
+  public SilentConnections(
+      long quietNanos, Punctuality punctuality, Transport transport, Problems problems) {
     this.punctuality = punctuality;
     this.transport = transport;
     this.problems = problems;
@@ -77,7 +78,9 @@ public final class SilentConnections implements Protocol {
       dueNanos.put(node, now.nanos() + punctuality.patienceNanos());
     }
     Long sinceNanos = connectedNanos.remove(node);
-    if (sinceNanos != null && !punctuality.isSlow() && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
+    if (sinceNanos != null
+        && !punctuality.isSlow()
+        && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
       problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
     }
   }

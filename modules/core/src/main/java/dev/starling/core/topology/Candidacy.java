@@ -96,6 +96,12 @@ final class Candidacy {
     return number > 0;
   }
 
+  /** Returns when the last request is a renewal period old. */
+  long untilAskingAgainNanos(Now now) {
+    Long sent = sentNanos.get(number);
+    return sent == null ? Long.MAX_VALUE : sent + electorate.renewNanos - now.nanos();
+  }
+
   /** Returns a request that is sent now. */
   VoteMessage.Request request(Now now, boolean won) {
     sentNanos.put(++number, now.nanos());

@@ -31,7 +31,8 @@ final class CandidateOrder {
   }
 
   private static Rank adjust(Rank rank, boolean leaving, boolean slow) {
-    return new Rank(leaving ? LEAVING : rank.tier(), slow, rank.birth(), rank.node(), rank.incarnation());
+    return new Rank(
+        leaving ? LEAVING : rank.tier(), slow, rank.birth(), rank.node(), rank.incarnation());
   }
 
   /** Returns whether a member could be the next commander. */

@@ -61,6 +61,13 @@ public final class Mandate {
     return electorate.notes.isSlow();
   }
 
+  /** Returns whether the commander is another node, and has said the same of itself. */
+  public boolean isCommanderSlow() {
+    Commander commander = shown.commander();
+    PeerState peer = commander == null ? null : electorate.peers.get(commander.node());
+    return peer != null && peer.notes().slow();
+  }
+
   /** Returns the length of the commander's lease, as this node is configured. */
   public long leaseNanos() {
     return electorate.leaseNanos;

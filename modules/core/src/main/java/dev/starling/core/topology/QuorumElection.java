@@ -80,23 +80,29 @@ final class QuorumElection implements Election {
     this.commandedNanos = now.nanos();
   }
 
-  /** Returns the election timeout. If it ignored slow disks, each candidate would give up. */
+  /**
+   * Returns the election timeout. If it ignored slow disks or slow voters, each candidate would
+   * give up, or be outbid by the next one.
+   */
   private long timeoutNanos() {
+    if (electorate.notes.isSlow() || peers.all().stream().anyMatch(this::isSlowVoter)) {
+      return electorate.leaseNanos;
+    }
     long disksNanos = WRITES_PER_ELECTION * voter.storeNanos();
     long claimNanos = electorate.config.claimTimeout().toNanos();
     return Math.min(Math.max(claimNanos, disksNanos), electorate.leaseNanos);
   }
 
-  /**
-   * Until its own vote is stored, a candidate does not know how slow its disk is. Among slow nodes,
-   * it waits for as long as a vote can count.
-   */
+  private boolean isSlowVoter(PeerState peer) {
+    return peer.notes().slow()
+        && peers.isReachable(peer)
+        && electorate.isVoter(peer)
+        && electorate.isSeated(peer);
+  }
+
+  /** Until its own vote is stored, a candidate does not know how slow its disk is. */
   private long untilGivingUpNanos(Now now, Candidacy own) {
-    boolean slow =
-        electorate.notes.isSlow()
-            || peers.all().stream()
-                .anyMatch(peer -> peer.notes().slow() && own.asked.contains(peer.node));
-    long waitNanos = own.hasRequested() && !slow ? timeoutNanos() : electorate.leaseNanos;
+    long waitNanos = own.hasRequested() ? timeoutNanos() : electorate.leaseNanos;
     return own.startNanos + waitNanos - now.nanos();
   }
 
@@ -378,6 +384,9 @@ final class QuorumElection implements Election {
       }
       return;
     }
+    if (denied.number() > 1) {
+      return; // Earlier releases deny a repeated request, although they grant the first one.
+    }
     if (rule != null) {
       report.handleDenied(from, rule);
     }
@@ -517,6 +526,12 @@ final class QuorumElection implements Election {
       state = new Leader(new Command(now, own, electorate, order, effects));
     } else if (untilGivingUpNanos(now, own) <= 0) {
       release(now);
+    } else if (own.untilAskingAgainNanos(now) <= 0) {
+      // A vote counts from its request. After a slow election, it would end before its renewal.
+      VoteMessage again = own.request(now, false);
+      peers.reachable().stream()
+          .filter(peer -> own.asked.contains(peer.node))
+          .forEach(peer -> effects.send(peer.node, again));
     }
   }
 
@@ -629,6 +644,7 @@ final class QuorumElection implements Election {
       until = Math.min(until, follower.untilNanos() - now.nanos());
     } else if (state instanceof Candidate candidate) {
       until = Math.min(until, untilGivingUpNanos(now, candidate.candidacy()));
+      until = Math.min(until, candidate.candidacy().untilAskingAgainNanos(now));
     } else if (state instanceof Leader leader) {
       until = Math.min(until, leader.command().untilNextNanos(now));
     }

@@ -7,7 +7,8 @@ package dev.starling.core.topology;
  * @param slow whether it cannot keep its timers. Counts only where a commander keeps its term when
  *     the order changes
  */
-record Rank(int tier, boolean slow, long birth, String node, long incarnation) implements Comparable<Rank> {
+record Rank(int tier, boolean slow, long birth, String node, long incarnation)
+    implements Comparable<Rank> {
   @Override
   public int compareTo(Rank other) {
     int order = Integer.compare(tier, other.tier);

@@ -56,7 +56,8 @@ final class StateSender {
       }
       boolean minor = known || isOnlyAnotherCandidate(current, last);
       boolean canWait = members.areMany() && (minor || isOnlyAnotherSet(current, last));
-      long gapNanos = (canWait ? LONG_GAP_NANOS : GAP_NANOS) + (minor ? effects.patienceNanos() : 0);
+      long gapNanos =
+          (canWait ? LONG_GAP_NANOS : GAP_NANOS) + (minor ? effects.patienceNanos() : 0);
       long untilNanos = sentNanos + gapNanos - now.nanos();
       Commander next = current.commander();
       if (lostNanos != null && next != null && !next.node().equals(self)) {

@@ -556,7 +556,9 @@ public final class TopologyManager implements Protocol {
     }
     run.urgent |= run.electorate.search.advance(now, effects);
     boolean storesVotes = run.election instanceof QuorumElection;
-    run.urgent |= run.electorate.notes.advance(now, storesVotes && effects.isDiskRefusing(now), effects.patienceNanos() > 0);
+    run.urgent |=
+        run.electorate.notes.advance(
+            now, storesVotes && effects.isDiskRefusing(now), effects.patienceNanos() > 0);
     if (!paused && untilDueNanos(now, run) > 0) {
       return;
     }
@@ -607,6 +609,12 @@ public final class TopologyManager implements Protocol {
         far ? null : followed,
         far ? List.of() : run.view.path(),
         run.electorate.profile());
+  }
+
+  /** Returns whether a member has said that its timers keep running late. */
+  public boolean isSlow(String node) {
+    PeerState peer = peers.get(node);
+    return peer != null && peer.notes().slow();
   }
 
   /** Returns whether a node is known and has the role of a relay. */

@@ -49,12 +49,20 @@ final class VoteRules {
     if (recovery.isRunning()) {
       return VoteRule.JUST_STARTED;
     }
+    // The last vote may be given again: that is the same as if the first request had come late.
+    boolean again =
+        request.number() > 1
+            && voter
+                .lastVote()
+                .isForSame(new Vote(request.term(), candidate.node, candidate.incarnation()));
     // One vote in each term leaves at most one winner.
-    if (request.term() <= voter.highestTerm()) {
+    if (!again && request.term() <= voter.highestTerm()) {
       return VoteRule.TERM_USED;
     }
     // The holder of the lease counts on it. A candidate may give up its vote for itself.
-    if (voter.isBound(now) && (commands || !voter.lastVote().node().equals(electorate.self))) {
+    if (!again
+        && voter.isBound(now)
+        && (commands || !voter.lastVote().node().equals(electorate.self))) {
       return VoteRule.LEASE_RUNNING;
     }
     if (isObserver() || !electorate.isEligible(candidate)) {

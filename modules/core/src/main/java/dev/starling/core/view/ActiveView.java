@@ -289,7 +289,8 @@ final class ActiveView implements Timed, DistantMembers {
     // Delays the first record until it is complete, because each version goes to every member.
     boolean complete = seniority != null && neighbors.size() == demand.neighbors().size();
     boolean urgent = own.isPublished() ? linkFailed : complete;
-    own.update(now, effects.incarnation(), seniority, neighbors, bridges, urgent);
+    own.update(
+        now, effects.incarnation(), seniority, neighbors, bridges, urgent, effects.patienceNanos());
     // The rings change if members are lost or found.
     outdated = table.findPaths(now, neighbors, bridges);
   }

@@ -39,6 +39,7 @@ final class OwnRecord {
    * Publishes a new record if anything has changed.
    *
    * @param urgent whether others must learn of a change at once
+   * @param patienceNanos how much longer to collect changes, because this node is slow
    */
   void update(
       Now now,
@@ -46,7 +47,8 @@ final class OwnRecord {
       MemberRecord.@Nullable Seniority seniority,
       LongList neighbors,
       LongList bridges,
-      boolean urgent) {
+      boolean urgent,
+      long patienceNanos) {
     postponed = false;
     MemberRecord last = self.record;
     if (highestVersion == last.version()
@@ -56,14 +58,15 @@ final class OwnRecord {
         && bridges.equals(last.bridges())) {
       return;
     }
+    long gapNanos = GAP_NANOS + patienceNanos / 2;
     if (allowedNanos == null) {
-      allowedNanos = now.nanos() + GAP_NANOS;
+      allowedNanos = now.nanos() + gapNanos;
     }
     if (!urgent && !hasOtherTerm(seniority) && allowedNanos - now.nanos() > 0) {
       postponed = true;
       return;
     }
-    allowedNanos = now.nanos() + GAP_NANOS;
+    allowedNanos = now.nanos() + gapNanos;
     published = true;
     self.offered = false;
     self.record =

@@ -36,7 +36,8 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   static final int DATAGRAMS_PER_SECOND = 10_000;
 
   /**
-   * Among many nodes, heartbeats are read in batches, because waking for one takes longer than reading it.
+   * Among many nodes, heartbeats are read in batches, because waking for one takes longer than
+   * reading it.
    */
   private static final long BATCH_NANOS = 200_000_000;
 

@@ -1,10 +1,7 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.swarm.internal.loop.InputQueue;
-import dev.starling.core.port.Now;
 import dev.starling.core.SwarmCore;
-import java.util.function.BiConsumer;
-import java.util.ArrayList;
+import dev.starling.core.port.Now;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.connection.NodeName;
@@ -12,11 +9,14 @@ import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.loop.CoreLoop;
+import dev.starling.swarm.internal.loop.InputQueue;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,0 +1,75 @@
+package dev.starling.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.testkit.world.Observer;
+import dev.starling.testkit.world.SimulatedProcess;
+import dev.starling.testkit.world.World;
+import dev.starling.testkit.world.WorldSettings;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Nodes that start together on a starved machine need more time to agree, but no full mesh. */
+@Tag("long")
+class OverloadedStartTest {
+  private static final int NODES = 50;
+  private static final Duration DELAY = Duration.ofSeconds(3);
+
+  private final List<String> names = IntStream.range(0, NODES).mapToObj(i -> "n" + i).toList();
+  private final Set<Commander> commanders = new HashSet<>();
+  private final World world =
+      new World(
+          new WorldSettings(1, false, false, OverlayConfig.DEFAULT, false, List.of(this::observe)));
+
+  @Test
+  void theWorkOfAStartIsBounded() {
+    for (String node : names) {
+      world.add(node);
+      world.start(node);
+      world.slowDown(node, DELAY);
+    }
+    for (int seconds = 0; seconds < 150 && !agree(); seconds++) {
+      world.advance(Duration.ofSeconds(1));
+    }
+    long dials =
+        names.stream()
+            .mapToLong(node -> world.requireProcess(node).core().connector().startedDials())
+            .sum();
+    assertTrue(agree(), "no agreement");
+    assertTrue(dials < 15 * NODES, dials + " dials; a full mesh needs 25 for each node");
+    assertTrue(commanders.size() < NODES / 4, commanders.size() + " terms");
+  }
+
+  private boolean agree() {
+    Commander first = world.requireProcess("n0").core().topology().commander();
+    return first != null
+        && names.stream().map(world::requireProcess).allMatch(node -> agrees(node, first));
+  }
+
+  private static boolean agrees(SimulatedProcess node, Commander commander) {
+    long healthy =
+        node.core().monitor().members().snapshot(node.now()).stream()
+            .filter(other -> other.status() == NodeStatus.HEALTHY)
+            .count();
+    return healthy == NODES - 1 && commander.equals(node.core().topology().commander());
+  }
+
+  private Observer observe(SimulatedProcess process) {
+    return new Observer() {
+      @Override
+      public void afterInput() {
+        if (process.core().topology().commands()) {
+          commanders.add(process.core().topology().commander());
+        }
+      }
+    };
+  }
+}
