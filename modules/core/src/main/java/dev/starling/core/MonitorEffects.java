@@ -57,6 +57,12 @@ final class MonitorEffects extends NodeEffects implements NodeMonitor.Effects {
     return core.punctuality.patienceNanos();
   }
 
+  /** In an overloaded large swarm, pings would be most of the work. */
+  @Override
+  public boolean sparesPings() {
+    return core.punctuality.isSlow() && core.view().isActive();
+  }
+
   @Override
   public void emit(SwarmEvent event) {
     core.monitorEvents.add(event);

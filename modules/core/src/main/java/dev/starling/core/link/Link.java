@@ -246,7 +246,7 @@ final class Link {
    */
   void letPathDrain(Now now, long ofFullLinksNanos) {
     long nanos = drainNanos(now);
-    if (nanos > 0) {
+    if (nanos > 0 && shared.busyNanos(node) == 0) {
       boolean full = isPartOfQueue();
       delay.probed();
       boolean ownQueue = (full && nanos < ofFullLinksNanos / 3) || ofFullLinksNanos == 0;

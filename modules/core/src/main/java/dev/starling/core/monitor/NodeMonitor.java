@@ -84,6 +84,11 @@ public final class NodeMonitor implements Timed {
     default long patienceNanos() {
       return 0;
     }
+
+    /** Returns whether a ping must be answered before the next one is sent. */
+    default boolean sparesPings() {
+      return false;
+    }
   }
 
   private final HealthConfig config;
@@ -346,7 +351,13 @@ public final class NodeMonitor implements Timed {
     subtractOwnDelay(now);
     for (MonitoredNode member : schedule.due(now, members)) {
       judge(now, member);
-      if (member.connected && schedule.isPingDue(now, member)) {
+      if (!member.connected || !schedule.isPingDue(now, member)) {
+        continue;
+      }
+      if (member.awaitedSinceNanos != null && effects.sparesPings()) {
+        member.nextPingNanos = schedule.nextPingNanos(now.nanos(), member, members);
+        schedule.touch(member);
+      } else {
         ping(now, member);
       }
     }

@@ -96,7 +96,14 @@ final class StateSender {
 
   /** While a swarm forms, the oldest known node changes many times before one takes command. */
   private static boolean isOnlyAnotherCandidate(State current, State last) {
-    return current.token() == null && isSameNode(current, last);
+    return isSameNode(current, last)
+        && (current.token() == null
+            || (current.token().equals(last.token()) && !hasTerm(current) && !hasTerm(last)));
+  }
+
+  private static boolean hasTerm(State state) {
+    Commander commander = state.commander();
+    return commander != null && commander.token().term() > 0;
   }
 
   /** Ignores the age, too, which changes all the time. */

@@ -289,8 +289,7 @@ final class ActiveView implements Timed, DistantMembers {
     // Delays the first record until it is complete, because each version goes to every member.
     boolean complete = seniority != null && neighbors.size() == demand.neighbors().size();
     boolean urgent = own.isPublished() ? linkFailed : complete;
-    own.update(
-        now, effects.incarnation(), seniority, neighbors, bridges, urgent, effects.patienceNanos());
+    own.update(now, effects.incarnation(), seniority, neighbors, bridges, urgent);
     // The rings change if members are lost or found.
     outdated = table.findPaths(now, neighbors, bridges);
   }

@@ -39,7 +39,6 @@ final class OwnRecord {
    * Publishes a new record if anything has changed.
    *
    * @param urgent whether others must learn of a change at once
-   * @param patienceNanos how much longer to collect changes, because this node is slow
    */
   void update(
       Now now,
@@ -47,8 +46,7 @@ final class OwnRecord {
       MemberRecord.@Nullable Seniority seniority,
       LongList neighbors,
       LongList bridges,
-      boolean urgent,
-      long patienceNanos) {
+      boolean urgent) {
     postponed = false;
     MemberRecord last = self.record;
     if (highestVersion == last.version()
@@ -58,15 +56,14 @@ final class OwnRecord {
         && bridges.equals(last.bridges())) {
       return;
     }
-    long gapNanos = GAP_NANOS + patienceNanos / 2;
     if (allowedNanos == null) {
-      allowedNanos = now.nanos() + gapNanos;
+      allowedNanos = now.nanos() + GAP_NANOS;
     }
     if (!urgent && !hasOtherTerm(seniority) && allowedNanos - now.nanos() > 0) {
       postponed = true;
       return;
     }
-    allowedNanos = now.nanos() + gapNanos;
+    allowedNanos = now.nanos() + GAP_NANOS;
     published = true;
     self.offered = false;
     self.record =

@@ -31,7 +31,7 @@ final class SourcedEntry {
       @Nullable String text,
       @Nullable Object @Nullable [] parameters,
       @Nullable Throwable thrown) {
-    LogRecord entry = new LogRecord(Level.parse(Integer.toString(level.getSeverity())), text);
+    LogRecord entry = new LogRecord(levelOf(level), text);
     entry.setLoggerName(logger);
     entry.setResourceBundle(bundle);
     entry.setParameters(parameters);
@@ -44,6 +44,19 @@ final class SourcedEntry {
               entry.setSourceMethodName(source.getMethodName());
             });
     return () -> Logger.getLogger(logger).log(entry);
+  }
+
+  /** {@link Level#parse} would make all event loops of a process wait for one lock. */
+  private static Level levelOf(System.Logger.Level level) {
+    return switch (level) {
+      case ALL -> Level.ALL;
+      case TRACE -> Level.FINER;
+      case DEBUG -> Level.FINE;
+      case INFO -> Level.INFO;
+      case WARNING -> Level.WARNING;
+      case ERROR -> Level.SEVERE;
+      case OFF -> Level.OFF;
+    };
   }
 
   private static boolean onlyLogs(Class<?> type) {
