@@ -8,6 +8,8 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
+import dev.starling.core.overlay.Copies;
+import dev.starling.crdt.VersionVector;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,23 @@ class FailingVoterTest {
     service.world.kill("a");
 
     assertEquals("b", service.await(8).commander());
+  }
+
+  @Test
+  void aRefusedWriteDoesNotEndTheWaitForEarlierOnes() {
+    Copies copies =
+        service.start("a", "b", "c").world.requireProcess("b").core().overlay().copies();
+    Value.Dictionary value = Value.map(Map.of());
+    service.on("b", (core, now) -> core.overlay().put(now, OverlayKind.ENTITY, "kept", value));
+    VersionVector awaited = copies.ownChanges();
+    long incarnation = service.world.requireProcess("b").core().incarnation();
+
+    service.world.disks().makeReadOnly("b");
+    service.on("b", (core, now) -> core.overlay().put(now, OverlayKind.ENTITY, "refused", value));
+
+    assertNotEquals(incarnation, service.world.requireProcess("b").core().incarnation());
+    assertNotEquals(VersionVector.EMPTY, awaited);
+    assertEquals(awaited, copies.ownChanges());
   }
 
   @Test

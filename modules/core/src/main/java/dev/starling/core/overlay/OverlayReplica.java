@@ -19,6 +19,7 @@ import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +53,9 @@ final class OverlayReplica {
 
   /** Earlier replicas of this process whose changes were not repeated, and when they ended. */
   private final Map<Replica, Long> formerSinceNanos = new LinkedHashMap<>();
+
+  /** Earlier replicas of this process whose changes are never repeated, but still awaited. */
+  private final Deque<Replica> closed = new ArrayDeque<>(0);
 
   private long repetitions;
   private HybridClock clock;
@@ -143,6 +147,7 @@ final class OverlayReplica {
    */
   List<Dot> lastOwnChanges() {
     List<Dot> last = new ArrayList<>(1);
+    closed.forEach(former -> addLastChange(former, last));
     formerSinceNanos.keySet().forEach(former -> addLastChange(former, last));
     addLastChange(self, last);
     return last;
@@ -179,7 +184,7 @@ final class OverlayReplica {
     former.add(self);
     List<Delta<OverlayKey, Value.Dictionary>> rewritten = new ArrayList<>();
     past.repeat(store, former, replica).forEach(change -> rewritten.add(Delta.of(change)));
-    rename(replica);
+    startOver(replica);
     List<List<Delta<OverlayKey, Value.Dictionary>>> restaged = new ArrayList<>(waiting);
     unstage();
     for (Delta<OverlayKey, Value.Dictionary> delta : rewritten) {
@@ -222,6 +227,15 @@ final class OverlayReplica {
 
   /** Switches to another replica of the same node. Earlier writes stay as they are. */
   void rename(Replica replica) {
+    List<Dot> written = lastOwnChanges();
+    closed.clear();
+    written.stream()
+        .skip(Math.max(0, written.size() - MAX_FORMER))
+        .forEach(last -> closed.add(last.replica()));
+    startOver(replica);
+  }
+
+  private void startOver(Replica replica) {
     past = new OwnWrites();
     formerSinceNanos.clear();
     switchTo(replica);
