@@ -19,7 +19,7 @@ public final class Punctuality {
   private static final String SUBJECT = "event loop";
 
   private static final String TEXT =
-      "the timers of this node keep running %d ms late or more, so it may lose its leases, and"
+      "the timers of this node keep running %s ms late or more, so it may lose its leases, and"
           + " leaves new work to nodes that are on time; give the process more CPU or heap, or"
           + " raise suspect-after";
 
