@@ -3,6 +3,7 @@ package dev.starling.core.lock;
 import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
 
 import dev.starling.core.message.Legacy;
+import dev.starling.core.message.Profile;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * #inherit}). A {@link Legacy} only saves that survey.
  *
  * <p>A member may have lost its copy in a restart, and the voters may have changed. So a survey
- * also waits a while for each further voter that this node hears.
+ * also waits a while for each further voter that this node hears, and longer after such a change.
  */
 final class GrantData {
   /** A release waits for at most this many leases of the commander. Then its holder has failed. */
@@ -87,6 +88,12 @@ final class GrantData {
   private Mark surveyed = new Mark(0, 0);
 
   private Mark caughtUp = surveyed;
+
+  /** The voters after the last decision of the election, and since when they are these. */
+  private List<String> seated = List.of();
+
+  private long seatedNanos;
+  private long decisions = -1;
   private @Nullable String problem;
   private boolean off;
 
@@ -185,6 +192,7 @@ final class GrantData {
   /** Called after each input. */
   void update(Now now) {
     alarm.take(now);
+    noteVoters(now);
     if (readers.isEmpty() && writers.isEmpty() && problem == null) {
       return;
     }
@@ -197,6 +205,15 @@ final class GrantData {
     report(now);
     if (!readers.isEmpty() || !writers.isEmpty()) {
       alarm.setWithin(now, askedNanos + mandate.leaseNanos() / 2 - now.nanos());
+    }
+  }
+
+  private void noteVoters(Now now) {
+    if (decisions != mandate.decisions()) {
+      decisions = mandate.decisions();
+      List<String> voters = effects.voters();
+      seatedNanos = voters.equals(seated) ? seatedNanos : now.nanos();
+      seated = voters;
     }
   }
 
@@ -259,6 +276,10 @@ final class GrantData {
     keepers().forEach(node -> copies.ask(node, again, effects.numbersSurveys(node)));
     Predicate<String> done = copies::isCaughtUpWith;
     long untilNanos = surveyNanos + mandate.leaseNanos() / 5 - now.nanos();
+    if (!seated.isEmpty()) {
+      // A majority of new voters need not share a node with one of the old voters.
+      untilNanos = Math.max(untilNanos, seatedNanos + 2 * mandate.leaseNanos() - now.nanos());
+    }
     boolean waited = untilNanos <= 0;
     alarm.setWithin(now, waited ? Long.MAX_VALUE : untilNanos);
     return !isNewcomer()
@@ -266,9 +287,9 @@ final class GrantData {
         && (isEveryKeeper(done) || (waited && isMajority(now, done)));
   }
 
-  /** Without voters, a node can get a grant before it has met those whom it should ask. */
+  /** A node can take a stored lease before it has met those whom it should ask. */
   private boolean isNewcomer() {
-    return effects.lacksData() && effects.voters().isEmpty();
+    return mandate.mode() == Profile.Mode.STORE && effects.lacksData();
   }
 
   private void endSurvey() {
