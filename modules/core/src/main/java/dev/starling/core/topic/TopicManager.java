@@ -153,13 +153,23 @@ public final class TopicManager implements Protocol {
    * a critical batch, so that one is no larger than a piece of the slowest link.
    */
   public long batchBytes(String topic, Priority priority) {
-    long bytes = MAX_BATCH_BYTES;
-    if (priority == Priority.CRITICAL) {
-      for (Audience.Subscriber each : audience.of(topic)) {
-        bytes = each.live() ? Math.min(bytes, channel.pieceBytes(each.node())) : bytes;
-      }
+    if (priority != Priority.CRITICAL) {
+      return MAX_BATCH_BYTES;
+    }
+    // A newcomer may turn out to be a subscriber before the batch leaves.
+    long bytes = held.isEmpty() ? MAX_BATCH_BYTES : 0;
+    for (String node : newcomers.keySet()) {
+      bytes = Math.min(bytes, criticalBatchBytes(node));
+    }
+    for (Audience.Subscriber each : audience.of(topic)) {
+      bytes = each.live() ? Math.min(bytes, criticalBatchBytes(each.node())) : bytes;
     }
     return bytes;
+  }
+
+  /** Releases without bundles may take a part of a batch, and then report all of it as refused. */
+  private long criticalBatchBytes(String node) {
+    return peers.supports(node, Feature.BUNDLES) ? channel.pieceBytes(node) : 0;
   }
 
   /** Sends values that are together within the {@link #LIMITS} to all subscribers. */
