@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -210,8 +211,19 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
       }
     }
 
+    /**
+     * Returns 1 if this thread does nothing else while it waits. A thread of a pool or of a
+     * simulation runs other tasks meanwhile, which may themselves wait for the copy.
+     */
+    private int idleWaiter() {
+      boolean works =
+          original.executor instanceof Driver
+              || Thread.currentThread() instanceof ForkJoinWorkerThread;
+      return works ? 0 : 1;
+    }
+
     private void endWaiting() {
-      waiting.decrementAndGet();
+      waiting.addAndGet(-idleWaiter());
       catchUp();
     }
 
@@ -231,7 +243,7 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
 
     @Override
     public T join() {
-      waiting.incrementAndGet();
+      waiting.addAndGet(idleWaiter());
       try {
         return original.join();
       } finally {
@@ -241,7 +253,7 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-      waiting.incrementAndGet();
+      waiting.addAndGet(idleWaiter());
       try {
         return original.get();
       } finally {
@@ -252,7 +264,7 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     @Override
     public T get(long timeout, TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException {
-      waiting.incrementAndGet();
+      waiting.addAndGet(idleWaiter());
       try {
         return original.get(timeout, unit);
       } finally {

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -150,6 +152,66 @@ class OffloadedFutureTest {
 
     dependent.get(1, TimeUnit.MINUTES);
     assertEquals("x", seen.getNow("incomplete"));
+  }
+
+  @Test
+  void aPoolThreadThatRunsOtherTasksWhileItWaitsDoesNotHoldUpTheCopy() throws Exception {
+    ForkJoinPool pool = new ForkJoinPool(1);
+    OffloadedFuture<String> future =
+        new OffloadedFuture<>(callbacks) {
+          // With few processors, the default is not the common pool.
+          @Override
+          public Executor defaultExecutor() {
+            return pool;
+          }
+        };
+    CompletableFuture<String> seen = future.toCompletableFuture();
+    CompletableFuture<Void> dependent = CompletableFuture.allOf(seen);
+    Runnable other =
+        () -> {
+          future.complete("x");
+          dependent.join();
+        };
+    try {
+      var waiter =
+          pool.submit(
+              () -> {
+                var unused = CompletableFuture.runAsync(other, pool);
+                return seen.join();
+              });
+
+      assertEquals("x", waiter.get(20, TimeUnit.SECONDS));
+    } finally {
+      dependent.cancel(false);
+      pool.shutdownNow();
+    }
+  }
+
+  @Test
+  void aThreadThatDrivesASimulationDoesNotHoldUpTheCopy() {
+    List<Boolean> doneWhileDriving = new ArrayList<>();
+    List<CompletableFuture<String>> copies = new ArrayList<>();
+    OffloadedFuture<String> future =
+        new OffloadedFuture<>(
+            new OffloadedFuture.Driver() {
+              @Override
+              public boolean drive(CompletableFuture<?> awaited, long timeoutNanos) {
+                awaited.complete(null);
+                return doneWhileDriving.add(copies.get(0).isDone());
+              }
+
+              @Override
+              public void handOut(CompletableFuture<?> awaited) {}
+
+              @Override
+              public void execute(Runnable task) {
+                task.run();
+              }
+            });
+    copies.add(future.toCompletableFuture());
+    copies.get(0).join();
+
+    assertEquals(List.of(true), doneWhileDriving);
   }
 
   @Test
