@@ -206,7 +206,7 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     }
 
     private void executeUnlessAwaited(Runnable completion) {
-      if (waiting.get() == 0) {
+      if (waiting.get() == 0 && !isDone()) {
         original.executor.execute(completion);
       }
     }
@@ -223,7 +223,9 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     }
 
     private void endWaiting() {
+      catchUp();
       waiting.addAndGet(-idleWaiter());
+      // After a timeout, the original may have been completed just now, and counted on this thread.
       catchUp();
     }
 
@@ -236,7 +238,7 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     }
 
     private void catchUp() {
-      if (original.isDone()) {
+      if (original.isDone() && !isDone()) {
         var unused = original.whenComplete(this::completeLike);
       }
     }
