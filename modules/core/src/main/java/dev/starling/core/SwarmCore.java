@@ -314,7 +314,9 @@ public final class SwarmCore implements Timed {
    * @param input calls methods of the protocols
    */
   public void handle(Now now, BiConsumer<SwarmCore, Now> input) {
-    punctuality.handleInput(now);
+    if (!sessions.hasLeft()) {
+      punctuality.handleInput(now);
+    }
     input.accept(this, now);
     if (sessions.hasLeft()) {
       return;

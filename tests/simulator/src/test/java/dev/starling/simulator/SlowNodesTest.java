@@ -3,6 +3,7 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
@@ -59,6 +60,20 @@ class SlowNodesTest {
   }
 
   @Test
+  void aNodeThatHasLeftHasNoTimersThatCouldBeLate() {
+    service.start("a", "b", "c");
+    SimulatedProcess process = service.world.requireProcess("b");
+    CoreInput call = CoreInput.of(CoreInput.Kind.CALL, process.node());
+    process.input(call, (core, now) -> core.sessions().handleLeave(now));
+    for (int second = 0; second < 10; second++) {
+      service.await(1);
+      process.input(call, SwarmCore::advance);
+    }
+
+    assertEquals(List.of(), problemCodes("b"));
+  }
+
+  @Test
   void theCommandAndAFreeSeatPassOverSlowElders() {
     service.start("a", "b", "c", "d", "e");
     slowDown("b", "d");
@@ -108,6 +123,20 @@ class SlowNodesTest {
     service.await(20);
 
     assertEquals(List.of(4, 4, 4), shares("a", "b", "c"));
+  }
+
+  @Test
+  void aNewcomerThatIsOnTimeGetsItsShareFromSlowOwners() {
+    service.start("a", "b", "c", "d", "e");
+    joinShards("b", "c", "d", "e");
+    service.await(5);
+    slowDown("b", "c", "d", "e");
+    service.await(10);
+    joinShards("a");
+    service.await(20);
+
+    assertEquals(List.of(2), shares("a"));
+    assertEquals(List.of(2, 2, 3, 3), shares("b", "c", "d", "e").stream().sorted().toList());
   }
 
   /** The checker fails if the shards move while their owner still counts on its longer lease. */

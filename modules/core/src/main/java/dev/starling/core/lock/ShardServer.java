@@ -125,9 +125,12 @@ final class ShardServer {
         present.removeIf(ShardServer::fails);
       }
       if (!present.stream().allMatch(ShardServer::isSlow)) {
-        int most = (count + present.size() - 1) / present.size();
+        int even = count / present.size();
+        int remainder = count % present.size();
+        present.sort(Comparator.comparingLong(LockEntry::claim));
         for (LockEntry entry : present.stream().filter(ShardServer::isSlow).toList()) {
-          int kept = Math.min(shards(entry).size(), most);
+          int kept = Math.min(shards(entry).size(), remainder > 0 ? even + 1 : even);
+          remainder -= kept > even ? 1 : 0;
           quotas.put(entry.claim(), kept);
           count -= kept;
         }
