@@ -148,7 +148,10 @@ inline stand() {
   n[me].term = t
 }
 
-/* VoteRules.ofCandidate */
+/*
+ * VoteRules.ofCandidate. A voter also repeats its last vote if that candidate asks again. That needs no step: here the lease
+ * of the last vote lasts until the voter stands or votes for another node.
+ */
 #define MAY_VOTE(c) \
   (n[c].term != 0 && !n[c].commands && !HAS(n[c].leases, me) \
    && (n[c].id == 0 || HAS(n[c].seats, me) || !RULE(SEATS_COUNT)) \

@@ -141,21 +141,27 @@ public final class SeatsBench {
 
   /** A candidate asks for a vote. Returns the rule that denies it, "granted" or "no answer". */
   String ask(String from, long term, @Nullable VoterSet voters) {
-    return answerTo(from, term, false, voters);
+    return answerTo(from, term, 1, false, voters);
+  }
+
+  /** A candidate repeats its request. Returns the same as {@link #ask}. */
+  String askAgain(String from, long term, @Nullable VoterSet voters) {
+    return answerTo(from, term, 2, false, voters);
   }
 
   /** A commander asks to renew its lease. Returns the same as {@link #ask}. */
   String renew(String from, long term, @Nullable VoterSet voters) {
-    return answerTo(from, term, true, voters);
+    return answerTo(from, term, 1, true, voters);
   }
 
-  private String answerTo(String from, long term, boolean won, @Nullable VoterSet voters) {
+  private String answerTo(
+      String from, long term, long number, boolean won, @Nullable VoterSet voters) {
     int before = node.sent.size();
     node.receive(
         from,
         new VoteMessage.Request(
             term,
-            1,
+            number,
             from.charAt(0),
             won,
             List.of(),

@@ -99,6 +99,26 @@ class VoteRulesTest {
   }
 
   @Test
+  void termUsed_aVoterRepeatsOnlyItsLastVote() {
+    SeatsBench bench = votedForA();
+    assertEquals("TERM_USED", bench.askAgain("b", TERM, SET));
+    assertEquals("granted", bench.askAgain("a", TERM, SET));
+
+    assertEquals("granted", bench.renew("b", TERM + 1, SET.inTerm(TERM + 1)));
+    assertEquals("TERM_USED", bench.askAgain("a", TERM, SET.inTerm(TERM + 1)));
+  }
+
+  @Test
+  void leaseRunning_aRepeatedVoteBindsAnew() {
+    SeatsBench bench = votedForA();
+    bench.advance(BOUND.dividedBy(2));
+    assertEquals("granted", bench.askAgain("a", TERM, SET));
+    bench.advance(BOUND.minus(MOMENT));
+
+    assertEquals("LEASE_RUNNING", bench.askAgain("b", TERM + 1, SET));
+  }
+
+  @Test
   void leaseRunning_aVoteBindsForLongerThanItsCandidateCountsOnIt() {
     SeatsBench bench = votedForA();
     bench.advance(BOUND.minus(MOMENT));
