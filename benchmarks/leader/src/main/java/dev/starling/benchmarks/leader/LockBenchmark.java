@@ -93,11 +93,13 @@ final class LockBenchmark {
 
   private static List<Row> rows(Swarm starling, CuratorFramework curator) {
     NamedLock lock = starling.lock("lock");
+    NamedLock limited = starling.lock("limited").atMost(Duration.ofHours(1));
     Step plain = () -> lock.acquire(PATIENCE).close();
     InterProcessMutex mutex = new InterProcessMutex(curator, "/lock");
     SharedMap<String, Long> map = starling.map("counters", String.class, Long.class);
     return List.of(
         new Row("Starling", plain),
+        new Row("Starling, release stored first", () -> limited.acquire(PATIENCE).close()),
         new Row("Curator", () -> holding(mutex, () -> {})),
         new Row(
             "Starling, with a write",
