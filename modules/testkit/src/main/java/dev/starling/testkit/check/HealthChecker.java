@@ -287,7 +287,9 @@ public final class HealthChecker implements Observer {
           "a relay reports %s as alive, but it is dead",
           health);
       // A report takes up to 2 s, and this check comes up to 1 s later.
-      recordSignOfLife(peer, 3 * INTERVAL_NANOS);
+      // The time also changes for older traffic, which the monitor looks at only when it must.
+      long ageNanos = (self.now().epochMillis() - health.lastSeenMillis()) * 1_000_000;
+      recordSignOfLife(peer, Math.max(ageNanos + INTERVAL_NANOS, 3 * INTERVAL_NANOS));
     }
   }
 

@@ -78,6 +78,10 @@ final class Wire {
     spreadNanos = nanos;
   }
 
+  long maxDelayNanos() {
+    return spreadNanos;
+  }
+
   void addLatency(long nanos) {
     leastNanos += nanos;
   }
