@@ -134,7 +134,8 @@ class LargeSwarmTest {
     observers.forEach(swarm::stop);
     swarm.advance(Duration.ofSeconds(5));
     observers.forEach(swarm::resume);
-    swarm.advance(Duration.ofSeconds(6));
+    // They report their links to it until they miss its answers, and lists take time to spread.
+    swarm.advance(Duration.ofSeconds(17));
 
     assertAllSee("n50", NodeStatus.SUSPECT);
   }

@@ -457,11 +457,14 @@ public final class NodeMonitor implements Timed {
     subtractOwnDelay(now);
     member.lastSeenMillis = now.epochMillis();
     member.lastSignNanos = now.nanos();
-    member.alerted = false;
+    // A connected member that only others have heard still owes this node an answer.
+    boolean isHearsay = member.connected && member.via != null;
+    member.alerted &= isHearsay;
     // Reset the silence first, because the schedule uses it to choose the time of the next ping.
     member.silentSinceNanos = now.nanos();
     schedule.answered(now, member, members);
     long untilPing = member.connected ? Math.max(member.nextPingNanos - now.nanos(), 0) : 0;
+    untilPing = isHearsay ? Math.min(untilPing, deadlines.intervalNanos) : untilPing;
     long lastWait = Math.min(untilPing, deadlines.intervalNanos);
     member.silentSinceNanos = now.nanos() + untilPing - lastWait + lastWait / 2;
     if (member.status == NodeStatus.HEALTHY) {
