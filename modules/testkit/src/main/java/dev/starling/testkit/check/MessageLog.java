@@ -137,6 +137,11 @@ public final class MessageLog {
     return messages.stream().filter(l -> l.received).count();
   }
 
+  /** Returns whether each message of a living sender has its final outcome. */
+  public boolean hasAllOutcomes() {
+    return messages.stream().allMatch(l -> l.sender.isDead() || l.first == null || l.last != null);
+  }
+
   /**
    * Checks the final outcomes. All links must have worked since {@code connectedNanos}, for longer
    * than any message waits.

@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
  */
 public final class CommsScenario {
   private static final Duration RECONNECTED_WITHIN = Duration.ofSeconds(90);
+  private static final Duration DRAINED_WITHIN = Duration.ofMinutes(2);
 
   /** The next probe may be due in 8 s, and message handlers may have a backlog. */
   private static final Duration GRACE = Duration.ofSeconds(15);
@@ -107,6 +108,8 @@ public final class CommsScenario {
     world.advance(Duration.ofSeconds(3));
     over = true;
     world.advance(config.criticalDeadline().plus(GRACE));
+    // Messages without a deadline can still wait on a link whose delay varies much.
+    world.advanceUntil(messageLog::hasAllOutcomes, DRAINED_WITHIN);
     messageLog.checkFinalState(world, connectedNanos, GRACE.toNanos());
   }
 
