@@ -160,7 +160,7 @@ class FullLinkTest {
   @Test
   void aBatchOfCriticalValuesIsNoLargerThanAPacketOfTheRadio() {
     startPair(RADIO, 200);
-    assertEquals(1_360, criticalBatchBytes(), 760);
+    assertEquals(1_360, (double) criticalBatchBytes(), 760);
   }
 
   @Test
