@@ -106,6 +106,35 @@ class TopicGapsTest {
     assertToldWithoutCount();
   }
 
+  @ParameterizedTest
+  @CsvSource({"0", "30"})
+  void subscriberHasNotJoinedYet(int seconds) {
+    List.of("a", "b", "c").forEach(node -> swarm.cut("d", node));
+    swarm.start("d");
+    swarm.node("d").topic("u", String.class).subscribe(values::add, gaps::add);
+    swarm.advance(ofSeconds(1));
+    var unused = swarm.node("a").topic("u", String.class).publish("lost");
+    swarm.advance(ofSeconds(seconds));
+
+    swarm.healAll();
+    swarm.advance(ofSeconds(20));
+
+    assertEquals(List.of(), values);
+    assertToldWithoutCount();
+  }
+
+  @Test
+  void aNewSubscriberIsNotOwedWhatWasPublishedBeforeIt() {
+    var unused = swarm.node("a").topic("u", String.class).publish("before");
+    swarm.advance(ofSeconds(1));
+    swarm.start("d");
+    swarm.node("d").topic("u", String.class).subscribe(values::add, gaps::add);
+
+    swarm.advance(ofSeconds(20));
+
+    assertEquals(List.of(), gaps);
+  }
+
   @Test
   void publisherLeavesWhileItsMessagesWait() {
     swarm.link("a", "c").rate(64_000);

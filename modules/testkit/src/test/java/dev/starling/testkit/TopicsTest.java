@@ -220,6 +220,7 @@ class TopicsTest {
     subscribe("b");
     swarm.stop("b");
     CompletionStage<Receipt> receipt = news("a").publish("old", CRITICAL);
+    swarm.advance(ofSeconds(1));
     swarm.kill("b");
     swarm.start("b");
     subscribe("b");

@@ -55,7 +55,7 @@ public final class TopicManager implements Protocol {
   private final Confirmations confirmations;
   private final TopicChannel channel;
   private final Gaps gaps;
-  private final EarlyTopics early;
+  private final Meetings meetings;
 
   /** The last number of each received stream. Those that were used last come last. */
   private final Map<Received, Long> received = new LinkedHashMap<>(16, 0.75f, true);
@@ -132,7 +132,7 @@ public final class TopicManager implements Protocol {
     this.streams = new Streams(channel, audience, random);
     this.channel = channel;
     this.gaps = new Gaps(members, peers::maySubscribe);
-    this.early = new EarlyTopics(audience);
+    this.meetings = new Meetings(audience);
     this.confirmations =
         new Confirmations(
             channel,
@@ -237,7 +237,7 @@ public final class TopicManager implements Protocol {
 
   private void makeCopies(Now now, Publication message) {
     updateJoined(now);
-    early.handlePublished(now, message.topic);
+    meetings.handlePublished(now, message.topic);
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
       boolean taken = subscribers.take(message.topic, self, message.priority, message.values);
@@ -277,8 +277,8 @@ public final class TopicManager implements Protocol {
   }
 
   private void updateJoined(Now now) {
-    if (!early.hasJoined() && peers.hasJoined(now)) {
-      early.handleJoined(now);
+    if (!meetings.hasJoined() && peers.hasJoined(now)) {
+      meetings.handleJoined(now);
     }
   }
 
@@ -289,13 +289,14 @@ public final class TopicManager implements Protocol {
       // A subscription is not owed what was published before it began.
       if (audience.ownAgeMillis(now, each.gap().topic()) >= each.gap().stream()) {
         subscribers.mayHaveMissed(
-            each.gap().topic(), each.from() + " has published while it joined or left");
+            each.gap().topic(),
+            each.from() + " has published before it knew this node, or as it left");
       }
     }
     named.clear();
-    if (!early.isEmpty()) {
+    if (meetings.hasPublished()) {
       updateJoined(now);
-      early.tellNew(now, channel);
+      meetings.tellNew(now, channel);
     }
   }
 
@@ -306,8 +307,11 @@ public final class TopicManager implements Protocol {
     if (why != null) {
       subscribers.mayHaveMissed(null, why);
     }
-    if (event instanceof SwarmEvent.NodeUp up && peers.supports(up.node(), Feature.TOPICS)) {
-      newcomers.put(up.node(), now.nanos());
+    if (event instanceof SwarmEvent.NodeUp up) {
+      meetings.handleUp(now, up.node());
+      if (peers.supports(up.node(), Feature.TOPICS)) {
+        newcomers.put(up.node(), now.nanos());
+      }
     } else if (event instanceof SwarmEvent.NodeDown down) {
       handleGone(now, down.node());
     } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
@@ -321,6 +325,7 @@ public final class TopicManager implements Protocol {
 
   private void handleGone(Now now, String node) {
     newcomers.remove(node);
+    meetings.handleDown(node);
     confirmations.handleGone(now, node);
   }
 
@@ -332,7 +337,7 @@ public final class TopicManager implements Protocol {
   /** Labels, members or their rights have changed. */
   public void handleAudienceChanged() {
     audience.changed();
-    early.handleAudienceChanged();
+    meetings.handleAudienceChanged();
     streams.handleAudienceChanged();
   }
 
