@@ -28,6 +28,11 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   }
 
   @Override
+  public long pauseNanos(Now now) {
+    return core.punctuality.pauseNanos(now);
+  }
+
+  @Override
   public void reportShards(Now now, String group, @Nullable String problem) {
     if (problem == null) {
       core.problems().solved(Problem.Kind.SHARDS, group);

@@ -31,7 +31,7 @@ class HostProgramTest {
     logger.setFilter(
         entry -> {
           String text = new SimpleFormatter().formatMessage(entry);
-          return !text.startsWith("registry") || !lines.add(entry.getLevel() + " " + text);
+          return !text.contains("registry") || !lines.add(entry.getLevel() + " " + text);
         });
     Registry registry = new Registry(new CompletableFuture<>());
     SwarmBuilder builder =
@@ -39,10 +39,11 @@ class HostProgramTest {
     try (Swarm unused = builder.discovery(registry).start()) {
       DiscoveryContext context = registry.context().join();
       context.failed("no answer");
-      assertEquals("WARNING registry: no answer", lines.poll(60, TimeUnit.SECONDS));
+      assertEquals("WARNING a@127.0.0.1: registry: no answer", lines.poll(60, TimeUnit.SECONDS));
       context.failed("no answer");
       context.succeeded();
-      assertEquals("INFO registry: solved, was: no answer", lines.poll(60, TimeUnit.SECONDS));
+      assertEquals(
+          "INFO a@127.0.0.1: registry: solved, was: no answer", lines.poll(60, TimeUnit.SECONDS));
     } finally {
       logger.setFilter(null);
     }

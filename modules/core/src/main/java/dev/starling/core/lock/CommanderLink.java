@@ -52,7 +52,20 @@ final class CommanderLink {
     send.accept(commander.node(), request);
   }
 
+  /** Describes this node's own pause; null unless one of at least that length has just ended. */
+  @Nullable String ownPause(Now now, long minNanos) {
+    long nanos = effects.pauseNanos(now);
+    return nanos < minNanos
+        ? null
+        : ("this node was paused for at least " + nanos / LockTable.NANOS_PER_MILLI + " ms")
+            + ": its process was suspended, collected garbage, or lacked processor time";
+  }
+
   String whyUnanswered(Now now) {
+    String pause = ownPause(now, mandate.leaseNanos());
+    if (pause != null) {
+      return pause;
+    }
     Commander commander = mandate.commander();
     if (commander == null) {
       return "locks need a commander, and there is none: " + mandate.whyNoCommander();

@@ -418,9 +418,14 @@ public final class LockClient {
     if (claim.isInheriting() && !mandate.isHopeless()) {
       return withoutData(claim, "the time to wait is over");
     }
+    // A wait can be shorter than a lease, and so can the pause in which it has ended.
+    String pause =
+        now.nanos() - claim.patienceNanos >= MIN_PATIENCE_NANOS
+            ? link.ownPause(now, MIN_PATIENCE_NANOS)
+            : null;
     return claim.action == Action.WAIT && claim.taken != null && !mandate.isHopeless()
         ? new LockException(Reason.TAKEN, claim.taken)
-        : new LockException(Reason.UNAVAILABLE, link.whyUnanswered(now));
+        : new LockException(Reason.UNAVAILABLE, pause != null ? pause : link.whyUnanswered(now));
   }
 
   private LockException withoutData(Claim claim, String why) {

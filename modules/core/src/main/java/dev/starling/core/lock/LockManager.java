@@ -41,6 +41,9 @@ public final class LockManager implements Protocol, LockKeeper {
     /** Returns whether this node has the right to take locks. */
     boolean mayLock();
 
+    /** Returns how long this node has just stood still; 0 if it has not. */
+    long pauseNanos(Now now);
+
     /** Returns whether a connected member runs a release without locks. */
     boolean lacksLocks(String node);
 

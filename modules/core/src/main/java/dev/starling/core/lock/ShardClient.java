@@ -130,6 +130,12 @@ public final class ShardClient {
     advance(now, claim);
   }
 
+  /** Returns the cause of the end of a lease that has just run out. */
+  public String whyLost(Now now) {
+    String pause = link.ownPause(now, link.mandate.leaseNanos());
+    return pause != null ? pause : "no commander has renewed the lease";
+  }
+
   boolean holdsAny(Now now) {
     return claims.values().stream().anyMatch(claim -> claim.holdsAny(now));
   }

@@ -52,6 +52,11 @@ public final class Punctuality {
   private long firstLateNanos;
   private long lastLateNanos;
 
+  /** The longest recent delay of a timer, and when it ended. */
+  private long pauseNanos;
+
+  private long resumedNanos;
+
   /** Creates the measure of a node that starts. */
   public Punctuality(HealthConfig health, Problems problems) {
     this.problems = problems;
@@ -68,6 +73,13 @@ public final class Punctuality {
   /** Returns whether timers have been late repeatedly. A single pause does not count. */
   public boolean isSlow() {
     return isLagging() && lastLateNanos != firstLateNanos;
+  }
+
+  /** Returns how long this node has just stood still; 0 once it has run for a while again. */
+  public long pauseNanos(Now now) {
+    return pauseNanos > 0 && now.nanos() - resumedNanos < Math.min(pauseNanos, lastingNanos)
+        ? pauseNanos
+        : 0;
   }
 
   /** Returns how much longer than usual to wait for other nodes; 0 unless this node is slow. */
@@ -103,6 +115,10 @@ public final class Punctuality {
   /** An input begins. After a delay, other inputs can run before the timer that is overdue. */
   public void handleInput(Now now) {
     if (expectsTimer && now.nanos() - dueNanos >= lateNanos) {
+      if (now.nanos() - dueNanos > pauseNanos(now)) {
+        pauseNanos = now.nanos() - dueNanos;
+        resumedNanos = now.nanos();
+      }
       handleLate(now, Math.min(now.nanos() - dueNanos, lastingNanos));
       dueNanos = now.nanos();
     }

@@ -141,6 +141,11 @@ final class LockBench implements LockManager.Effects {
   public void emit(SwarmEvent event) {}
 
   @Override
+  public long pauseNanos(Now now) {
+    return 0;
+  }
+
+  @Override
   public boolean mayLock() {
     return true;
   }

@@ -123,8 +123,9 @@ public final class SwarmNode implements Swarm, HostedNode {
         new ExposedFunctions(parts.node, parts.permissions, parts.executor.functions());
     this.departure =
         new Departure(loop, parts.commanderWatch, settings.deployment().leaveTimeout());
+    Consumer<String> log = ChangeLog.forShutdown(parts.node.name());
     this.shutdownHook =
-        new Thread(this::handOverAtShutdown, "starling-shutdown-" + parts.node.name());
+        new Thread(() -> handOverAtShutdown(log), "starling-shutdown-" + parts.node.name());
   }
 
   private void open(List<DiscoveryStrategy> strategies) {
@@ -181,16 +182,20 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   /** Does not close the node, since other hooks of the program may still use it. */
-  private void handOverAtShutdown() {
+  private void handOverAtShutdown(Consumer<String> log) {
+    log.accept("leaves, because the JVM shuts down");
     // Logging has a hook of its own, which may have closed its handlers by now.
     departure
         .handOver(this::awaitPublished)
         .missed()
         .forEach(what -> System.err.println(MISSED + what));
     if (parts.disk != null) {
-      parts.disk.drain();
+      parts.disk.drainForShutdown();
     }
     departure.linger();
+    if (!closed.get()) {
+      log.accept("has left the swarm");
+    }
   }
 
   private void changeHook(Consumer<Thread> change) {

@@ -12,9 +12,11 @@ import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.journal.DirectoryStorage;
+import dev.starling.journal.Finding;
 import dev.starling.journal.JournalException;
 import dev.starling.journal.OpenedJournal;
 import dev.starling.journal.Options;
+import dev.starling.journal.RecoveryReport;
 import dev.starling.swarm.Fsync;
 import dev.starling.swarm.SwarmException;
 import java.lang.System.Logger;
@@ -23,10 +25,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -81,6 +85,13 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
 
   private boolean busy;
   private boolean closing;
+
+  /** Whether each write ends with the mark of a shutdown. */
+  private volatile boolean shuttingDown;
+
+  /** Whether the mark must be written even if no item waits. */
+  private boolean markDue;
+
   private boolean checkpointRequested;
   private volatile boolean failing;
 
@@ -109,11 +120,17 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
    */
   public static DiskJournal open(Path directory, Fsync fsync, long proposed) {
     JournalRecords.Replay sum = new JournalRecords().new Replay();
+    byte[] mark = new JournalRecords().shutdown();
+    AtomicBoolean endsWithMark = new AtomicBoolean();
+    Consumer<byte[]> reader =
+        record -> {
+          endsWithMark.set(Arrays.equals(record, mark));
+          sum.add(record);
+        };
     OpenedJournal opened;
     try {
       opened =
-          dev.starling.journal.Journal.open(
-              DirectoryStorage.at(directory), options(fsync), sum::add);
+          dev.starling.journal.Journal.open(DirectoryStorage.at(directory), options(fsync), reader);
     } catch (IllegalArgumentException e) {
       throw new SwarmException(
           "cannot use the data directory: record "
@@ -128,6 +145,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     }
     boolean done = false;
     try {
+      logRecovery(directory, opened.report(), endsWithMark.get());
       DiskJournal journal = recover(opened, sum, directory, proposed);
       done = true;
       return journal;
@@ -145,13 +163,20 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
             : dev.starling.journal.SyncPolicy.ALWAYS);
   }
 
-  private static DiskJournal recover(
-      OpenedJournal opened, JournalRecords.Replay sum, Path directory, long proposed) {
+  private static void logRecovery(Path directory, RecoveryReport report, boolean endsWithMark) {
+    boolean stopped =
+        endsWithMark
+            && report.setAside().isEmpty()
+            && report.findings().stream().allMatch(one -> one.kind() == Finding.Kind.NOT_CLOSED);
     LOG.log(
-        opened.report().isComplete() ? Level.INFO : Level.WARNING,
+        report.isComplete() ? Level.INFO : Level.WARNING,
         "{0}: {1}",
         directory,
-        opened.report());
+        stopped ? report.records() + " records, stopped cleanly" : report);
+  }
+
+  private static DiskJournal recover(
+      OpenedJournal opened, JournalRecords.Replay sum, Path directory, long proposed) {
     Image kept = ImageRepair.repair(sum.image(), System.currentTimeMillis());
     boolean repaired = sum.refused() > 0 || !kept.equals(sum.image());
     if (repaired) {
@@ -258,7 +283,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
         if (!batch.isEmpty()) {
           write(batch);
         } else if (files.isUsable()) {
-          files.sync(); // Detects that somebody has deleted or replaced the files.
+          sync(); // Detects that somebody has deleted or replaced the files.
         }
       } catch (Throwable e) {
         // Catch errors, too: without this thread, no write would ever complete.
@@ -275,11 +300,12 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     synchronized (lock) {
       busy = false;
       lock.notifyAll();
-      awaitUntil(() -> closing || !queue.isEmpty(), SetAsideNotice.INTERVAL);
+      awaitUntil(() -> closing || markDue || !queue.isEmpty(), SetAsideNotice.INTERVAL);
       batch.addAll(queue);
       queue.clear();
       waitingBytes = 0;
-      busy = !batch.isEmpty();
+      busy = markDue || !batch.isEmpty();
+      markDue = false;
       return busy || !(closing || Thread.currentThread().isInterrupted());
     }
   }
@@ -298,8 +324,15 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
         checkpointed = true;
       }
     }
-    files.sync();
+    sync();
     written(batch.get(batch.size() - 1).number(), checkpointed);
+  }
+
+  private void sync() throws JournalException {
+    if (shuttingDown) {
+      files.append(records.shutdown());
+    }
+    files.sync();
   }
 
   /** Writes superseded state to a separate file. If that fails, the stored state stays in use. */
@@ -396,10 +429,26 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     }
   }
 
+  /**
+   * The JVM shuts down, and may halt at any moment. The files stay open for the other hooks of the
+   * program, so from now on a record tells the next start that this was no crash.
+   */
+  public void drainForShutdown() {
+    synchronized (lock) {
+      if (closing) {
+        return;
+      }
+      shuttingDown = true;
+      markDue = true;
+      lock.notifyAll();
+    }
+    drain();
+  }
+
   /** Waits until everything is written, at most 5 s. */
   public void drain() {
     synchronized (lock) {
-      awaitUntil(() -> !busy && queue.isEmpty(), CLOSE_TIMEOUT);
+      awaitUntil(() -> !busy && !markDue && queue.isEmpty(), CLOSE_TIMEOUT);
     }
   }
 

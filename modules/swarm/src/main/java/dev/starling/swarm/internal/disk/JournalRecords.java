@@ -109,6 +109,12 @@ public final class JournalRecords {
         : LockRecords.encode(changes).stream().map(this::bytes).toList();
   }
 
+  /** Encodes the mark that the JVM is shutting down. It is no part of the state. */
+  byte[] shutdown() {
+    return bytes(
+        TupleTerm.of(VoteRecords.ALIVE, TupleTerm.of(Atom.of("shutdown"), IntegerTerm.of(1))));
+  }
+
   private byte[] incarnation(long incarnation) {
     return bytes(TupleTerm.of(LIFE, IntegerTerm.of(incarnation)));
   }

@@ -17,6 +17,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,21 @@ public final class ChangeLog {
   /** Logs the start or the end of a node. Any thread may call this. */
   public static void writeOwnMembership(String node, String text) {
     MEMBERS.log(Level.INFO, "{0}: {1}", node, text);
+  }
+
+  /**
+   * Returns a log of a node's own membership for a shutdown hook. It writes at once, since the JVM
+   * does not wait for the background thread. The JDK's logging removes its handlers and levels in a
+   * hook of its own, so standard error takes its place, if the level allows these lines now.
+   */
+  public static Consumer<String> forShutdown(String node) {
+    Logger logger = System.getLogger(MEMBERS.getName());
+    if (!"java.logging".equals(logger.getClass().getModule().getName())) {
+      return text -> logger.log(Level.INFO, "{0}: {1}", node, text);
+    }
+    return logger.isLoggable(Level.INFO)
+        ? text -> System.err.println(node + ": " + text)
+        : text -> {};
   }
 
   /** Logs the event if it is a change of the members. */

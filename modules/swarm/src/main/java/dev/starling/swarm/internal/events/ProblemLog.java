@@ -23,7 +23,10 @@ public final class ProblemLog {
   /** Anybody on the network can announce nodes that do not exist. */
   private final Throttle candidates;
 
-  public ProblemLog(LongSupplier nanoClock) {
+  private final String self;
+
+  public ProblemLog(String self, LongSupplier nanoClock) {
+    this.self = self;
     candidates = new Throttle(50, Duration.ofSeconds(10), nanoClock);
   }
 
@@ -31,12 +34,12 @@ public final class ProblemLog {
   public void log(List<Problem> before, List<Problem> now) {
     for (Problem problem : now) {
       if (!contains(before, problem)) {
-        write(problem, Level.WARNING, "{0}: {1}", problem.subject(), problem.text());
+        write(problem, Level.WARNING, "{0}: {1}: {2}");
       }
     }
     for (Problem problem : before) {
       if (!contains(now, problem)) {
-        write(problem, Level.INFO, "{0}: solved, was: {1}", problem.subject(), problem.text());
+        write(problem, Level.INFO, "{0}: {1}: solved, was: {2}");
       }
     }
   }
@@ -48,12 +51,12 @@ public final class ProblemLog {
                 problem.kind() == wanted.kind() && problem.subject().equals(wanted.subject()));
   }
 
-  private void write(Problem problem, Level level, String format, Object... arguments) {
+  private void write(Problem problem, Level level, String format) {
     boolean isFlood = problem.kind() == Kind.CANDIDATE && !candidates.take();
     // A cause with a code of its own only borrows the kind, and has no event.
     boolean hasEvent =
         HAVE_EVENTS.contains(problem.kind()) && problem.about().equals(problem.subject());
     Logger logger = hasEvent ? REACHING : LOG;
-    logger.log(isFlood ? Level.DEBUG : level, format, arguments);
+    logger.log(isFlood ? Level.DEBUG : level, format, self, problem.subject(), problem.text());
   }
 }

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.lock;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.Ownership;
 import dev.starling.core.lock.ShardClaim;
+import dev.starling.core.lock.ShardClient;
 import dev.starling.swarm.ShardTask;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.leader.TaskSlot;
@@ -75,8 +76,8 @@ final class OwnedShards implements CommanderTasks.Duty {
             Locks.LOG.log(Level.WARNING, "locks and shards: {0}", warning);
           }
           // Another thread may have closed the last task, and its input may have come first.
-          claim =
-              left ? null : core.locks().shards(now).join(now, name, count, this::handleChanged);
+          ShardClient client = core.locks().shards(now);
+          claim = left ? null : client.join(now, name, count, next -> handleChanged(client, next));
         });
   }
 
@@ -91,11 +92,12 @@ final class OwnedShards implements CommanderTasks.Duty {
   }
 
   /** A new shard counts only after the input, because only then can its task read the data. */
-  private void handleChanged(Ownership next) {
+  private void handleChanged(ShardClient client, Ownership next) {
     Map<Integer, Token> kept = new TreeMap<>(next.owned());
     kept.entrySet().retainAll(ownership.owned().entrySet());
     ownership = new Ownership(kept, next.stopping(), next.end());
-    ShardChanges.describe(name, count, announced, next).forEach(log);
+    ShardChanges.describe(name, count, announced, next, () -> client.whyLost(locks.clock.get()))
+        .forEach(log);
     announced = next;
     locks.core.afterInput(
         () -> {

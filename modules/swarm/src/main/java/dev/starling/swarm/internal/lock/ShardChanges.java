@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.lock;
 import dev.starling.core.lock.Ownership;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Describes for the log which shards of a group a node has got or lost. */
@@ -12,13 +13,14 @@ final class ShardChanges {
   private ShardChanges() {}
 
   /** Returns one line for the shards that have gone, and one for those that have come. */
-  static List<String> describe(String group, int count, Ownership before, Ownership next) {
+  static List<String> describe(
+      String group, int count, Ownership before, Ownership next, Supplier<String> whyLost) {
     List<String> lines = new ArrayList<>();
     List<Integer> gone = onlyIn(before, next);
     if (!gone.isEmpty()) {
       lines.add(
           next.end() == null
-              ? "has lost " + name(group, count, gone) + ": no commander has renewed the lease"
+              ? "has lost " + name(group, count, gone) + ": " + whyLost.get()
               : "gives back " + name(group, count, gone));
     }
     List<Integer> come = onlyIn(next, before);

@@ -98,7 +98,7 @@ public final class CoreLoop implements CoreAccess {
     this.listeners = listeners;
     this.core = core.apply(this::handleEvent);
     shared.load(this.core.overlay());
-    this.snapshots = new CoreSnapshots(this.core, now());
+    this.snapshots = new CoreSnapshots(self, this.core, now());
   }
 
   /** Returns the topics in the core, to attach an adapter before the first input. */

@@ -57,12 +57,13 @@ final class CoreSnapshots {
   volatile List<StrategyStatus> strategies = List.of();
 
   private final SwarmCore core;
-  private final ProblemLog problemLog = new ProblemLog(System::nanoTime);
+  private final ProblemLog problemLog;
   private @Nullable Commander commander;
   private long allowedNanos;
   private long updatedNanos;
 
-  CoreSnapshots(SwarmCore core, Now now) {
+  CoreSnapshots(String self, SwarmCore core, Now now) {
+    this.problemLog = new ProblemLog(self, System::nanoTime);
     this.core = core;
     this.overlay = core.overlay().snapshot();
     this.topology = core.topology().snapshot(now);

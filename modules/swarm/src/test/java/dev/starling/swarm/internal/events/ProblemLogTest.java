@@ -19,17 +19,17 @@ class ProblemLogTest {
     logger.setFilter(
         entry -> {
           String text = new SimpleFormatter().formatMessage(entry);
-          return !text.startsWith("truck@h") || !lines.add(text);
+          return !text.contains("truck@h") || !lines.add(text);
         });
     try {
-      new ProblemLog(() -> 0)
+      new ProblemLog("a@h", () -> 0)
           .log(
               List.of(),
               List.of(
                   new Problem(0, Problem.Kind.PEER, "truck@h", "no answer"),
                   new Problem(0, Problem.Kind.PEER, "truck@h [link-overloaded]", "full")));
 
-      assertEquals("truck@h [link-overloaded]: full", lines.poll(60, TimeUnit.SECONDS));
+      assertEquals("a@h: truck@h [link-overloaded]: full", lines.poll(60, TimeUnit.SECONDS));
     } finally {
       logger.setFilter(null);
     }
