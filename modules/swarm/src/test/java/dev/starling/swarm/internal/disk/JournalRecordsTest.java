@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.disk;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,12 +22,24 @@ import dev.starling.journal.Journal;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JournalRecordsTest {
+  @Test
+  void theMarkOfAShutdownKeepsItsFormatAndChangesNothing() {
+    byte[] stored = HexFormat.of().parseHex("68027705616c6976656802770873687574646f776e6101");
+    JournalRecords.Replay replay = new JournalRecords().new Replay();
+
+    replay.add(stored);
+
+    assertArrayEquals(stored, new JournalRecords().shutdown());
+    assertEquals(Image.EMPTY, replay.image());
+  }
+
   /** One record could not hold this vector, and every checkpoint would fail. */
   @Test
   @Tag("slow")
