@@ -12,8 +12,8 @@ usage="usage: scripts/beam-suite.sh [--suite trixie|sid] [--dir DIR] [--mirror U
   --dir     where to install it; default: \${XDG_CACHE_HOME:-~/.cache}/starling/beam/SUITE
   --mirror  where to download from; default: the Debian mirror that apt uses on this machine"
 
-# The tests need crypto for the gossip secret, and elixir, which depends on the other applications.
-packages=(erlang-base erlang-crypto elixir)
+# The tests need crypto for the gossip secret, and elixir, which depends on the other applications. Mix fetches with git.
+packages=(erlang-base erlang-crypto elixir git)
 
 suite=trixie
 dir=
@@ -41,16 +41,17 @@ commands=$dir.bin
 
 is_made() { [ "$(cat "$made_of" 2>/dev/null)" = "$suite ${packages[*]}" ]; }
 
-# Each step uses exec, so that the process that a test starts and kills is the BEAM itself. Tests pass files through
-# /tmp, which is mounted in a namespace of its own that ends with the process.
+# Each step uses exec, so that the process that a test starts and kills is the BEAM itself. Tests use files in /tmp and
+# in this checkout, which are mounted in a namespace of their own that ends with the process.
 write_commands() {
   local command
   mkdir -p "$commands"
-  for command in erl elixir iex epmd; do
+  for command in erl elixir iex mix epmd; do
     cat >"$commands/$command.new" <<COMMAND
 #!/bin/sh
-exec unshare --mount sh -c 'mount --bind /tmp "\$0/tmp" && exec chroot "\$0" "\$@"' \\
-  "$dir" /usr/bin/$command "\$@"
+exec unshare --mount sh -c 'mount --bind /tmp "\$0/tmp" && mkdir -p "\$0\$1" && mount --bind "\$1" "\$0\$1" &&
+  shift && exec chroot "\$0" "\$@"' \\
+  "$dir" "$root" sh -c 'cd "\$0" 2>/dev/null; exec "\$@"' "\$PWD" /usr/bin/$command "\$@"
 COMMAND
     chmod 755 "$commands/$command.new"
     mv "$commands/$command.new" "$commands/$command"
