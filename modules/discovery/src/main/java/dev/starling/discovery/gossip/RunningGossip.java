@@ -12,10 +12,13 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.channels.Selector;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,9 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
 
   /** More postponed names than this are a flood. A large swarm causes fewer when it starts. */
   static final int POSTPONED_PER_SECOND = 512;
+
+  /** Bounds the memory for a batch. It exceeds what the budget allows between two batches. */
+  private static final int MAX_WAITING = 4_096;
 
   private static final int MAX_INTERVAL_MS = 5_000;
   private static final long FLOOD_REPORT_INTERVAL_NANOS = SightingFilter.VALIDITY.toNanos();
@@ -195,17 +201,29 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
 
   private void receive(RateLimit budget) {
     try {
-      while (!closed && socket != null && budget.tryAcquire(System.nanoTime())) {
-        GossipSocket.Received datagram = socket.receive();
-        if (datagram == null) {
-          return;
-        }
-        handleDatagram(datagram);
-      }
+      List<GossipSocket.Received> waiting = readWaiting(budget);
+      // All nodes receive the same order, and would all dial the same few nodes first.
+      Collections.shuffle(waiting, ThreadLocalRandom.current());
+      waiting.forEach(this::handleDatagram);
     } catch (IOException | RuntimeException | Error e) {
       closeSocket();
       report("receiving failed, trying again: " + Causes.describe(e));
     }
+  }
+
+  private List<GossipSocket.Received> readWaiting(RateLimit budget) throws IOException {
+    List<GossipSocket.Received> waiting = new ArrayList<>();
+    while (!closed
+        && socket != null
+        && waiting.size() < MAX_WAITING
+        && budget.tryAcquire(System.nanoTime())) {
+      GossipSocket.Received datagram = socket.receive();
+      if (datagram == null) {
+        break;
+      }
+      waiting.add(datagram);
+    }
+    return waiting;
   }
 
   private void handleDatagram(GossipSocket.Received datagram) {

@@ -4,6 +4,7 @@ import dev.starling.erldist.connection.Cookie;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -23,6 +24,10 @@ final class GossipRecorder implements DiscoveryContext {
   private final InetAddress listenAddress;
   private final Map<String, Integer> found = new ConcurrentHashMap<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+
+  /** The names as they were reported. A test that holds its lock stops the strategy. */
+  final List<String> order = new ArrayList<>();
+
   private Cookie cookie = COOKIE;
   private boolean throwing;
 
@@ -71,6 +76,9 @@ final class GossipRecorder implements DiscoveryContext {
   public void found(String name, Duration holds) {
     if (!holds.equals(Duration.ofSeconds(30))) {
       throw new AssertionError("a name must be valid for 30 s, not " + holds);
+    }
+    synchronized (order) {
+      order.add(name);
     }
     found.merge(name, 1, Integer::sum);
     if (throwing) {

@@ -2,6 +2,7 @@ package dev.starling.discovery.gossip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -179,6 +180,26 @@ class GossipTest {
     }
     assertTrue(gossip.count(GossipCount.POSTPONED) > 0);
     assertEquals(List.of(), List.copyOf(a.failures()));
+  }
+
+  @Test
+  void heartbeatsThatWaitTogetherAreReportedInAnotherOrder() throws Exception {
+    GossipRecorder a = new GossipRecorder("a@127.0.0.1");
+    RunningGossip gossip = start(gossip(), a);
+    List<String> sent = IntStream.range(0, 30).mapToObj(i -> "n" + i + "@127.0.0.1").toList();
+    try (DatagramSocket others = socket()) {
+      synchronized (a.order) {
+        send(others, GossipRecorder.heartbeat("first@127.0.0.1"));
+        GossipRecorder.until("it is busy", () -> gossip.count(GossipCount.HEARD) > 0);
+        for (String node : sent) {
+          send(others, GossipRecorder.heartbeat(node));
+        }
+      }
+    }
+
+    GossipRecorder.until("all are found", () -> a.found().keySet().containsAll(sent));
+
+    assertNotEquals(sent, a.order.subList(1, a.order.size()));
   }
 
   @Test
