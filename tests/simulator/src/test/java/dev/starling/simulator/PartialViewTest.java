@@ -19,6 +19,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.ViewMessage;
@@ -68,6 +69,7 @@ class PartialViewTest {
   private final List<SwarmEvent> events = new ArrayList<>();
   private final WriteLog writes = new WriteLog();
   private final Set<MemberRecord> sentRecords = new HashSet<>();
+  private int listRequests;
   private Consumer<String> onCloseRequestOfN0 = to -> {};
   private World world = world(Quorum.ONE);
 
@@ -136,6 +138,17 @@ class PartialViewTest {
     assertFewConnections(names, MAX_NEIGHBORS);
     assertTrue(events(SwarmEvent.StatusChange.class).allMatch(change -> change.from() == null));
     assertEquals(NODES, events(SwarmEvent.CommanderChanged.class).count());
+  }
+
+  @Test
+  void membersDoNotAskEachOtherForTheLinksThatTheirRecordsContain() {
+    form();
+    listRequests = 0;
+
+    world.leave("n9");
+    world.advance(Duration.ofSeconds(10));
+
+    assertEquals(0, listRequests);
   }
 
   @Test
@@ -406,6 +419,7 @@ class PartialViewTest {
 
       @Override
       public void messageSent(String to, Message message) {
+        listRequests += message instanceof CommsMessage.LinksPull ? 1 : 0;
         if (message instanceof ViewMessage.Close && process.node().equals("n0")) {
           onCloseRequestOfN0.accept(to);
         } else if (message instanceof ViewMessage.Records sent) {

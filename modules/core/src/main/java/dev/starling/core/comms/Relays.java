@@ -83,6 +83,9 @@ final class Relays {
   /** Neighbors that have requested the links of this node. They are informed first. */
   private final Set<String> askers = new HashSet<>();
 
+  /** Neighbors whose last list from this node was not empty. */
+  private final Set<String> holders = new HashSet<>();
+
   /** Neighbors that wait for an answer, with their last request. */
   private final Map<String, CommsMessage.LinksPull> unanswered = new LinkedHashMap<>();
 
@@ -181,6 +184,7 @@ final class Relays {
     forwarding.handleDisconnected(node);
     uninformed.remove(node);
     askers.remove(node);
+    holders.remove(node);
     unanswered.remove(node);
     outdated = true;
     due(now, 0);
@@ -256,7 +260,18 @@ final class Relays {
 
   /** Members with partial views learn the links between each other from their records. */
   private void sendLinks(String node, CommsMessage.LinksPull pull) {
-    routes.answer(pull, distant.contains(node)).forEach(piece -> effects.send(node, piece));
+    List<CommsMessage.Links> pieces = routes.answer(pull, distant.contains(node));
+    pieces.forEach(piece -> effects.send(node, piece));
+    if (pieces.get(0).total() == 0) {
+      holders.remove(node);
+    } else {
+      holders.add(node);
+    }
+  }
+
+  /** Returns false if a neighbor would only request an empty list in place of an empty one. */
+  private boolean needsDigest(String node) {
+    return !distant.contains(node) || holders.contains(node) || routes.leadsBeyondIgnored();
   }
 
   /**
@@ -290,7 +305,8 @@ final class Relays {
       // Round-trip times only matter to neighbors that have other links.
       boolean forAll = digest != routes.digest().digest();
       for (CommsPeer peer : peers.all()) {
-        if (isNeighbor(peer) && (forAll || askers.contains(peer.node))) {
+        if (isNeighbor(peer)
+            && (forAll || askers.contains(peer.node) || distant.contains(peer.node))) {
           uninformed.add(peer.node);
         }
       }
@@ -340,7 +356,7 @@ final class Relays {
       if (which.test(node)) {
         each.remove();
         CommsPeer peer = peers.get(node);
-        if (peer != null && isNeighbor(peer)) {
+        if (peer != null && isNeighbor(peer) && needsDigest(node)) {
           effects.send(node, routes.digest());
           informed++;
         }

@@ -215,6 +215,13 @@ final class Routes {
     return pieces;
   }
 
+  /**
+   * Returns whether this node reports a link to a node that is not {@linkplain #ignore ignored}.
+   */
+  boolean leadsBeyondIgnored() {
+    return list.stream().anyMatch(link -> !ignored.test(link.node()));
+  }
+
   /** Returns all routes by their destination. */
   Map<String, Route> all() {
     return routes;
