@@ -25,6 +25,11 @@ final class ViewEffects extends NodeEffects implements PartialView.Effects {
     return core.punctuality.patienceNanos();
   }
 
+  @Override
+  public long patienceNanos(String node) {
+    return core.punctuality.patienceNanos(core.topology().isSlow(node));
+  }
+
   /** Only the commander collects confirmations. The others adopt what it has retired. */
   @Override
   public boolean needsAllMembers() {

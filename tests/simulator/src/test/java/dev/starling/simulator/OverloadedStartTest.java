@@ -1,10 +1,14 @@
 package dev.starling.simulator;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.message.MemberRecord;
+import dev.starling.core.message.Message;
+import dev.starling.core.message.ViewMessage;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -25,6 +29,8 @@ class OverloadedStartTest {
 
   private final List<String> names = IntStream.range(0, NODES).mapToObj(i -> "n" + i).toList();
   private final Set<Commander> commanders = new HashSet<>();
+  private final Set<MemberRecord> records = new HashSet<>();
+  private int offers;
   private final World world =
       new World(
           new WorldSettings(1, false, false, OverlayConfig.DEFAULT, false, List.of(this::observe)));
@@ -39,13 +45,35 @@ class OverloadedStartTest {
     for (int seconds = 0; seconds < 150 && !agree(); seconds++) {
       world.advance(Duration.ofSeconds(1));
     }
-    long dials =
-        names.stream()
-            .mapToLong(node -> world.requireProcess(node).core().connector().startedDials())
-            .sum();
+    long dials = dials();
     assertTrue(agree(), "no agreement");
     assertTrue(dials < 15 * NODES, dials + " dials; a full mesh needs 25 for each node");
     assertTrue(commanders.size() < NODES / 4, commanders.size() + " terms");
+    assertTrue(records.size() < 8 * NODES, records.size() + " versions, each for all nodes");
+    assertTrue(offers < 250 * NODES, offers + " offers");
+  }
+
+  @Test
+  void aSlowMemberKeepsItsLinksAndIsNotDialedByAll() {
+    names.forEach(world::add);
+    names.forEach(world::start);
+    world.advance(Duration.ofSeconds(40));
+    world.slowDown("n7", Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(15));
+    records.clear();
+    long dials = dials();
+
+    world.slowDown("n7", Duration.ofSeconds(7));
+    world.advance(Duration.ofSeconds(40));
+
+    assertEquals(0, records.size(), "new records");
+    assertEquals(dials, dials());
+  }
+
+  private long dials() {
+    return names.stream()
+        .mapToLong(node -> world.requireProcess(node).core().connector().startedDials())
+        .sum();
   }
 
   private boolean agree() {
@@ -64,6 +92,15 @@ class OverloadedStartTest {
 
   private Observer observe(SimulatedProcess process) {
     return new Observer() {
+      @Override
+      public void messageSent(String to, Message message) {
+        if (message instanceof ViewMessage.Records sent) {
+          records.addAll(sent.records());
+        } else if (message instanceof ViewMessage.Offer) {
+          offers++;
+        }
+      }
+
       @Override
       public void afterInput() {
         if (process.core().topology().commands()) {

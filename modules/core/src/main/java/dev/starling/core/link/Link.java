@@ -76,6 +76,9 @@ final class Link {
   private boolean leaving;
   private boolean confirms;
 
+  /** Whether the bytes between the last two confirmed marks were those of an idle link. */
+  private boolean wasIdle;
+
   /** What the links of a node have in common. */
   interface Shared {
     @Nullable Source source(Lane lane);
@@ -165,8 +168,15 @@ final class Link {
 
   /** Returns how much may be written before the next mark. Compression leaves some of that over. */
   private int partBytes() {
-    long leftBytes = window.pieceBytes() - (writer.writtenBytes() - flight.last().bytes());
+    long leftBytes = markBytes() - (writer.writtenBytes() - flight.last().bytes());
     return (int) Math.max(MIN_PART_BYTES, Math.min(leftBytes, 2L * MAX_PIECE_BYTES));
+  }
+
+  /** Returns the distance between marks. Each costs both nodes time, which slow ones lack. */
+  private int markBytes() {
+    return shared.busyNanos(node) == 0
+        ? window.pieceBytes()
+        : Math.max(window.pieceBytes(), window.bytes() / 2);
   }
 
   int pieceBytes() {
@@ -220,7 +230,7 @@ final class Link {
 
   private void markIfDue(Now now) {
     long bytes = writer.writtenBytes() - flight.last().bytes();
-    if (bytes >= window.pieceBytes() - MIN_PART_BYTES) {
+    if (bytes >= markBytes() - MIN_PART_BYTES) {
       mark(now);
       long gapNanos = window.gapNanos(bytes);
       if (gapNanos >= MIN_GAP_NANOS && usage.wasFullSince(now.nanos() - delay.smoothedNanos())) {
@@ -260,7 +270,7 @@ final class Link {
   boolean isPartOfQueue() {
     return usage.isMostlyFull()
         || (delay.baseNanos() >= SLOW_NANOS
-            && usage.bytesPerSecond() > IDLE_BYTES_PER_SECOND
+            && carriesData()
             && delay.smoothedNanos() - delay.baseNanos() >= window.targetNanos() / 3);
   }
 
@@ -299,8 +309,12 @@ final class Link {
   /** Returns whether the traffic of this link has lately waited in the path. */
   private boolean isQueueing(Now now) {
     return queueNanos(now) >= Tides.QUEUE_NANOS
-        && (usage.bytesPerSecond() > IDLE_BYTES_PER_SECOND
-            || usage.wasFullSince(flight.confirmed().sentNanos()));
+        && (carriesData() || usage.wasFullSince(flight.confirmed().sentNanos()));
+  }
+
+  /** A rare mark confirms the pings of several intervals at once, which overstates the rate. */
+  private boolean carriesData() {
+    return usage.bytesPerSecond() > IDLE_BYTES_PER_SECOND && !wasIdle;
   }
 
   /** Returns the delay of the last mark; 0 if that says nothing any more. */
@@ -328,7 +342,7 @@ final class Link {
    */
   void handleReceipt(Now now, long number, long aheadMillis) {
     noteInterruption(now);
-    long before = flight.confirmed().bytes();
+    Flight.Mark before = flight.confirmed();
     Flight.Mark mark = flight.confirm(number);
     if (mark != null) {
       long roundTripNanos = now.nanos() - mark.sentNanos();
@@ -336,11 +350,14 @@ final class Link {
       long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
       delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
       confirmedNanos = now.nanos();
-      usage.confirmed(mark.bytes() - before, 2 * delay.queueNanos() >= window.targetNanos());
+      long bytes = mark.bytes() - before.bytes();
+      wasIdle = bytes * 1e9 <= IDLE_BYTES_PER_SECOND * (mark.sentNanos() - before.sentNanos());
+      usage.confirmed(bytes, 2 * delay.queueNanos() >= window.targetNanos());
       boolean full = usage.wasFullSince(mark.sentNanos());
-      window.confirmed(now.nanos(), mark.bytes() - before, delay, full, usage.bytesPerSecond());
+      window.confirmed(now.nanos(), bytes, delay, full, usage.bytesPerSecond());
       double rate = Math.max(usage.bytesPerSecond(), usage.capacityBytesPerSecond());
-      writer.setSlow(delay.baseNanos() >= SLOW_NANOS && rate < SLOW_BYTES_PER_SECOND);
+      writer.setSlow(
+          delay.baseNanos() - shared.busyNanos(node) >= SLOW_NANOS && rate < SLOW_BYTES_PER_SECOND);
       if (isQueueing(now)) {
         shared.tides().handleQueueing(now);
       }

@@ -147,11 +147,14 @@ public final class DialSelection {
   /**
    * No path leads to these members any more, so this node dials them. The dials are spread over
    * time, and only a few members of a large group are dialed at once.
+   *
+   * @param patienceNanos spreads them further. Among slow nodes a path often returns, and the dials
+   *     of all others would stop a member that is only slow
    */
-  public void handleLost(Now now, List<String> nodes, RandomGenerator random) {
+  public void handleLost(Now now, List<String> nodes, long patienceNanos, RandomGenerator random) {
     for (String node : nodes) {
       Candidate candidate = member(now, node);
-      long delayNanos = random.nextLong(1 + (nodes.size() - 1) * SPREAD_NANOS);
+      long delayNanos = random.nextLong(1 + (nodes.size() - 1) * SPREAD_NANOS + patienceNanos);
       need(now, candidate, delayNanos, candidate.lostInGroup || nodes.size() >= MIN_GROUP);
     }
   }

@@ -63,8 +63,9 @@ public final class Membership implements MembershipView {
   public boolean answersPings(Now now, String node, long patienceNanos) {
     MonitoredNode member = members.get(node);
     if (member != null && patienceNanos > 0) {
+      // The last answered ping has taken one round trip, and the next one takes another.
       return member.connected
-          && member.isProven(now.nanos(), deadlines.suspectAfterNanos + patienceNanos);
+          && member.isProven(now.nanos(), deadlines.suspectAfterNanos + 2 * patienceNanos);
     }
     return member != null
         && member.isReachable()

@@ -84,7 +84,16 @@ public final class Punctuality {
 
   /** Returns how much longer than usual to wait for other nodes; 0 unless this node is slow. */
   public long patienceNanos() {
-    return isSlow() ? TURNS * lagNanos : 0;
+    return patienceNanos(false);
+  }
+
+  /**
+   * Returns how much longer than usual to wait for a certain node.
+   *
+   * @param isPeerSlow whether it has said that it is slow
+   */
+  public long patienceNanos(boolean isPeerSlow) {
+    return TURNS * turnNanos(isPeerSlow);
   }
 
   /**
@@ -93,7 +102,11 @@ public final class Punctuality {
    * @param isPeerSlow whether the other node has said that it is slow
    */
   public long busyNanos(boolean isPeerSlow) {
-    return TURNS_OF_A_MESSAGE * (isSlow() ? lagNanos : isPeerSlow ? lateNanos : 0);
+    return TURNS_OF_A_MESSAGE * turnNanos(isPeerSlow);
+  }
+
+  private long turnNanos(boolean isPeerSlow) {
+    return isSlow() ? lagNanos : isPeerSlow ? lateNanos : 0;
   }
 
   /**

@@ -265,18 +265,18 @@ final class ActiveView implements Timed, DistantMembers {
     if (own.isPublished()) {
       exchange.update(connections.linked());
     }
-    boolean reported = reports.update(now, table.others());
+    long patienceNanos = connections.patienceNanos();
+    boolean reported = reports.update(now, table.others(), patienceNanos);
 
     int size = table.reachable().size();
     int lost = table.others().size() + 1 - size;
-    long patienceNanos = effects.patienceNanos();
     boolean findsMany = discovered.update(now, rings.size(), patienceNanos);
     growing = joined.update(now, size, patienceNanos) || findsMany;
     hasStoppedGrowing |= !growing;
     incomplete = growing && (rings.size() > size || lost > 0 || table.lacksRecords());
     waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;
     overlay.setTree(config.isLarge(size) ? tree(size) : null);
-    throttle.handleUpdate(now, size, growing);
+    throttle.handleUpdate(now, size, growing, effects.patienceNanos());
   }
 
   /** Publishes the links of this node, and follows them to the other members. */
@@ -289,7 +289,8 @@ final class ActiveView implements Timed, DistantMembers {
     // Delays the first record until it is complete, because each version goes to every member.
     boolean complete = seniority != null && neighbors.size() == demand.neighbors().size();
     boolean urgent = own.isPublished() ? linkFailed : complete;
-    own.update(now, effects.incarnation(), seniority, neighbors, bridges, urgent);
+    own.update(
+        now, effects.incarnation(), seniority, neighbors, bridges, urgent, effects.patienceNanos());
     // The rings change if members are lost or found.
     outdated = table.findPaths(now, neighbors, bridges);
   }

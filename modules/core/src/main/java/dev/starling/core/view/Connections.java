@@ -112,6 +112,15 @@ final class Connections {
     return connections.keySet();
   }
 
+  /** Returns how much longer than usual to wait for news, which slow nodes pass on late. */
+  long patienceNanos() {
+    long longest = effects.patienceNanos();
+    for (String node : connections.keySet()) {
+      longest = Math.max(longest, effects.patienceNanos(node));
+    }
+    return longest;
+  }
+
   /** Returns whether a connection that is needed as a link has started to work. */
   boolean hasNewLink(Now now) {
     for (Connection connection : watched) {
@@ -139,7 +148,9 @@ final class Connections {
   private boolean works(Now now, Connection connection) {
     // A slow node reads all answers late. Each link that it withdrew would cost all nodes a record.
     return connection.heard
-        && monitor.members().answersPings(now, connection.node, effects.patienceNanos());
+        && monitor
+            .members()
+            .answersPings(now, connection.node, effects.patienceNanos(connection.node));
   }
 
   private static boolean hasExpired(Now now, Connection connection) {

@@ -39,7 +39,7 @@ final class MemberReports {
   }
 
   /** Reports what has changed. Returns false if a report has to be repeated later. */
-  boolean update(Now now, List<Member> members) {
+  boolean update(Now now, List<Member> members, long patienceNanos) {
     boolean complete = true;
     List<String> lost = new ArrayList<>();
     for (Member member : members) {
@@ -52,7 +52,7 @@ final class MemberReports {
       }
     }
     // A dial shows whether the member has ended, or only the nodes in between.
-    connector.selection().handleLost(now, lost, random);
+    connector.selection().handleLost(now, lost, patienceNanos, random);
     comms.handleRoutesChanged(now);
     return complete;
   }

@@ -39,6 +39,7 @@ final class OwnRecord {
    * Publishes a new record if anything has changed.
    *
    * @param urgent whether others must learn of a change at once
+   * @param patienceNanos positive on a slow node, which combines more changes in one version
    */
   void update(
       Now now,
@@ -46,7 +47,8 @@ final class OwnRecord {
       MemberRecord.@Nullable Seniority seniority,
       LongList neighbors,
       LongList bridges,
-      boolean urgent) {
+      boolean urgent,
+      long patienceNanos) {
     postponed = false;
     MemberRecord last = self.record;
     if (highestVersion == last.version()
@@ -63,7 +65,7 @@ final class OwnRecord {
       postponed = true;
       return;
     }
-    allowedNanos = now.nanos() + GAP_NANOS;
+    allowedNanos = now.nanos() + GAP_NANOS + patienceNanos / 2;
     published = true;
     self.offered = false;
     self.record =

@@ -42,6 +42,9 @@ public final class PartialView implements Protocol {
 
     /** Returns how much longer than usual to wait for others, because this node is slow. */
     long patienceNanos();
+
+    /** Returns how much longer than usual to wait for a member, because either node is slow. */
+    long patienceNanos(String node);
   }
 
   private final String self;

@@ -16,6 +16,9 @@ final class UpdateThrottle {
   /** The number of short gaps that are allowed after a quiet time. */
   private static final int BURST = 10;
 
+  /** News must cross several links before the slow nodes stop waiting for it. */
+  private static final int UPDATES_IN_PATIENCE = 5;
+
   private long nextNanos;
 
   /** When the next update would be allowed if all recent gaps had been long. */
@@ -34,7 +37,13 @@ final class UpdateThrottle {
     nextNanos = now.nanos();
   }
 
-  void handleUpdate(Now now, int members, boolean growing) {
+  /**
+   * An update has run.
+   *
+   * @param patienceNanos positive on a slow node, where more changes share the messages of an
+   *     update
+   */
+  void handleUpdate(Now now, int members, boolean growing, long patienceNanos) {
     long searchNanos = members * GAP_NANOS_PER_MEMBER;
     long longGapNanos = LONG_GAP_NANOS + searchNanos;
     long untilSteadyNanos =
@@ -42,6 +51,7 @@ final class UpdateThrottle {
     steadyNanos = now.nanos() + untilSteadyNanos;
     nextNanos =
         now.nanos()
+            + patienceNanos / UPDATES_IN_PATIENCE
             + (growing ? longGapNanos : Math.max(SHORT_GAP_NANOS + searchNanos, untilSteadyNanos));
   }
 }
