@@ -403,8 +403,8 @@ public final class CoreLoop implements CoreAccess {
     long nextNanos = now.nanos() + untilNanos;
     ScheduledFuture<?> current = wake;
     if (current != null && !current.isDone()) {
-      if (nextNanos == wakeNanos) {
-        return;
+      if (untilNanos == Long.MAX_VALUE || nextNanos - wakeNanos >= 0) {
+        return; // To wake once too early costs less than to move the timer in each turn.
       }
       current.cancel(false);
     }
