@@ -58,6 +58,22 @@ class EarlyReleaseTest implements Claim.Holder, Claim.Caller {
   }
 
   @Test
+  void aReleaseThatIsRepeatedOverARadioDoesNotFreeTheNextHolder() {
+    Radio.connect(service.world, "d");
+    service.await(5);
+    assertEquals("DONE", acquire("d", "job"));
+    assertEquals("FREED", release("d"));
+    assertEquals("DONE", acquire("b", "job"));
+    assertFalse(service.world.requireProcess("d").core().locks().isIdle(), "it knows too early");
+    service.world.cut("a", "d");
+    service.world.kill("a");
+    service.await(20);
+
+    assertTrue(service.world.requireProcess("d").core().locks().isIdle());
+    assertEquals("TAKEN", acquire("c", "job"));
+  }
+
+  @Test
   void theReleaseSurvivesItsNode() {
     assertEquals("DONE", acquire("d", "job"));
     assertEquals("FREED", release("d"));

@@ -140,9 +140,13 @@ class SlowNodesTest {
   }
 
   /** The checker fails if the shards move while their owner still counts on its longer lease. */
-  @Test
-  void aLongLeaseOutlastsAShortRenewalWhoseAnswerIsLost() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLongLeaseOutlastsAShortRenewalWhoseAnswerIsLost(boolean onRadio) {
     service.start("a", "b", "c");
+    if (onRadio) {
+      Radio.connect(service.world, "b");
+    }
     joinShards("a", "b", "c");
     slowDown("b");
     service.await(15);
