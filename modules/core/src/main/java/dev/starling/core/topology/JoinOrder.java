@@ -21,7 +21,7 @@ final class JoinOrder {
    */
   static final long MAX_CONTACT_NANOS = 5_000_000_000L;
 
-  /** The same for a node whose own timers are late, and which reads all answers late. */
+  /** The same for a node that reads all answers late, or needs those of a large swarm. */
   private static final long MAX_SLOW_CONTACT_NANOS = 60_000_000_000L;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -102,7 +102,7 @@ final class JoinOrder {
     return untilGraceEndsNanos(now) + contactNanos;
   }
 
-  /** A timer has been late before this node knew any commander. */
+  /** Before this node knew any commander, a timer has been late or a large swarm was forming. */
   void extendPatience() {
     contactNanos = MAX_SLOW_CONTACT_NANOS;
   }

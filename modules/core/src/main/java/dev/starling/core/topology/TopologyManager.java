@@ -548,7 +548,8 @@ public final class TopologyManager implements Protocol {
     Running run = running(now);
     run.participation.setRefused(now, effects.isRefusedTwin());
     boolean paused = run.election.detectPause(now);
-    if (effects.isLagging() && run.electorate.highest() == null) {
+    if (run.electorate.highest() == null
+        && (effects.isLagging() || (effects.isLearning() && !connected.all().isEmpty()))) {
       run.joinOrder.extendPatience();
     }
     if (run.joinOrder.mayHaveToWait(now)) {

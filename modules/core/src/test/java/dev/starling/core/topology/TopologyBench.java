@@ -49,6 +49,9 @@ final class TopologyBench implements TopologyManager.Effects {
 
   boolean keepsAtOnce = true;
 
+  /** Whether the records of a large swarm are still arriving. */
+  boolean isLearning;
+
   private final TreeSet<String> connected = new TreeSet<>();
   private final LockKeeper locks;
   private long elapsedNanos;
@@ -237,7 +240,7 @@ final class TopologyBench implements TopologyManager.Effects {
 
   @Override
   public boolean isLearning() {
-    return false;
+    return isLearning;
   }
 
   @Override

@@ -4,6 +4,7 @@ import static dev.starling.core.topology.TopologyBench.ELDER;
 import static dev.starling.core.topology.TopologyBench.SELF;
 import static dev.starling.core.topology.TopologyBench.YOUNGER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,6 +32,20 @@ import org.junit.jupiter.api.Test;
 class TopologyManagerTest {
   private static final Duration LEASE = HealthConfig.DEFAULT.suspectAfter();
   private static final Vote KEPT = new Vote(5, "a", 1);
+
+  @Test
+  void theOldestKnownNodeDoesNotCommandWhileALargeSwarmForms() {
+    TopologyBench node = new TopologyBench(1, Vote.NONE, true);
+    node.isLearning = true;
+    node.joinYounger("y");
+
+    node.advance(Duration.ofSeconds(30));
+    assertFalse(node.topology.commands());
+
+    node.isLearning = false;
+    node.topology.decide(node.now());
+    assertTrue(node.topology.commands());
+  }
 
   @Test
   void theFirstNodeIsCommander() {
