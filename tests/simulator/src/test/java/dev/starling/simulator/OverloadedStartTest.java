@@ -6,14 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.Value;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.ViewMessage;
+import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -68,6 +73,29 @@ class OverloadedStartTest {
 
     assertEquals(0, records.size(), "new records");
     assertEquals(dials, dials());
+  }
+
+  @Test
+  void aRelayTakesOverFromASilentLinkToASlowMemberInTheUsualTime() {
+    names.forEach(world::add);
+    names.forEach(world::start);
+    world.advance(Duration.ofSeconds(40));
+    SimulatedProcess sender = world.requireProcess("n0");
+    String slow = sender.core().links().traffic(sender.now()).get(0).node();
+    world.slowDown(slow, Duration.ofMillis(900));
+    world.advance(Duration.ofSeconds(15));
+    assertTrue(sender.core().topology().isSlow(slow));
+    List<SendOutcome.Kind> outcomes = new ArrayList<>();
+
+    world.cut("n0", slow);
+    sender.input(
+        CoreInput.of(CoreInput.Kind.SEND, slow),
+        (core, now) ->
+            core.comms()
+                .send(now, slow, Value.of(1), Priority.CRITICAL, end -> outcomes.add(end.kind())));
+    world.advance(Duration.ofSeconds(9));
+
+    assertEquals(List.of(SendOutcome.Kind.DELIVERED), outcomes);
   }
 
   private long dials() {

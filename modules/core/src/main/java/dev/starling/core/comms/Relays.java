@@ -302,7 +302,8 @@ final class Relays {
     boolean changed = routes.refresh(now.nanos(), links);
     outdated = routes.hasUnannouncedLinks();
     if (changed) {
-      // Round-trip times only matter to neighbors that have other links.
+      // Round-trip times and routes only matter to neighbors that have other links. A member
+      // with a partial view has, even if it has never asked.
       boolean forAll = digest != routes.digest().digest();
       for (CommsPeer peer : peers.all()) {
         if (isNeighbor(peer)

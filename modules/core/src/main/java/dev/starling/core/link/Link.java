@@ -356,8 +356,7 @@ final class Link {
       boolean full = usage.wasFullSince(mark.sentNanos());
       window.confirmed(now.nanos(), bytes, delay, full, usage.bytesPerSecond());
       double rate = Math.max(usage.bytesPerSecond(), usage.capacityBytesPerSecond());
-      writer.setSlow(
-          delay.baseNanos() - shared.busyNanos(node) >= SLOW_NANOS && rate < SLOW_BYTES_PER_SECOND);
+      writer.setSlow(delay.baseNanos() >= SLOW_NANOS && rate < SLOW_BYTES_PER_SECOND);
       if (isQueueing(now)) {
         shared.tides().handleQueueing(now);
       }

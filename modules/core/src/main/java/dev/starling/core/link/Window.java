@@ -48,7 +48,7 @@ final class Window {
     return (int) bytes;
   }
 
-  /** Returns the distance between marks, and the most that one message may take at once. */
+  /** Returns the usual distance between marks, and the most that one message may take at once. */
   int pieceBytes() {
     return pieceBytes;
   }

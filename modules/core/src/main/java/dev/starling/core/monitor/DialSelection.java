@@ -141,7 +141,11 @@ public final class DialSelection {
 
   /** This node needs a connection to a member. */
   public void handleNeeded(Now now, String node) {
-    need(now, member(now, node), 0, false);
+    Candidate candidate = member(now, node);
+    if (candidate.attempts == 0) {
+      candidate.nextDialNanos = now.nanos(); // It may wait for its turn in handleLost.
+    }
+    need(now, candidate, 0, false);
   }
 
   /**

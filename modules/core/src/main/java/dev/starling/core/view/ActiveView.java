@@ -64,6 +64,10 @@ final class ActiveView implements Timed, DistantMembers {
   private long nextTickNanos;
   private long seenNanos;
   private boolean growing = true;
+
+  /** The same without waiting for slow neighbors, since relays must not pause for that long. */
+  private boolean growingHere = true;
+
   private boolean hasStoppedGrowing;
 
   /** The number of nodes on the rings when neighbors were first selected; 0 before that. */
@@ -101,7 +105,7 @@ final class ActiveView implements Timed, DistantMembers {
 
   @Override
   public boolean isGrowing() {
-    return growing;
+    return growingHere;
   }
 
   /** Returns whether this node knows of other nodes whose records it still expects. */
@@ -215,7 +219,9 @@ final class ActiveView implements Timed, DistantMembers {
   }
 
   private long untilUpdateNanos(Now now) {
-    return own.hasOtherTerm(topology.seniority()) ? 0 : throttle.untilAllowedNanos(now);
+    return own.hasOtherTerm(topology.seniority())
+        ? 0
+        : throttle.untilAllowedNanos(now, connections.hasLostLink());
   }
 
   private boolean isOutdated(Now now) {
@@ -270,8 +276,9 @@ final class ActiveView implements Timed, DistantMembers {
 
     int size = table.reachable().size();
     int lost = table.others().size() + 1 - size;
-    boolean findsMany = discovered.update(now, rings.size(), patienceNanos);
-    growing = joined.update(now, size, patienceNanos) || findsMany;
+    long quietNanos = Math.min(discovered.update(now, rings.size()), joined.update(now, size));
+    growing = quietNanos < Growth.QUIET_NANOS + patienceNanos;
+    growingHere = quietNanos < Growth.QUIET_NANOS + effects.patienceNanos();
     hasStoppedGrowing |= !growing;
     incomplete = growing && (rings.size() > size || lost > 0 || table.lacksRecords());
     waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;
@@ -292,7 +299,7 @@ final class ActiveView implements Timed, DistantMembers {
     own.update(
         now, effects.incarnation(), seniority, neighbors, bridges, urgent, effects.patienceNanos());
     // The rings change if members are lost or found.
-    outdated = table.findPaths(now, neighbors, bridges);
+    outdated = table.findPaths(now, neighbors, bridges, connections.doubted());
   }
 
   private ForwardingTree tree(int size) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +52,12 @@ final class Connections {
     /** Whether the other node shares its records. It does not if it denies this node a right. */
     boolean heard;
 
+    /** Whether it may be published. A slow peer has more time to answer for that. */
     boolean works;
+
+    /** Whether it answers in time, so that messages need no other path. */
+    boolean answers;
+
     boolean linkNeeded;
 
     /** When it was opened, or was last needed as a link. */
@@ -124,7 +130,8 @@ final class Connections {
   /** Returns whether a connection that is needed as a link has started to work. */
   boolean hasNewLink(Now now) {
     for (Connection connection : watched) {
-      if (!connection.works && works(now, connection)) {
+      if ((!connection.works && works(now, connection))
+          || (!connection.answers && answers(now, connection))) {
         return true;
       }
     }
@@ -134,7 +141,8 @@ final class Connections {
   /** Returns whether a link has stopped working, or has not been needed for long. */
   boolean hasObsoleteLink(Now now) {
     for (Connection connection : watched) {
-      if (connection.works && !works(now, connection)) {
+      if ((connection.works && !works(now, connection))
+          || (connection.answers && !answers(now, connection))) {
         return true;
       }
     }
@@ -153,13 +161,24 @@ final class Connections {
             .answersPings(now, connection.node, effects.patienceNanos(connection.node));
   }
 
+  private boolean answers(Now now, Connection connection) {
+    return connection.heard
+        && monitor.members().answersPings(now, connection.node, effects.patienceNanos());
+  }
+
+  /** Returns whether a link has ended since the last {@link #selectLinks}. */
+  boolean hasLostLink() {
+    return linkFailed;
+  }
+
   private static boolean hasExpired(Now now, Connection connection) {
     return !connection.linkNeeded && now.nanos() - connection.neededNanos >= UNLINK_AFTER_NANOS;
   }
 
-  /** Selects the links. Returns whether one has failed since the last call. */
+  /** Selects the links. Returns whether one has failed or was withdrawn since the last call. */
   boolean selectLinks(Now now, MemberTable table) {
     for (Connection connection : connections.values()) {
+      connection.answers = answers(now, connection);
       connection.works = works(now, connection);
       if (!connection.works) {
         linkFailed |= connection.link != Link.NONE;
@@ -206,6 +225,7 @@ final class Connections {
       // The connection stays open until others know that it is no longer a link.
       connection.neededNanos = now.nanos() - UNLINK_AFTER_NANOS;
       connection.link = Link.NONE;
+      linkFailed = true;
     }
     boolean isWatched = connection.linkNeeded || connection.link != Link.NONE;
     monitor.setAlwaysWatched(now, connection.node, isWatched);
@@ -215,18 +235,23 @@ final class Connections {
   }
 
   LongList neighbors() {
-    return ids(Link.NEIGHBOR);
+    return ids(connection -> connection.link == Link.NEIGHBOR);
   }
 
   LongList bridges() {
-    return ids(Link.BRIDGE);
+    return ids(connection -> connection.link == Link.BRIDGE);
   }
 
-  private LongList ids(Link link) {
+  /** Returns the links that are still published, although their answers are overdue. */
+  LongList doubted() {
+    return ids(connection -> connection.link != Link.NONE && !connection.answers);
+  }
+
+  private LongList ids(Predicate<Connection> which) {
     long[] ids = new long[Math.min(connections.size(), MemberRecord.MAX_LINKS)];
     int count = 0;
     for (Connection connection : connections.values()) {
-      if (connection.link == link && count < ids.length) {
+      if (which.test(connection) && count < ids.length) {
         ids[count++] = connection.processId;
       }
     }

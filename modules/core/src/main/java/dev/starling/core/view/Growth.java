@@ -6,7 +6,8 @@ import dev.starling.core.port.Now;
  * Notices when a number of nodes rises quickly. Single nodes that join a large swarm do not count.
  */
 final class Growth {
-  private static final long QUIET_NANOS = 3_000_000_000L;
+  /** Growth has stopped after this time, unless news reach this node late. */
+  static final long QUIET_NANOS = 3_000_000_000L;
 
   /** Nodes that fail and return within this time do not count again. */
   private static final long FORGET_NANOS = 60_000_000_000L;
@@ -14,12 +15,8 @@ final class Growth {
   private int size;
   private long grownNanos;
 
-  /**
-   * Returns whether the number has risen by a sixteenth within the last seconds.
-   *
-   * @param patienceNanos how much longer to wait, because news reach this node late
-   */
-  boolean update(Now now, int nodes, long patienceNanos) {
+  /** Returns the nanoseconds since the number last rose by a sixteenth. */
+  long update(Now now, int nodes) {
     if (nodes > size + size / 16) {
       size = nodes;
       grownNanos = now.nanos();
@@ -27,6 +24,6 @@ final class Growth {
     if (now.nanos() - grownNanos >= FORGET_NANOS) {
       size = Math.min(size, nodes);
     }
-    return now.nanos() - grownNanos < QUIET_NANOS + patienceNanos;
+    return now.nanos() - grownNanos;
   }
 }

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,10 +106,14 @@ final class MemberTable {
   /**
    * Finds the shortest path to each member, given the links of this node.
    *
+   * @param doubted those of the links that are used only if there is no other path
    * @return whether a member was lost, or was found again
    */
-  boolean findPaths(Now now, LongList neighbors, LongList bridges) {
-    reachable = search(self, neighbors, bridges, true);
+  boolean findPaths(Now now, LongList neighbors, LongList bridges, LongList doubted) {
+    reachable = search(self, without(neighbors, doubted), without(bridges, doubted), true);
+    int certain = reachable.size();
+    follow(self, doubted, reachable);
+    spread(reachable, certain, true);
     boolean changed = false;
     for (Member member : reachable.subList(1, reachable.size())) {
       member.distance = member.parent.distance + 1;
@@ -119,6 +125,17 @@ final class MemberTable {
       }
     }
     return changed;
+  }
+
+  private static LongList without(LongList links, LongList removed) {
+    return removed.size() == 0
+        ? links
+        : LongList.wrap(
+            stream(links).filter(link -> stream(removed).noneMatch(id -> id == link)).toArray());
+  }
+
+  private static LongStream stream(LongList links) {
+    return IntStream.range(0, links.size()).mapToLong(links::get);
   }
 
   private static boolean setPath(Now now, Member member, @Nullable Member firstHop) {
@@ -163,14 +180,19 @@ final class MemberTable {
     found.add(root);
     follow(root, neighbors, found);
     follow(root, bridges, found);
-    for (int i = 1; i < found.size() && found.size() <= others.size(); i++) {
+    spread(found, 1, followsBridges);
+    return found;
+  }
+
+  /** Follows the links of the members from a position on, and of all that these lead to. */
+  private void spread(List<Member> found, int from, boolean followsBridges) {
+    for (int i = from; i < found.size() && found.size() <= others.size(); i++) {
       Member member = found.get(i);
       follow(member, member.record.neighbors(), found);
       if (followsBridges) {
         follow(member, member.record.bridges(), found);
       }
     }
-    return found;
   }
 
   private void follow(Member from, LongList links, List<Member> found) {

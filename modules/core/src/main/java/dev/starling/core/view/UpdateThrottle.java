@@ -21,6 +21,9 @@ final class UpdateThrottle {
 
   private long nextNanos;
 
+  /** How much longer a slow node waits. */
+  private long slowNanos;
+
   /** When the next update would be allowed if all recent gaps had been long. */
   private long steadyNanos;
 
@@ -29,11 +32,12 @@ final class UpdateThrottle {
     steadyNanos = now.nanos();
   }
 
-  long untilAllowedNanos(Now now) {
-    return nextNanos - now.nanos();
+  long untilAllowedNanos(Now now, boolean hasLostLink) {
+    return nextNanos + (hasLostLink ? 0 : slowNanos) - now.nanos();
   }
 
   void allowNow(Now now) {
+    slowNanos = 0;
     nextNanos = now.nanos();
   }
 
@@ -48,10 +52,10 @@ final class UpdateThrottle {
     long longGapNanos = LONG_GAP_NANOS + searchNanos;
     long untilSteadyNanos =
         Math.min(Math.max(steadyNanos - now.nanos(), -BURST * longGapNanos), 0) + longGapNanos;
+    slowNanos = patienceNanos / UPDATES_IN_PATIENCE;
     steadyNanos = now.nanos() + untilSteadyNanos;
     nextNanos =
         now.nanos()
-            + patienceNanos / UPDATES_IN_PATIENCE
             + (growing ? longGapNanos : Math.max(SHORT_GAP_NANOS + searchNanos, untilSteadyNanos));
   }
 }

@@ -65,7 +65,7 @@ class MemberTableTest {
   }
 
   private List<String> reachable(LongList neighbors) {
-    table.findPaths(START, neighbors, LongList.EMPTY);
+    table.findPaths(START, neighbors, LongList.EMPTY, LongList.EMPTY);
     return table.reachable().stream().map(Member::node).toList();
   }
 

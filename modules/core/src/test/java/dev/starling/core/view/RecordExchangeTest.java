@@ -36,7 +36,11 @@ class RecordExchangeTest implements ProtocolEffects {
 
   private void receive(MemberRecord record) {
     table.put(START, record);
-    table.findPaths(START, LongList.wrap(NameHash.ofProcess(NameHash.of("b"), 1)), LongList.EMPTY);
+    table.findPaths(
+        START,
+        LongList.wrap(NameHash.ofProcess(NameHash.of("b"), 1)),
+        LongList.EMPTY,
+        LongList.EMPTY);
     exchange.update(List.of("b", "c"));
   }
 

@@ -47,7 +47,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   /** More postponed names than this are a flood. A large swarm causes fewer when it starts. */
   static final int POSTPONED_PER_SECOND = 512;
 
-  /** Bounds the memory for a batch. It exceeds what the budget allows between two batches. */
+  /** Bounds the memory for a batch. */
   private static final int MAX_WAITING = 4_096;
 
   private static final int MAX_INTERVAL_MS = 5_000;
