@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Priority;
@@ -81,21 +82,30 @@ class OverloadedStartTest {
     names.forEach(world::start);
     world.advance(Duration.ofSeconds(40));
     SimulatedProcess sender = world.requireProcess("n0");
-    String slow = sender.core().links().traffic(sender.now()).get(0).node();
-    world.slowDown(slow, Duration.ofMillis(900));
-    world.advance(Duration.ofSeconds(15));
-    assertTrue(sender.core().topology().isSlow(slow));
-    List<SendOutcome.Kind> outcomes = new ArrayList<>();
+    for (LinkTraffic link : sender.core().links().traffic(sender.now())) {
+      String slow = link.node();
+      world.slowDown(slow, Duration.ofMillis(900));
+      assertTrue(
+          world.advanceUntil(() -> sender.core().topology().isSlow(slow), Duration.ofSeconds(15)));
+      world.cut("n0", slow);
 
-    world.cut("n0", slow);
+      assertEquals(List.of(SendOutcome.Kind.DELIVERED), sendAndWait(sender, slow), slow);
+
+      world.heal("n0", slow);
+      world.slowDown(slow, Duration.ZERO);
+      world.advance(Duration.ofSeconds(10));
+    }
+  }
+
+  private List<SendOutcome.Kind> sendAndWait(SimulatedProcess sender, String to) {
+    List<SendOutcome.Kind> outcomes = new ArrayList<>();
     sender.input(
-        CoreInput.of(CoreInput.Kind.SEND, slow),
+        CoreInput.of(CoreInput.Kind.SEND, to),
         (core, now) ->
             core.comms()
-                .send(now, slow, Value.of(1), Priority.CRITICAL, end -> outcomes.add(end.kind())));
+                .send(now, to, Value.of(1), Priority.CRITICAL, end -> outcomes.add(end.kind())));
     world.advance(Duration.ofSeconds(9));
-
-    assertEquals(List.of(SendOutcome.Kind.DELIVERED), outcomes);
+    return outcomes;
   }
 
   private long dials() {

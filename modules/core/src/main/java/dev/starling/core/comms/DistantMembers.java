@@ -23,6 +23,11 @@ public interface DistantMembers {
     return null;
   }
 
+  /** Returns the first hop of a path that avoids two members; null if there is none. */
+  default @Nullable String hopTo(String node, String avoided, String alsoAvoided) {
+    return null;
+  }
+
   /** A user sends a message to a member. Opens a connection to it, or keeps that open. */
   default void connect(Now now, String node) {}
 }

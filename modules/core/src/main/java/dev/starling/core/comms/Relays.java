@@ -468,11 +468,9 @@ final class Relays {
 
   /** Returns the next relay for a message; null if every route leads back. */
   private @Nullable String relayFor(Now now, String from, CommsMessage.Relayed message) {
-    Route route = distant.routeTo(message.target());
-    if (route == null) {
-      return routes.viaTo(message.target(), links(now), from, message.origin());
-    }
-    return route.via().equals(from) || route.via().equals(message.origin()) ? null : route.via();
+    return distant.routeTo(message.target()) == null
+        ? routes.viaTo(message.target(), links(now), from, message.origin())
+        : distant.hopTo(message.target(), from, message.origin());
   }
 
   @Nullable String lastHop(String node) {

@@ -204,6 +204,12 @@ final class ActiveView implements Timed, DistantMembers {
   }
 
   @Override
+  public @Nullable String hopTo(String node, String avoided, String alsoAvoided) {
+    Member hop = table.firstHop(node, List.of(avoided, alsoAvoided));
+    return hop == null ? null : hop.node();
+  }
+
+  @Override
   public void connect(Now now, String node) {
     Member member = demand.handleMessage(now, node) ? table.get(node) : null;
     if (member != null && member.unneeded) {

@@ -33,6 +33,11 @@ final class MemberTable {
   private List<Member> reachable;
   private long searches;
 
+  /** The links of this node at the last {@link #findPaths}: neighbors and bridges, and the rest. */
+  private List<LongList> ownLinks = List.of();
+
+  private LongList doubtedLinks = LongList.EMPTY;
+
   /** Creates a table with the record of this node, and room for {@code capacity} others. */
   MemberTable(MemberRecord own, int capacity) {
     this.capacity = capacity;
@@ -110,10 +115,9 @@ final class MemberTable {
    * @return whether a member was lost, or was found again
    */
   boolean findPaths(Now now, LongList neighbors, LongList bridges, LongList doubted) {
-    reachable = search(self, without(neighbors, doubted), without(bridges, doubted), true);
-    int certain = reachable.size();
-    follow(self, doubted, reachable);
-    spread(reachable, certain, true);
+    ownLinks = List.of(without(neighbors, doubted), without(bridges, doubted));
+    doubtedLinks = doubted;
+    reachable = searchFromHere(List.of());
     boolean changed = false;
     for (Member member : reachable.subList(1, reachable.size())) {
       member.distance = member.parent.distance + 1;
@@ -125,6 +129,37 @@ final class MemberTable {
       }
     }
     return changed;
+  }
+
+  /**
+   * Returns the first hop of the shortest path that avoids some members; null if there is none. The
+   * sender of a relayed message may doubt a link that its record still has.
+   */
+  @Nullable Member firstHop(String target, List<String> avoided) {
+    Member hop = get(target);
+    if (hop == null || hop == self || !searchFromHere(avoided).contains(hop)) {
+      return null;
+    }
+    while (hop.parent != self) {
+      hop = hop.parent;
+    }
+    return hop;
+  }
+
+  private List<Member> searchFromHere(List<String> avoided) {
+    List<Member> found = beginSearch(self);
+    for (String node : avoided) {
+      Member member = get(node);
+      if (member != null) {
+        member.search = searches;
+      }
+    }
+    ownLinks.forEach(links -> follow(self, links, found));
+    spread(found, 1, true);
+    int certain = found.size();
+    follow(self, doubtedLinks, found);
+    spread(found, certain, true);
+    return found;
   }
 
   private static LongList without(LongList links, LongList removed) {
@@ -174,13 +209,17 @@ final class MemberTable {
   /** Searches breadth first from a member with these links. Returns all that it finds, in order. */
   private List<Member> search(
       Member root, LongList neighbors, LongList bridges, boolean followsBridges) {
-    List<Member> found = new ArrayList<>(others.size() + 1);
-    root.search = ++searches;
-
-    found.add(root);
+    List<Member> found = beginSearch(root);
     follow(root, neighbors, found);
     follow(root, bridges, found);
     spread(found, 1, followsBridges);
+    return found;
+  }
+
+  private List<Member> beginSearch(Member root) {
+    List<Member> found = new ArrayList<>(others.size() + 1);
+    root.search = ++searches;
+    found.add(root);
     return found;
   }
 

@@ -385,9 +385,8 @@ public final class CoreLoop implements CoreAccess {
   }
 
   /**
-   * Runs due timers in this turn. A scheduled task would not run while inputs keep arriving,
-   * because each turn replaces it. If timers are still due afterwards, the loop reads its sockets
-   * first.
+   * Runs due timers in this turn. A scheduled task would wait behind the inputs that keep arriving.
+   * If timers are still due afterwards, the loop reads its sockets first.
    */
   private void runOrScheduleTimers(Now now) {
     long untilNanos = core.untilNextNanos(now);
