@@ -134,10 +134,25 @@ class LargeSwarmTest {
     observers.forEach(swarm::stop);
     swarm.advance(Duration.ofSeconds(5));
     observers.forEach(swarm::resume);
-    // They report their links to it until they miss its answers, and lists take time to spread.
-    swarm.advance(Duration.ofSeconds(17));
+    swarm.advance(Duration.ofSeconds(6));
 
-    assertAllSee("n50", NodeStatus.SUSPECT);
+    // They report their links to it until they miss its answers. Their new lists then reach eight
+    // nodes a second, and each node waits for suspect-after from the last report.
+    for (int second = 6; second < 5 + NODES / 8 + 10; second++) {
+      swarm.nodes().forEach(node -> assertHealthyOnlyIfSeenRecently(node, "n50"));
+      swarm.advance(Duration.ofSeconds(1));
+    }
+    for (String node : swarm.nodes()) {
+      assertTrue(node.equals("n50") || status(node, "n50") != NodeStatus.HEALTHY, node);
+    }
+  }
+
+  private void assertHealthyOnlyIfSeenRecently(String observer, String node) {
+    NodeHealth health = observer.equals(node) ? null : swarm.health(observer, node).orElseThrow();
+    if (health != null && health.status() == NodeStatus.HEALTHY) {
+      long ageMillis = swarm.requireProcess(observer).now().epochMillis() - health.lastSeenMillis();
+      assertTrue(ageMillis <= 6_000, observer + " has had no sign for " + ageMillis + " ms");
+    }
   }
 
   @Test
