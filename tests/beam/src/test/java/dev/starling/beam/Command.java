@@ -30,7 +30,7 @@ public final class Command {
    */
   static String run(ProcessBuilder program, Duration bound) {
     Result result = result(program, bound);
-    assertEquals(0, result.exitCode(), program.command() + "\n" + result.output());
+    assertEquals(0, result.exitCode(), describe(program.command(), result.output()));
     return result.output();
   }
 
@@ -51,7 +51,7 @@ public final class Command {
           process.destroyForcibly();
         }
         String text = Files.readString(output);
-        assertTrue(ended, "not ended within " + bound + ": " + command + "\n" + text);
+        assertTrue(ended, "not ended within " + bound + ": " + describe(command, text));
         return new Result(process.exitValue(), text);
       } finally {
         Files.delete(output);
@@ -62,5 +62,16 @@ public final class Command {
       Thread.currentThread().interrupt();
       throw new AssertionError(e);
     }
+  }
+
+  /** Summaries of a test run show only the start of a message, so the long command comes last. */
+  private static String describe(List<String> command, String output) {
+    String exception =
+        output
+            .lines()
+            .filter(line -> line.startsWith("Exception in thread"))
+            .findFirst()
+            .orElse("");
+    return exception + "\n" + output + "\n" + command;
   }
 }

@@ -93,9 +93,11 @@ final class RelayScenario {
     for (String priority : List.of("normal", "low")) {
       check(from, send + priority + " not-" + text, "dropped:not_connected");
     }
-    check(from, send + "critical c-" + text, "sent");
+    // The first outcome is "queued" while a busy relay has not confirmed the last window.
+    from.ask(send + "critical c-" + text);
     check(from, "became c-" + text, "delivered");
-    check(from, send + "high h-" + text, "sent");
+    from.ask(send + "high h-" + text);
+    check(from, "became h-" + text, "sent");
     Await.until(
         "exactly the two messages arrived",
         SOON,
