@@ -5,12 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The table of an EPMD: registered nodes and their creations.
+ * The table of an EPMD: registered nodes and their creations. Thread-safe.
  *
  * <p>A creation distinguishes the incarnations of nodes with the same name. The long form counts
  * the registrations of all names from a given start, so it differs for each registration. The short
@@ -40,7 +41,7 @@ final class EpmdRegistry implements EpmdDirectory {
   }
 
   @Override
-  public OptionalLong register(NodeEntry entry, boolean longCreation) {
+  public synchronized OptionalLong register(NodeEntry entry, boolean longCreation) {
     if (entries.size() >= capacity || entries.containsKey(entry.name())) {
       return OptionalLong.empty();
     }
@@ -62,17 +63,22 @@ final class EpmdRegistry implements EpmdDirectory {
   }
 
   @Override
-  public void unregister(String name) {
+  public synchronized void unregister(String name) {
     entries.remove(name);
   }
 
   @Override
-  public CompletionStage<Optional<NodeEntry>> find(String name) {
+  public synchronized CompletionStage<Optional<NodeEntry>> find(String name) {
     return CompletableFuture.completedFuture(Optional.ofNullable(entries.get(name)));
   }
 
+  synchronized OptionalInt port(String name) {
+    NodeEntry entry = entries.get(name);
+    return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.port());
+  }
+
   @Override
-  public CompletionStage<List<RegisteredName>> names() {
+  public synchronized CompletionStage<List<RegisteredName>> names() {
     return CompletableFuture.completedFuture(
         entries.values().stream().map(e -> new RegisteredName(e.name(), e.port())).toList());
   }

@@ -68,6 +68,9 @@ final class EpmdServer {
         .addListener(
             (ChannelFuture bound) -> {
               if (bound.isSuccess()) {
+                if (directory instanceof EpmdRegistry table) {
+                  OwnTables.add(bound.channel(), table);
+                }
                 listeners.add(bound.channel());
                 result.complete(null);
               } else {

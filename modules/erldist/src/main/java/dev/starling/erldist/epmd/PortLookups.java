@@ -48,6 +48,10 @@ final class PortLookups {
    * @param alive the part of the node name before the {@code @}
    */
   CompletionStage<Answer> port(InetSocketAddress epmd, String alive) {
+    OptionalInt own = OwnTables.port(epmd, alive);
+    if (own.isPresent()) {
+      return CompletableFuture.completedStage(new Answer(own, null));
+    }
     Map<String, CompletableFuture<Answer>> next = queued.get(epmd);
     if (next != null) {
       return next.computeIfAbsent(alive, name -> new CompletableFuture<>());

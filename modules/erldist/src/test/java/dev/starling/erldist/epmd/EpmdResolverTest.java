@@ -57,24 +57,26 @@ class EpmdResolverTest {
   }
 
   @Test
-  void guessesPortsFromTheListOfAHostWithManyNodes() {
+  void guessesPortsFromTheListOfAHostWithManyNodes() throws IOException {
     EpmdService service = host.member(EpmdPolicy.AUTO).register("n0", 5000).service();
-    for (int i = 1; i <= 16; i++) {
+    // It forwards lookups, so they need a request as if the table were in another process.
+    host.memberAt("127.0.0.2").register("n1", 5001);
+    for (int i = 2; i <= 16; i++) {
       host.member(EpmdPolicy.AUTO).register("n" + i, 5000 + i);
     }
-    assertNull(service.guess("n16@127.0.0.1"));
+    assertNull(service.guess("n16@127.0.0.2"));
 
     // Lookups that wait for another one are answered from the list.
-    for (int round = 0; round < 100 && service.guess("n16@127.0.0.1") == null; round++) {
+    for (int round = 0; round < 100 && service.guess("n16@127.0.0.2") == null; round++) {
       Stream.of("n1", "n2", "n3")
-          .map(name -> service.resolve(name + "@127.0.0.1"))
+          .map(name -> service.resolve(name + "@127.0.0.2"))
           .toList()
           .forEach(Loop::await);
     }
 
-    assertEquals(new InetSocketAddress("127.0.0.1", 5016), service.guess("n16@127.0.0.1"));
-    assertNull(service.guess("n17@127.0.0.1"));
-    assertNull(service.guess("n16@127.0.0.2"));
+    assertEquals(new InetSocketAddress("127.0.0.2", 5016), service.guess("n16@127.0.0.2"));
+    assertNull(service.guess("n17@127.0.0.2"));
+    assertNull(service.guess("n16@127.0.0.1"));
   }
 
   @Test

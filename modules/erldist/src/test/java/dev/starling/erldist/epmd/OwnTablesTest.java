@@ -1,0 +1,37 @@
+package dev.starling.erldist.epmd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.starling.erldist.connection.ConnectException;
+import dev.starling.erldist.connection.ConnectFailure;
+import java.io.IOException;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+
+/** Tests lookups in the process that serves the EPMD. */
+class OwnTablesTest {
+  @Test
+  void aLookupDoesNotWaitForTheEventLoopThatServesTheEpmd() throws IOException {
+    Semaphore resumed = new Semaphore(0);
+    try (Host host = new Host()) {
+      Host.Member serving = host.member(EpmdPolicy.AUTO).register("a", 5001);
+      EpmdService other = host.member(EpmdPolicy.AUTO).register("b", 5002).service();
+      serving.loop().eventLoop().execute(resumed::acquireUninterruptibly);
+      try {
+        assertEquals(5001, Loop.await(other.resolve("a@127.0.0.1")).getPort());
+      } finally {
+        resumed.release();
+      }
+    }
+  }
+
+  @Test
+  void theTableOfAnEpmdThatHasEndedIsNotRead() throws IOException {
+    try (Host host = new Host()) {
+      host.member(EpmdPolicy.AUTO).register("a", 5001).leave();
+      EpmdService other = host.member(EpmdPolicy.AUTO).service();
+      ConnectException e = Loop.failureOf(ConnectException.class, other.resolve("a@127.0.0.1"));
+      assertEquals(ConnectFailure.EPMD_UNREACHABLE, e.failure());
+    }
+  }
+}
