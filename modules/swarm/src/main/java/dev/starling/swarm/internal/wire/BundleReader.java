@@ -5,6 +5,7 @@ import dev.starling.erldist.bytes.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
@@ -27,7 +28,6 @@ public final class BundleReader {
   private final Set<Lane> skipping = EnumSet.noneOf(Lane.class);
 
   private @Nullable Inflater inflater;
-  private byte[] inflated = {};
   private boolean closed;
 
   /** Receives the content of bundles. */
@@ -76,29 +76,33 @@ public final class BundleReader {
       if ((flags & BundleWriter.DEFLATED) == 0) {
         add(flags, bundle, start, size, messages);
       } else {
-        int bytes = inflate(bundle, start, size);
-        add(flags, inflated, 0, bytes, messages);
+        byte[] inflated = inflate(bundle, start, size);
+        add(flags, inflated, 0, inflated.length, messages);
       }
       at = start + size;
     }
   }
 
-  private int inflate(byte[] bundle, int start, int size) throws DataFormatException {
+  private byte[] inflate(byte[] bundle, int start, int size) throws DataFormatException {
     if (inflater == null) {
       inflater = new Inflater(true);
-      inflated = new byte[BundleWriter.MAX_BUNDLE_BYTES];
     }
-    inflater.setInput(bundle, start, size);
-    int bytes = inflater.inflate(inflated);
+    ZlibBuffers buffers = ZlibBuffers.get();
+    ByteBuffer output = buffers.output();
+    inflater.setInput(buffers.input().put(bundle, start, size).flip());
+    inflater.inflate(output);
     if (inflater.needsInput()) {
-      inflater.setInput(BundleWriter.FLUSH_END);
-      bytes += inflater.inflate(inflated, bytes, inflated.length - bytes);
+      inflater.setInput(buffers.input().clear().put(BundleWriter.FLUSH_END).flip());
+      inflater.inflate(output);
     }
-    if (bytes == inflated.length || inflater.finished()) {
+    int bytes = output.position();
+    if (!output.hasRemaining() || inflater.finished()) {
       throw new DataFormatException(
           "the piece at byte " + start + " ends the stream, or exceeds " + bytes + " bytes");
     }
-    return bytes;
+    byte[] inflated = new byte[bytes];
+    output.get(0, inflated);
+    return inflated;
   }
 
   private void add(int flags, byte[] bytes, int start, int size, Messages messages) {

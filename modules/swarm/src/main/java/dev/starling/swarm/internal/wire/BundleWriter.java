@@ -145,9 +145,11 @@ public final class BundleWriter {
 
   private int deflate(ByteBuf message, int bytes, int start) {
     Deflater stream = Objects.requireNonNull(deflater);
-    stream.setInput(message.readSlice(bytes).nioBuffer());
-    return stream.deflate(bundle, start, bundle.length - start, Deflater.SYNC_FLUSH)
-        - FLUSH_END.length;
+    ZlibBuffers buffers = ZlibBuffers.get();
+    stream.setInput(buffers.input().put(message.readSlice(bytes).nioBuffer()).flip());
+    int size = stream.deflate(buffers.output(), Deflater.SYNC_FLUSH) - FLUSH_END.length;
+    buffers.output().get(0, bundle, start, size);
+    return size;
   }
 
   /** Ends the current bundle, if there is one. */
