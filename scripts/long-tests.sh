@@ -27,11 +27,14 @@ part_processes() { run_processes 'dev/starling/beam/*Test,!*BeamTest,!*NetworkTe
 part_deployments() { [ "$beam" = false ] || run_module tests/deployment; }
 
 part_upgrades() {
-  local first last
-  if ! first=$(scripts/released.sh first) || ! last=$(scripts/released.sh last); then
+  local first second last
+  if ! first=$(scripts/released.sh first) || ! second=$(scripts/released.sh second) || ! last=$(scripts/released.sh last); then
     missing "upgrades from earlier releases, because scripts/released.sh could not build them; see above"
   elif [ "$beam" = true ]; then
-    run_only tests/deployment 'RollingUpgradeTest,LockUpgradeTest,*DeploymentTest#*UpgradeFromTheLastRelease' "-Dstarling.previous=$last"
+    run_only tests/deployment 'RollingUpgradeTest,LockUpgradeTest#aLargeTable*,*DeploymentTest#*UpgradeFromTheLastRelease' \
+      "-Dstarling.previous=$last"
+    run_only tests/deployment 'RollingUpgradeTest,LockUpgradeTest#noLockIsLost*,*DeploymentTest#*UpgradeFromTheLastRelease' \
+      "-Dstarling.previous=$second"
     run_only tests/deployment 'RollingUpgradeTest,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*' \
       "-Dstarling.previous=$first"
   fi

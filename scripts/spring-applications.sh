@@ -19,10 +19,10 @@ check() {
     { say "$2 fails; see the logs in $folder"; exit 1; }
 }
 
-# Prints the class path of the last release with its starter.
+# released_starter LINE: prints the class path of that release of releases.txt, with its starter.
 released_starter() {
   local commit source
-  commit=$(tail -n 1 "$root/tests/compat/releases.txt")
+  commit=$(sed -n "$1p" "$root/tests/compat/releases.txt")
   source=$work/released-$commit
   if [ ! -f "$source/built" ]; then
     mkdir -p "$source"
@@ -34,16 +34,19 @@ released_starter() {
 }
 
 check_applications() {
-  local netty released
+  local netty second last
   netty="s:<properties>:&<netty.version>$(property netty.version)</netty.version>:"
   applications applications-4 "$netty"
   applications applications-3 "$older;$netty"
-  released=$(released_starter)
+  second=$(released_starter 2)
+  last=$(released_starter '$')
   for name in applications-4 applications-3; do
     say "checking $name"
     check $name SameAnswers
     check $name LostMajority
   done
   check applications-4 Pods
-  check applications-4 Upgrade "$released"
+  check applications-4 Upgrade "$second" --without-deputies
+  rm "$work/applications-4/upgrade.ledger"
+  check applications-4 Upgrade "$last"
 }

@@ -93,6 +93,8 @@ stop TERM b
 record a expected.json "${paths[@]}"
 locks=false
 if call a GET locks >/dev/null 2>&1; then locks=true; fi
+large=false
+if curl -fsS --noproxy '*' "http://127.0.0.1:${port[a]}/metrics" | grep lock_table_used >/dev/null; then large=true; fi
 [ $collections = false ] || java -jar "$jar" backup backup --url "http://127.0.0.1:${port[a]}"
 cp -r clean killed
 stop TERM a
@@ -134,5 +136,35 @@ if [ $locks = true ]; then
   call c POST 'locks/last?ttlMs=604800000' >/dev/null
   record a seats/expected.json voters locks
   stop KILL a b c
+fi
+
+# Builds that can keep more than 200,000 bytes of locks store such a table in format 2.
+if [ $large = true ]; then
+  mkdir large
+  for node in a b c; do start_in_2090 "$node" "large/$node" --voters 3; done
+  for node in a b c; do await shows "$node" voters '\("present".*\)\{3\}'; done
+  padding=$(printf 'x%.0s' {1..120})
+  await call a POST 'locks/held?ttlMs=604800000&owner=compat'
+  call a POST "locks/order[100-649]$padding?ttlMs=604800000&owner=$padding" >/dev/null
+  lease=$(call b POST 'locks/released?ttlMs=604800000' | sed 's/.*"lease":"\([^"]*\)".*/\1/')
+  call b DELETE "locks/released/$lease"
+  call c POST 'locks/last?ttlMs=604800000' >/dev/null
+  record a large/expected.json voters locks
+  # The test starts a and c: one was killed, and one has stopped cleanly.
+  stop KILL a b
+  stop TERM c
+  rm -r large/b
+
+  # A program that ends without closing its node leaves the record of the shutdown hook.
+  cp -r clean hook
+  cat >"$work/Exit.java" <<JAVA
+class Exit {
+  public static void main(String[] arguments) {
+    dev.starling.swarm.Swarm.builder().name("a@127.0.0.1").cookie("compat").dataDirectory(java.nio.file.Path.of("hook")).start();
+    System.exit(0);
+  }
+}
+JAVA
+  java -cp "$jar" "$work/Exit.java" 2>>"$work/log"
 fi
 find . -name lock -delete

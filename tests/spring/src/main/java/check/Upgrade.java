@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A service is upgraded from the last release while another service commands. Its jobs never run on
- * two instances. The argument is the class path of that release.
+ * A service is upgraded from an earlier release while another service commands. Its jobs never run
+ * on two instances. The arguments are the class path of that release, and {@code
+ * --without-deputies} if it runs jobs only on the commander.
  */
 public final class Upgrade {
   private static final Ledger LEDGER = new Ledger(Path.of("upgrade.ledger"));
@@ -40,13 +41,18 @@ public final class Upgrade {
 
   public static void main(String[] args) throws IOException {
     String released = Instance.classPath(UNUSED + "|starling") + File.pathSeparator + args[0];
+    boolean deputies = !List.of(args).contains("--without-deputies");
     String current = Instance.classPath(UNUSED);
     try (Instance old = start("old", 8081, "mail", released);
         Instance next = start("new", 8082, "mail", current);
         Instance shop = start("shop", 8083, "shop", current)) {
       promote(old, "old");
       LEDGER.awaitRuns("mail", "old");
-      shop.awaitLog("the job shop/Mail.Jobs.poll may run nowhere");
+      if (deputies) {
+        LEDGER.awaitRuns("shop", "shop");
+      } else {
+        shop.awaitLog("the job shop/Mail.Jobs.poll may run nowhere");
+      }
       promote(next, "new");
       LEDGER.awaitRuns("mail", "new");
       promote(old, "old");
@@ -55,8 +61,12 @@ public final class Upgrade {
       promote(shop, "shop");
       LEDGER.awaitRuns("shop", "shop");
       int runs = LEDGER.runs("poll", "mail").size();
-      await("a problem", () -> next.get("/actuator/starling").contains("commander-lacks-job"));
-      require(LEDGER.runs("poll", "mail").size() == runs, "a deputy runs beside an old release");
+      if (deputies) {
+        await("a deputy", () -> LEDGER.runs("poll", "mail").size() > runs);
+      } else {
+        await("a problem", () -> next.get("/actuator/starling").contains("commander-lacks-job"));
+        require(LEDGER.runs("poll", "mail").size() == runs, "a deputy runs beside an old release");
+      }
 
       old.stop();
       LEDGER.awaitRuns("mail", "new");

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Locks while three voters go from the second release to this one, and back. The program is an
+ * Locks while three voters go from an earlier release to this one, and back. The program is an
  * observer of this release.
  */
 @Tag("upgrade")
@@ -88,6 +88,26 @@ class LockUpgradeTest {
     program.close();
   }
 
+  /** Needs the third release or a later one. */
+  @Test
+  void aLargeTableIsKeptOnTheWayThereAndBack() throws Exception {
+    List<String> names = List.of("a", "b", "c");
+    for (String name : names) {
+      start(name, EARLIER);
+    }
+    awaitVoters();
+    takeOrders(600);
+    for (List<String> version : List.of(THIS, EARLIER)) {
+      for (String name : names) {
+        replace(name, version);
+        promote(name);
+        takeOrders(orders.size() + 10);
+        assertAllOrdersTaken();
+      }
+    }
+  }
+
+  /** Needs the second release, whose table is small. */
   @Test
   void noLockIsLostOnTheWayThereAndBack() throws Exception {
     for (String name : List.of("a", "b", "c")) {

@@ -15,6 +15,7 @@ import dev.starling.swarm.Lease;
 import dev.starling.swarm.StaleTokenException;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +52,10 @@ class StoredDataTest {
     "df483cd7, clean",
     "df483cd7, killed",
     "410604cf, clean",
-    "410604cf, killed"
+    "410604cf, killed",
+    "e4c1ad21, clean",
+    "e4c1ad21, killed",
+    "e4c1ad21, hook"
   })
   void aDataDirectoryOpensWholeAndAcceptsWrites(String build, String name) throws Exception {
     Path directory = copy(build, name);
@@ -71,6 +76,23 @@ class StoredDataTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "hook, shutdown",
+    "large/a, lock_clock",
+    "large/a, 2\\t\\d+\\t\\d+\\t(whole|change)\\n",
+    "large/c, 2\\t\\d+\\t\\d+\\t(whole|change)\\n"
+  })
+  void theFilesOfTheThirdReleaseHaveItsNewRecords(String name, String record) throws Exception {
+    StringBuilder content = new StringBuilder();
+    try (Stream<Path> files = Files.list(STORED.resolve("e4c1ad21").resolve(name))) {
+      for (Path file : files.toList()) {
+        content.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+    assertTrue(Pattern.compile(record).matcher(content).find());
+  }
+
   @Test
   void theComparisonNoticesALostRecord() throws Exception {
     Path directory = copy("df483cd7", "killed");
@@ -85,7 +107,7 @@ class StoredDataTest {
 
   /** The voters had clocks in 2090, so the next term is higher only if they remember their vote. */
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf"})
+  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21"})
   void votersRememberTheirVoteAndAnEntryThatExpires(String build) throws Exception {
     Token last = token(build);
     assertTrue(last.term() > System.currentTimeMillis());
@@ -116,13 +138,13 @@ class StoredDataTest {
 
   /** One voter stays away, so only the stored set of voters can name it. */
   @ParameterizedTest
-  @ValueSource(strings = "410604cf")
-  void votersRememberTheirSeatsAndTheLocks(String build) throws Exception {
-    JsonNode stored = JSON.readTree(STORED.resolve(build).resolve("seats/expected.json"));
+  @CsvSource({"410604cf, seats", "e4c1ad21, seats", "e4c1ad21, large"})
+  void votersRememberTheirSeatsAndTheLocks(String build, String swarm) throws Exception {
+    JsonNode stored = JSON.readTree(STORED.resolve(build).resolve(swarm + "/expected.json"));
     try (Nodes nodes = new Nodes()) {
       List<SwarmServer> voters = new ArrayList<>();
       for (String name : List.of("a", "c")) {
-        Path directory = copy(build, "seats/" + name);
+        Path directory = copy(build, swarm + "/" + name);
         Map<String, String> hosts = Map.of("hosts", "a@127.0.0.1,c@127.0.0.1");
         voters.add(
             nodes.start(
@@ -151,7 +173,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf"})
+  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21"})
   void aBackupIsRestoredWhole(String build) throws Exception {
     try (Nodes nodes = new Nodes()) {
       SwarmServer node = nodes.start("new", settings -> settings);
@@ -164,7 +186,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf"})
+  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21"})
   void aFenceKeepsItsToken(String build) throws Exception {
     Token last = token(build);
     Token earlier = new Token(last.term() - 1, last.birth(), last.node());
