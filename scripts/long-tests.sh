@@ -13,7 +13,30 @@ part_modules() {
   run_tests -pl '!lint,!tests/simulator,!tests/beam,!tests/deployment' -Dspotless.check.skip=true
 }
 
-part_simulator() { run_module tests/simulator; }
+first_seed=${STARLING_FIRST_SEED:-$(date +%s)}
+[[ $first_seed =~ ^(0|[1-9][0-9]{0,17})$ ]] || refuse "STARLING_FIRST_SEED must be a whole number, not '$first_seed'"
+
+# These take hours, so they are parts of their own.
+election_tests=DeploymentFaultsTest,TopologyFaultsTest
+lock_tests=LockFaultsTest,GrantFaultsTest,ShardFaultsTest
+link_tests=LinkFaultsTest,ShapedFaultsTest
+
+# run_simulator CLASSES: one method runs up to 10,000 histories.
+run_simulator() {
+  say "the first seed is $first_seed; to repeat this run, set STARLING_FIRST_SEED=$first_seed"
+  run_only tests/simulator "$1" "-Dstarling.firstSeed=$first_seed" "-Dtest.timeout=4 h"
+}
+
+part_simulator() {
+  local others=",$election_tests,$lock_tests,$link_tests"
+  run_simulator "dev/starling/simulator/**/*Test${others//,/,!}"
+}
+
+part_elections() { run_simulator "$election_tests"; }
+
+part_locks() { run_simulator "$lock_tests"; }
+
+part_links() { run_simulator "$link_tests"; }
 
 # run_processes CLASSES OPTION...: runs classes of tests/beam.
 run_processes() { [ "$beam" = false ] || run_only tests/beam "$@"; }

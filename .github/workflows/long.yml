@@ -4,6 +4,10 @@ on:
   schedule:
     - cron: "17 2 * * 6"
   workflow_dispatch:
+    inputs:
+      first-seed:
+        description: The first seed that an earlier run has printed, to repeat it
+        required: false
 
 permissions:
   contents: read
@@ -13,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lint, modules, simulator, beam, processes, networks, deployments, upgrades, browser, model, benchmarks, packages, fuzz, spring, otp27]
+        part: [lint, modules, simulator, elections, locks, links, beam, processes, networks, deployments, upgrades, browser, model, benchmarks, packages, fuzz, spring, otp27]
     runs-on: ubuntu-latest
     timeout-minutes: 300
     container:
@@ -36,3 +40,4 @@ jobs:
       - run: ./test --long ${{ matrix.part }}
         env:
           LANG: C.UTF-8
+          STARLING_FIRST_SEED: ${{ inputs.first-seed }}

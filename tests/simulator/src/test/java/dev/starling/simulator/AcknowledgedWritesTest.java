@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class AcknowledgedWritesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 500 : 12;
+  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 1_000 : 12;
 
   private final DataWorld swarm = new DataWorld(1);
   private int ids;
@@ -179,7 +179,7 @@ class AcknowledgedWritesTest {
   @Test
   void noWriteThatAMajorityHasAcknowledgedIsLostWhileAMinorityFails() {
     int acknowledged = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
       acknowledged += loseMinorities(seed);
     }
     assertTrue(acknowledged > 50 * SEEDS, acknowledged + " writes were acknowledged");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CommsFaultsTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
-  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 500 : 12);
+  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 1_500 : 12);
 
   static CommsScenario scenario(long seed, boolean printed) {
     SplittableRandom random = new SplittableRandom(~seed);
@@ -46,7 +46,7 @@ class CommsFaultsTest {
     Map<Priority, Long> received = new EnumMap<>(Priority.class);
     long sent = 0;
     long delivered = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
       CommsScenario scenario = scenario(seed, false);
       try {
         scenario.run();

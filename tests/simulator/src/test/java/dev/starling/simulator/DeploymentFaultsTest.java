@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DeploymentFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 20);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 20);
 
   @Test
   void oneCommanderThroughEveryDeployment() {
@@ -27,7 +27,7 @@ class DeploymentFaultsTest {
     long resets = 0;
     long virtualNanos = 0;
     long handoverMillis = 0;
-    for (long seed = 0; seed < SEEDS && failures.size() < 10; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS && failures.size() < 10; seed++) {
       DeploymentScenario scenario = new DeploymentScenario(seed, false);
       try {
         scenario.run();

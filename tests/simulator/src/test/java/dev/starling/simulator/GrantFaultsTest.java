@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class GrantFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 500 : 10);
-  private static final long FIRST = Long.getLong("starling.firstSeed", 0);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 10);
 
   @Test
   void eachHolderReadsTheWritesOfEarlierOnes() {
@@ -30,7 +29,7 @@ class GrantFaultsTest {
     long reads = 0;
     long excused = 0;
     long needless = 0;
-    for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
       GrantScenario scenario = new GrantScenario(seed, false, true);
       try {
         scenario.run();

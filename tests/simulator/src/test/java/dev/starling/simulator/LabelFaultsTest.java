@@ -28,12 +28,14 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LabelFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 100 : 3);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 3);
 
   @Test
   void eachNodeLearnsTheLabelsOfItsMembers() {
     Long only = Long.getLong("starling.seed");
-    for (long seed : (only == null ? LongStream.range(0, SEEDS) : LongStream.of(only)).toArray()) {
+    for (long seed :
+        (only == null ? LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS) : LongStream.of(only))
+            .toArray()) {
       try {
         new Run(seed, only != null).run();
       } catch (AssertionError | RuntimeException e) {

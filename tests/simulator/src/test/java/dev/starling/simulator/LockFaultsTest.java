@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LockFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 500 : 20);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 20);
 
   @Test
   void oneHolderThroughEveryDeployment() {
@@ -26,7 +26,7 @@ class LockFaultsTest {
     long grants = 0;
     long terms = 0;
     long virtualNanos = 0;
-    for (long seed = 0; seed < SEEDS && failures.size() < 10; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS && failures.size() < 10; seed++) {
       LockScenario scenario = new LockScenario(seed, false);
       try {
         scenario.run();

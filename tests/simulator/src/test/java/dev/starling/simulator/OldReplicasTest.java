@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class OldReplicasTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
   private static final int RESTARTS = Integer.getInteger("starling.restarts", LONG ? 2_000 : 300);
-  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 20 : 4);
+  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 100 : 4);
 
   @Test
   @Tag("long")
@@ -35,8 +35,8 @@ class OldReplicasTest {
   @Test
   void noWriteIsLostAndNoRemovedValueReturnsUnderFaults() {
     Long one = Long.getLong("starling.seed");
-    long from = one == null ? 0 : one;
-    long to = one == null ? SEEDS : one + 1;
+    long from = one == null ? Seeds.FIRST : one;
+    long to = one == null ? from + SEEDS : one + 1;
     long most = 0;
     for (long seed = from; seed < to; seed++) {
       RestartScenario scenario = new RestartScenario(seed, 60, true, one != null);

@@ -72,10 +72,10 @@ class OverlayFaultsTest {
     assertTrue(totals.unheld > 0, "no seed ever lost the only replica of a write");
   }
 
-  /** Runs seeds from 0 on: a fixed number of them or, in the long form, for a fixed time. */
+  /** Runs seeds in turn: a fixed number of them or, in the long form, for a fixed time. */
   private static void runSeeds(Totals totals) throws InterruptedException {
     long endNanos = System.nanoTime() + LONG_TIME.toNanos();
-    AtomicLong next = new AtomicLong();
+    AtomicLong next = new AtomicLong(Seeds.FIRST);
     Thread[] workers = new Thread[WORKERS];
     for (int i = 0; i < WORKERS; i++) {
       workers[i] =
@@ -83,7 +83,7 @@ class OverlayFaultsTest {
               () -> {
                 while (totals.failed.get() == null) {
                   long seed = next.getAndIncrement();
-                  if (LONG ? System.nanoTime() - endNanos > 0 : seed >= SEEDS) {
+                  if (LONG ? System.nanoTime() - endNanos > 0 : seed >= Seeds.FIRST + SEEDS) {
                     return;
                   }
                   totals.add(new Simulation(plan(seed)).run());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PackedSharesTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 60 : 2);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 2);
   private static final int STEPS = 60;
   private static final List<String> COUNTERS = List.of("c0", "c1", "c2");
 
@@ -32,21 +32,21 @@ class PackedSharesTest {
   @Test
   void countersAreTheSumsOfTheKnownAdditions() {
     long rowBytes = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
       rowBytes += new History(seed).run();
     }
     assertTrue(rowBytes > 0);
   }
 
   private static final class History {
-    private final int seed;
+    private final long seed;
     private final SplittableRandom random;
     private final DataWorld swarm;
     private final List<Addition> additions = new ArrayList<>();
     private final List<CausalStore<OverlayKey, Value.Dictionary>> backups = new ArrayList<>();
     private int started;
 
-    History(int seed) {
+    History(long seed) {
       this.seed = seed;
       this.random = new SplittableRandom(seed);
       this.swarm = new DataWorld(seed);

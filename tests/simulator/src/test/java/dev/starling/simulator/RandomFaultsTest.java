@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RandomFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 30);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 30);
 
   @Test
   void allNodesAreConnectedAfterFaults() {
@@ -25,7 +25,7 @@ class RandomFaultsTest {
       run(one, true);
       return;
     }
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
       try {
         run(seed, false);
       } catch (AssertionError | RuntimeException failed) {

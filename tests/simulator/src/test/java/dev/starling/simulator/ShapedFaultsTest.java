@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ShapedFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 30 : 1);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 1);
   private static final @Nullable Long ONLY_SEED = Long.getLong("starling.seed");
   private static final boolean PRINTED = ONLY_SEED != null;
 
@@ -174,7 +174,7 @@ class ShapedFaultsTest {
       return;
     }
     List<String> failures = new ArrayList<>();
-    for (long seed = 0; seed < SEEDS && failures.size() < 10; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS && failures.size() < 10; seed++) {
       try {
         run.accept(seed);
       } catch (AssertionError | RuntimeException e) {

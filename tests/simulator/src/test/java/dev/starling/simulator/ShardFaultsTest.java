@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ShardFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 3);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 3);
 
   @Test
   void oneOwnerThroughEveryDeployment() {
@@ -25,7 +25,7 @@ class ShardFaultsTest {
     long terms = 0;
     long restarts = 0;
     double[] longestGaps = new double[2];
-    for (long seed = 0; seed < SEEDS && failures.size() < 10; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS && failures.size() < 10; seed++) {
       ShardScenario scenario = new ShardScenario(seed, false);
       try {
         scenario.run();

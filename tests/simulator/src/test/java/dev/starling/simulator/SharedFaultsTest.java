@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SharedFaultsTest {
   private static final long DAY_MILLIS = 86_400_000;
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 15);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 600 : 15);
 
   @Test
   void contentsFollowFromTheOperationsUnderFaults() {
@@ -34,7 +34,7 @@ class SharedFaultsTest {
     }
     long operations = 0;
     long comparisons = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
       SharedScenario scenario = new SharedScenario(seed, false);
       try {
         scenario.run();

@@ -30,14 +30,16 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class TopicFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 4);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 4);
 
   @Test
   void streamsAreInOrderGapsAreReportedAndReceiptsAreTrue() {
     Long only = Long.getLong("starling.seed");
     long confirmed = 0;
     long lost = 0;
-    for (long seed : (only == null ? LongStream.range(0, SEEDS) : LongStream.of(only)).toArray()) {
+    for (long seed :
+        (only == null ? LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS) : LongStream.of(only))
+            .toArray()) {
       try {
         TopicChecker checker = new Run(seed, only != null).run();
         confirmed += checker.confirmed;

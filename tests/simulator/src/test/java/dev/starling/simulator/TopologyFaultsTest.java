@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class TopologyFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 15);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 15);
   private static final int WORKERS = 2;
 
   @Test
@@ -26,7 +26,7 @@ class TopologyFaultsTest {
       return;
     }
     AtomicReference<AssertionError> failed = new AtomicReference<>();
-    AtomicLong next = new AtomicLong();
+    AtomicLong next = new AtomicLong(Seeds.FIRST);
     Totals totals = new Totals();
     Thread[] workers = new Thread[WORKERS];
     for (int i = 0; i < WORKERS; i++) {
@@ -34,7 +34,7 @@ class TopologyFaultsTest {
           new Thread(
               () -> {
                 for (long seed = next.getAndIncrement();
-                    seed < SEEDS && failed.get() == null;
+                    seed < Seeds.FIRST + SEEDS && failed.get() == null;
                     seed = next.getAndIncrement()) {
                   run(seed, totals, failed);
                 }

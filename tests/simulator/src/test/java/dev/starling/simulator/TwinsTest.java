@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Two processes under one name. */
 @Tag("slow")
 class TwinsTest {
-  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 100 : 2;
+  private static final int SEEDS = Boolean.getBoolean("starling.long") ? 300 : 2;
 
   /** Returns 1 if the process has accepted the addition. */
   private static int count(SimulatedProcess process) {
@@ -48,7 +48,7 @@ class TwinsTest {
 
   @Test
   void theCloneIsRefusedUntilTheOriginalEndsAndCountsAreExact() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
       DataWorld swarm = new DataWorld(seed);
       swarm.join("a", "b", "c");
       swarm.count("c", "c", 100);

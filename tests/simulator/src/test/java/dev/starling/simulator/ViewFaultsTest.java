@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ViewFaultsTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
-  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 100 : 2);
+  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 500 : 2);
   private static final @Nullable Long ONLY_SEED = Long.getLong("starling.seed");
   private static final boolean PRINTED = ONLY_SEED != null;
   private static final Set<Fault> FAULTS = EnumSet.allOf(Fault.class);
@@ -94,7 +94,10 @@ class ViewFaultsTest {
   }
 
   private static void forEachSeed(LongConsumer test) {
-    LongStream seeds = ONLY_SEED == null ? LongStream.range(0, SEEDS) : LongStream.of(ONLY_SEED);
+    LongStream seeds =
+        ONLY_SEED == null
+            ? LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS)
+            : LongStream.of(ONLY_SEED);
     seeds.forEach(
         seed -> {
           try {

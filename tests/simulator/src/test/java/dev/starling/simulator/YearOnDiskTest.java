@@ -185,8 +185,8 @@ class YearOnDiskTest {
   @Test
   void noWriteIsLostInAYearOfFaults() {
     Long one = Long.getLong("starling.seed");
-    long from = one == null ? 0 : one;
-    long to = one == null ? SEEDS : one + 1;
+    long from = one == null ? Seeds.FIRST : one;
+    long to = one == null ? from + SEEDS : one + 1;
     for (long seed = from; seed < to; seed++) {
       expected.numbers.clear();
       try {

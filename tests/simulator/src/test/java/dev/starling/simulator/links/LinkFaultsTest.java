@@ -3,6 +3,7 @@ package dev.starling.simulator.links;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.simulator.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +16,15 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LinkFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 3);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 3);
 
   @Test
   void criticalMessagesArriveInTimeAndDataConverge() {
     Long only = Long.getLong("starling.seed");
     Map<String, List<Long>> seedsByRule = new TreeMap<>();
-    for (long seed : (only == null ? LongStream.range(0, SEEDS) : LongStream.of(only)).toArray()) {
+    for (long seed :
+        (only == null ? LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS) : LongStream.of(only))
+            .toArray()) {
       run(seed, only != null)
           .forEach(
               (rule, problem) -> {
