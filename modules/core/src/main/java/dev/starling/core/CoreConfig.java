@@ -19,6 +19,7 @@ import java.util.List;
  * @param features protocol features of this node beyond version 1, in addition to those of the core
  * @param rights the rights of all members, including this one
  * @param swarm the name of the swarm; empty if this node takes the first that it meets
+ * @param pacing whether links have a window
  */
 public record CoreConfig(
     String node,
@@ -32,7 +33,8 @@ public record CoreConfig(
     ViewConfig view,
     Rights rights,
     ElectionOptions election,
-    String swarm) {
+    String swarm,
+    boolean pacing) {
   public CoreConfig {
     features = List.copyOf(features);
     if (!PartialView.mayTakePart(rights.of(node))) {
@@ -64,6 +66,7 @@ public record CoreConfig(
         view,
         rights,
         ElectionOptions.DEFAULT,
-        "");
+        "",
+        true);
   }
 }

@@ -146,7 +146,7 @@ public final class SwarmCore implements Timed {
     String self = config.node();
     this.transport = transport;
     this.events = events;
-    this.links = new LinkScheduler(self, transport, problems, this::busyNanos);
+    this.links = new LinkScheduler(self, config.pacing(), transport, problems, this::busyNanos);
     this.vote = kept.vote();
     this.punctuality = new Punctuality(config.health(), problems);
     this.discovery = new DiscoveryStatus(problems, events);

@@ -25,6 +25,7 @@ import org.springframework.util.unit.DataSize;
  * @param epmd How nodes look up each other's ports. Default: auto.
  * @param epmdPort TCP port of EPMD. Default: ERL_EPMD_PORT, or 4369.
  * @param busyPolling Whether the node polls its sockets before it sleeps. Default: false.
+ * @param pacing Whether the node sends only as fast as each link delivers. Default: true.
  * @param pingInterval How often to ping each node. Default: 1s.
  * @param suspectAfter Silence after which a node is suspected. Default: 5s.
  * @param downAfter Silence after which a node is down. Default: 30s.
@@ -50,6 +51,7 @@ record NodeProperties(
     @Nullable EpmdMode epmd,
     @Nullable Integer epmdPort,
     @Nullable Boolean busyPolling,
+    @Nullable Boolean pacing,
     @Nullable Duration pingInterval,
     @Nullable Duration suspectAfter,
     @Nullable Duration downAfter,
@@ -74,6 +76,7 @@ record NodeProperties(
     ifSet(epmd, builder::epmd);
     ifSet(epmdPort, builder::epmdPort);
     ifSet(busyPolling, builder::busyPolling);
+    ifSet(pacing, builder::pacing);
     ifSet(pingInterval, builder::pingInterval);
     ifSet(suspectAfter, builder::suspectAfter);
     ifSet(downAfter, builder::downAfter);

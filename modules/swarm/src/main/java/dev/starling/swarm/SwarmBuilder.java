@@ -62,6 +62,7 @@ public final class SwarmBuilder {
   private SwarmSettings.@Nullable Tls tls;
   private boolean hidden;
   private boolean busyPolling;
+  private boolean pacing = true;
   private Mesh mesh = Mesh.AUTO;
   private @Nullable String listen;
   private int distPort;
@@ -241,6 +242,16 @@ public final class SwarmBuilder {
    */
   public SwarmBuilder busyPolling(boolean busyPolling) {
     this.busyPolling = busyPolling;
+    return this;
+  }
+
+  /**
+   * Whether the node sends only as fast as each link delivers, so that urgent messages can overtake
+   * the rest. With false, it writes as fast as TCP accepts the bytes: on a full link, critical
+   * messages, pings and votes then wait behind all that the network buffers. Default: true.
+   */
+  public SwarmBuilder pacing(boolean pacing) {
+    this.pacing = pacing;
     return this;
   }
 
@@ -564,6 +575,7 @@ public final class SwarmBuilder {
             tls,
             hidden,
             busyPolling,
+            pacing,
             mesh,
             listen,
             distPort,

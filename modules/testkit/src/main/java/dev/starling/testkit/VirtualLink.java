@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import dev.starling.testkit.world.BareSocket;
 import dev.starling.testkit.world.Bottleneck;
 import java.time.Duration;
 import java.util.List;
@@ -10,10 +11,19 @@ import java.util.List;
  * packet delays those behind it until it has been sent again.
  */
 public final class VirtualLink {
+  private static final int MAX_DOWNLOADS = 100;
+
+  /** A year, which virtual time can still count in nanoseconds. */
+  private static final long MAX_TRACE_MILLIS = 365 * 86_400_000L;
+
   private final List<Bottleneck> directions;
+  private final Bottleneck there;
+  private final Bottleneck back;
 
   VirtualLink(Bottleneck... directions) {
     this.directions = List.of(directions);
+    this.there = directions[0];
+    this.back = directions[directions.length - 1];
   }
 
   /** Limits the link to so many bits per second, including the headers of packets. */
@@ -49,6 +59,99 @@ public final class VirtualLink {
         "the buffer must hold a packet of 1500 bytes, but has " + bytes);
     directions.forEach(direction -> direction.setBuffer(bytes));
     return this;
+  }
+
+  /**
+   * Adds a delay between these two to each direction, as on busy Wi-Fi. It changes every 50 ms, and
+   * packets keep their order.
+   */
+  public VirtualLink jitter(Duration min, Duration max) {
+    require(
+        !min.isNegative() && min.compareTo(max) <= 0,
+        "the jitter needs 0 <= min <= max, but is from " + min + " to " + max);
+    directions.forEach(direction -> direction.setJitter(min, max));
+    return this;
+  }
+
+  /**
+   * Lets all directions share one rate and one buffer. Each change of direction takes this time.
+   */
+  public VirtualLink halfDuplex(Duration turn) {
+    require(!turn.isNegative(), "the time to turn must not be negative, but is " + turn);
+    there.takeTurnsWith(back, turn);
+    return this;
+  }
+
+  /**
+   * Sets how many TCP downloads of other programs fill the link; 0 ends them. They go from the
+   * first node of the link to the second, or to the only one. The link needs a rate or a trace
+   * first.
+   */
+  public VirtualLink otherTraffic(int downloads) {
+    require(
+        downloads >= 0 && downloads <= MAX_DOWNLOADS,
+        "there can be 0 to " + MAX_DOWNLOADS + " downloads, but not " + downloads);
+    require(
+        downloads == 0 || there.bitsPerSecond() < Long.MAX_VALUE,
+        "a download cannot fill a link without a limit; call rate or replay before otherTraffic");
+    there.setDownloads(downloads, back);
+    return this;
+  }
+
+  /** Loses all packets in both directions, from now on for this time. */
+  public VirtualLink fade(Duration time) {
+    require(!time.isNegative(), "the time of a fade must not be negative, but is " + time);
+    directions.forEach(direction -> direction.fade(time));
+    return this;
+  }
+
+  /**
+   * Replaces the rate of each direction by a recording, which starts now and repeats, until {@link
+   * #rate} is called.
+   *
+   * @param trace the milliseconds at which 1,500 bytes may pass, in ascending order, as in the
+   *     lines of a Mahimahi trace. A number that is repeated lets several packets pass
+   */
+  public VirtualLink replay(long[] trace) {
+    return replay(trace, trace);
+  }
+
+  /**
+   * Same as {@link #replay(long[])}, with a recording for each direction.
+   *
+   * @param down from the first node of the link to the second, or to the only one. A channel and a
+   *     half-duplex link use it for all directions
+   */
+  public VirtualLink replay(long[] down, long[] up) {
+    checkTrace(down);
+    checkTrace(up);
+    back.replay(up);
+    there.replay(down);
+    return this;
+  }
+
+  private static void checkTrace(long[] trace) {
+    long last = 0;
+    for (int i = 0; i < trace.length; i++) {
+      if (trace[i] < last) {
+        throw new IllegalArgumentException(
+            "a trace must ascend from 0, but has "
+                + trace[i]
+                + " after "
+                + last
+                + " at index "
+                + i);
+      }
+      last = trace[i];
+    }
+    require(
+        last > 0 && last <= MAX_TRACE_MILLIS,
+        "a trace must end between 1 ms and a year after its start, but ends at " + last + " ms");
+  }
+
+  /** Opens a TCP connection in the direction of the downloads, to compare nodes with. */
+  BareSocket connect() {
+    return there.connect(back);
   }
 
   /**

@@ -104,6 +104,11 @@ public final class VirtualSwarm {
     world.setRole(known(node), role);
   }
 
+  /** Sets {@link dev.starling.swarm.SwarmBuilder#pacing} for the nodes that start from now on. */
+  public void setPacing(boolean pacing) {
+    world.setPacing(pacing);
+  }
+
   /**
    * Adds a tag with which the node starts from now on, like {@link
    * dev.starling.swarm.SwarmBuilder#tag}. If the node runs, it gets the tag at once, too.
@@ -160,7 +165,7 @@ public final class VirtualSwarm {
    */
   public VirtualLink link(String node) {
     Bottlenecks all = world.bottlenecks();
-    return new VirtualLink(all.uplink(known(node)), all.downlink(node));
+    return new VirtualLink(all.downlink(known(node)), all.uplink(node));
   }
 
   /**

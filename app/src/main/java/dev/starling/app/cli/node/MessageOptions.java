@@ -36,8 +36,17 @@ final class MessageOptions {
               + " processor time.")
   private boolean busyPolling;
 
+  @Option(
+      names = "--pacing",
+      arity = "1",
+      paramLabel = "BOOLEAN",
+      description =
+          "Send only as fast as each link delivers, so that urgent messages can overtake the rest."
+              + " With false, write as fast as TCP accepts the bytes (default: true).")
+  private boolean pacing = true;
+
   void applyTo(SwarmBuilder builder) {
-    builder.criticalDeadline(criticalDeadline).busyPolling(busyPolling);
+    builder.criticalDeadline(criticalDeadline).busyPolling(busyPolling).pacing(pacing);
     if (bufferMemory != null) {
       builder.bufferMemory(bufferMemory);
     }

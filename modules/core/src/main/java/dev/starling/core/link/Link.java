@@ -28,6 +28,9 @@ final class Link {
   /** A node that leaves cannot wait for receipts, and may exceed the window by this much. */
   private static final int LAST_BYTES = 64 << 10;
 
+  /** Without pacing, so much may wait for the operating system to accept it. */
+  private static final int UNPACED_BYTES = 64 << 10;
+
   /** While it matters, a mark follows the last one after this time, with other traffic. */
   private static final long MARK_AGAIN_NANOS = 2_000_000_000;
 
@@ -82,6 +85,8 @@ final class Link {
   /** What the links of a node have in common. */
   interface Shared {
     @Nullable Source source(Lane lane);
+
+    boolean pacing();
 
     Tides tides();
 
@@ -162,6 +167,9 @@ final class Link {
   }
 
   private boolean hasRoom() {
+    if (!shared.pacing()) {
+      return writer.unsentBytes() < UNPACED_BYTES + (leaving ? LAST_BYTES : 0);
+    }
     long room = window.bytes() - (writer.writtenBytes() - flight.confirmed().bytes());
     return leaving ? room + LAST_BYTES > 0 : room > 0 && !pause.holdsBack();
   }

@@ -32,6 +32,7 @@ public final class LinkScheduler implements Protocol, Links {
   private static final long TRAFFIC_NANOS = 500_000_000;
 
   private final String self;
+  private final boolean pacing;
   private final Transport transport;
   private final Problems problems;
   private final ToLongFunction<String> busyNanos;
@@ -55,12 +56,18 @@ public final class LinkScheduler implements Protocol, Links {
   /**
    * Creates a scheduler without links.
    *
+   * @param pacing false if links write as fast as their connections accept the bytes
    * @param busyNanos how much of the delay to a node is a lack of processor time, and no queue
    */
   public LinkScheduler(
-      String self, Transport transport, Problems problems, ToLongFunction<String> busyNanos) {
+      String self,
+      boolean pacing,
+      Transport transport,
+      Problems problems,
+      ToLongFunction<String> busyNanos) {
     this.busyNanos = busyNanos;
     this.self = self;
+    this.pacing = pacing;
     this.transport = transport;
     this.problems = problems;
   }
@@ -357,6 +364,11 @@ public final class LinkScheduler implements Protocol, Links {
     @Override
     public @Nullable Source source(Lane lane) {
       return sources.get(lane);
+    }
+
+    @Override
+    public boolean pacing() {
+      return pacing;
     }
 
     @Override

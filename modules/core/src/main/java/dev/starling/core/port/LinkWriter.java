@@ -45,6 +45,11 @@ public interface LinkWriter {
   /** Returns how many bytes were written so far, as they appear in the connection. */
   long writtenBytes();
 
+  /** Returns how many of the written bytes the operating system has not accepted yet. */
+  default long unsentBytes() {
+    return 0;
+  }
+
   /** Sets whether bytes on this link cost more than the processor time to save them. */
   default void setSlow(boolean slow) {}
 }

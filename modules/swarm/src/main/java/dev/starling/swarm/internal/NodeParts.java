@@ -176,7 +176,8 @@ final class NodeParts {
             settings.mesh() == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
             settings.rights(),
             new ElectionOptions(deployment.lease(), deployment.joinOnly(), discovers, leases),
-            deployment.swarmName());
+            deployment.swarmName(),
+            settings.pacing());
     StateJournal.Image kept = disk == null ? StateJournal.Image.EMPTY : disk.recoveredState();
     return new SwarmCore(
         config, incarnation, kept, disk, new SplittableRandom(), transport, events);

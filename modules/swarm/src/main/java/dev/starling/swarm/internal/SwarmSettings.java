@@ -31,6 +31,7 @@ public record SwarmSettings(
     @Nullable Tls tls,
     boolean hidden,
     boolean busyPolling,
+    boolean pacing,
     Mesh mesh,
     @Nullable String listen,
     int distPort,

@@ -103,7 +103,7 @@ final class TcpStream {
   }
 
   /** Returns the bytes that the kernel has not accepted yet. */
-  private long pendingBytes() {
+  long pendingBytes() {
     return Math.max(0, writtenBytes - sentBytes - UNSENT_BYTES);
   }
 

@@ -100,6 +100,11 @@ final class VirtualWriter implements LinkWriter {
     return bundles == null ? singleBytes : bundles.writtenBytes();
   }
 
+  @Override
+  public long unsentBytes() {
+    return connection == null ? 0 : connection.from(process).pendingBytes();
+  }
+
   /** Bytes cost nothing on other wires, and thousands of them would need too much memory. */
   @Override
   public void setSlow(boolean slow) {

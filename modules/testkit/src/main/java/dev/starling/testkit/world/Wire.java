@@ -153,9 +153,12 @@ final class Wire {
 
   private void carry(List<Bottleneck> hops, int passed, int bytes, Runnable arrival) {
     if (passed < hops.size()) {
-      hops.get(passed).carry(bytes, () -> carry(hops, passed + 1, bytes, arrival));
+      hops.get(passed).carry(this, bytes, () -> carry(hops, passed + 1, bytes, arrival));
     } else if (!cut) {
       long nanos = eventQueue.nowNanos() + delayNanos() + random.nextLong(SPREAD_NANOS);
+      for (Bottleneck hop : hops) {
+        nanos += hop.jitterNanos();
+      }
       lastPacketNanos = Math.max(lastPacketNanos, nanos);
       eventQueue.at(lastPacketNanos, arrival);
     }
@@ -210,6 +213,11 @@ final class Wire {
     /** Returns whether the sender's kernel would know that its packets do not arrive. */
     boolean isStuck() {
       return (cut && !held.isEmpty()) || (stream != null && stream.isStuck());
+    }
+
+    /** Returns the bytes that the sender's kernel has not accepted yet. */
+    long pendingBytes() {
+      return stream == null ? 0 : stream.pendingBytes();
     }
 
     /** Lets the packets of each lane acknowledge those of the other. */

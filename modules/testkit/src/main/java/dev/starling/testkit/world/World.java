@@ -66,6 +66,7 @@ public final class World {
   private @Nullable Duration lease;
   private @Nullable LeaseServer leases;
   private boolean joinOnly;
+  private boolean pacing = true;
   private String swarmName = "";
   private TopologyConfig topology;
   private long creations;
@@ -92,6 +93,15 @@ public final class World {
   public void collectInputs(Duration period) {
     turnNanos = period.toNanos();
     network.codec.shareMessages();
+  }
+
+  /** Sets whether the links of nodes that start from now on have a window. */
+  public void setPacing(boolean pacing) {
+    this.pacing = pacing;
+  }
+
+  boolean pacing() {
+    return pacing;
   }
 
   Turns turnsOf(String node) {

@@ -182,6 +182,11 @@ public final class Bundles {
     }
 
     @Override
+    public long unsentBytes() {
+      return terms.unsentBytes();
+    }
+
+    @Override
     public void holdLargeMessages(boolean hold) {
       terms.holdLargeMessages(hold);
     }

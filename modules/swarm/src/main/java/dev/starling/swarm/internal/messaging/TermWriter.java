@@ -155,6 +155,11 @@ final class TermWriter implements LinkWriter {
   }
 
   @Override
+  public long unsentBytes() {
+    return connection == null ? 0 : connection.committedBytes();
+  }
+
+  @Override
   public void setSlow(boolean next) {
     slow = next;
   }
