@@ -18,7 +18,7 @@ class SilentConnectionsTest {
   private final CoreBench bench = new CoreBench();
 
   private void redialed(String node) {
-    bench.input((core, now) -> core.silentConnections().handleRedialed(now, node));
+    bench.input((core, now) -> core.silentConnections().handleRedialed(now, node, false));
   }
 
   @Test
@@ -72,6 +72,20 @@ class SilentConnectionsTest {
     bench.join(B, 1);
     bench.advanceWithAnswers(Duration.ofMinutes(2), B);
     assertEquals(List.of(), bench.core.problems().all());
+  }
+
+  @Test
+  void newSocketsThatBringNoAnswerAreThatProblemToo() {
+    bench.join(B, 1);
+    bench.advanceWithAnswers(Duration.ofMinutes(1), B);
+    bench.advance(SUSPECT_AFTER);
+    for (int i = 0; i < 4; i++) {
+      assertEquals(List.of(), bench.core.problems().all(), "smaller segments may still help");
+      bench.advance(SECOND);
+      bench.input((core, now) -> core.silentConnections().handleRedialed(now, B, true));
+    }
+
+    assertEquals("stalls", bench.core.problems().all().get(0).code());
   }
 
   private void stall(int connections, Duration after) {

@@ -14,7 +14,9 @@ public interface PubSub {
 
   /**
    * Same as {@link #subscribe(String, Consumer)}, and calls {@code missed} in place of messages
-   * that were lost because the handler is too slow.
+   * that were lost because the handler is too slow. It is also called when the connection to a node
+   * fails, and when that node connects again: the number of lost messages is unknown then, and
+   * counts as 0.
    */
   default Subscription subscribe(
       String topic, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {

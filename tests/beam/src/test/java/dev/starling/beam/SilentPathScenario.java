@@ -52,7 +52,7 @@ final class SilentPathScenario {
     swarm.remove(truck);
     for (boolean upwards : new boolean[] {true, false}) {
       Lan.Host host = lan.addHost();
-      host.dropPacketsAbove(1_280);
+      host.dropPacketsAbove(upwards ? 1_220 : 900);
       baseHost.sendSinglePackets();
       truck = swarm.add(OverlayProcess.start(host, TIMES));
       host.move(upwards ? 78 : 79);

@@ -126,7 +126,7 @@ public sealed interface SwarmEvent {
    * Snapshots that are read from now on include the changes that those events reported.
    *
    * @param atMillis when the first missed event happened
-   * @param count number of missed events
+   * @param count number of missed events; 0 if it is unknown, as after a lost connection
    */
   record EventsMissed(long atMillis, long count) implements SwarmEvent {}
 

@@ -12,9 +12,10 @@ public interface Transport {
   void dial(String node);
 
   /**
-   * Dials a node beside its connection, and replaces that connection if the new one works while the
-   * old one still does not. The result is exactly one call of {@code
-   * SilentConnections.handleRedialed}.
+   * Dials a node beside its connection, and moves the connection to the new socket if that works
+   * while the old one still does not. Nothing is lost then. A peer that cannot do that keeps its
+   * socket for {@code down-after}, before a new connection replaces it. The result is exactly one
+   * call of {@code SilentConnections.handleRedialed}.
    *
    * @param quietNanos a connection that has received bytes within this time counts as working,
    *     unless its own bytes are known not to arrive

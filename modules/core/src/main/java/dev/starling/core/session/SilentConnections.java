@@ -16,7 +16,8 @@ import java.util.Set;
 /**
  * Dials again beside each connection that does not answer, until it answers or ends. TCP doubles
  * its pause after each loss, so it resumes long after an outage has ended, and never after a change
- * of address. The transport replaces a connection only by one that works.
+ * of address. The transport decides whether a new socket would help, and resumes the connection on
+ * it.
  *
  * <p>At most {@value #MAX_DIALS} of these dials run at once, and the nodes take turns. A slow node
  * waits before each, because its answers are late rather than lost, and dials add to its load.
@@ -31,8 +32,8 @@ public final class SilentConnections implements Protocol {
   private static final int STALLS_OF_A_PROBLEM = 3;
   private static final String STALLS_TEXT =
       "new connections fall silent within seconds; unless the link keeps failing, the path drops"
-          + " large packets: lower the MTU of the network interface on both hosts, to 1280 or less,"
-          + " or set net.ipv4.tcp_mtu_probing=1";
+          + " large packets: find the largest that passes with ping -M do -s SIZE, and lower the MTU"
+          + " of the network interface on both hosts to that size";
 
   private final Transport transport;
   private final Problems problems;
@@ -44,6 +45,9 @@ public final class SilentConnections implements Protocol {
 
   private final Set<String> unanswered = new HashSet<>();
   private final Set<String> dialing = new HashSet<>();
+
+  /** The unanswered nodes whose connection has already got a new socket. */
+  private final Set<String> resumed = new HashSet<>();
 
   /** When the nodes that are unanswered and not being dialed are due, in the order of turns. */
   private final Map<String, Long> dueNanos = new LinkedHashMap<>();
@@ -88,13 +92,17 @@ public final class SilentConnections implements Protocol {
   /** A node answers on its connection again. */
   public void handleAnswering(String node) {
     unanswered.remove(node);
+    resumed.remove(node);
     dueNanos.remove(node);
   }
 
-  /** A call of {@link Transport#redial} has ended, with a new connection or without. */
-  public void handleRedialed(Now now, String node) {
+  /** A call of {@link Transport#redial} has ended, with a new socket or without. */
+  public void handleRedialed(Now now, String node, boolean succeeded) {
     if (dialing.remove(node) && unanswered.contains(node)) {
       dueNanos.put(node, now.nanos() + PAUSE_NANOS + punctuality.patienceNanos());
+      if (succeeded && !resumed.add(node)) {
+        problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
+      }
     }
   }
 

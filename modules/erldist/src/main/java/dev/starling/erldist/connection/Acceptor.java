@@ -52,7 +52,7 @@ final class Acceptor extends Handshake {
     return switch (state) {
       case NAME -> HandshakeMessages.MAX_NAME_MESSAGE;
       case ALIVE_ANSWER -> HandshakeMessages.MAX_STATUS_MESSAGE;
-      case REPLY -> HandshakeMessages.REPLY_MESSAGE;
+      case REPLY -> HandshakeMessages.REPLY_MESSAGE + resumption().maxFieldsBytes();
     };
   }
 
@@ -73,9 +73,9 @@ final class Acceptor extends Handshake {
   @Override
   void handle(ByteBuf message, List<HandshakeEffect> effects) throws HandshakeException {
     switch (state) {
-      case NAME -> name(HandshakeMessages.readName(message), effects);
+      case NAME -> name(message, effects);
       case ALIVE_ANSWER -> aliveAnswer(HandshakeMessages.readStatus(message), effects);
-      case REPLY -> reply(HandshakeMessages.readReply(message), effects);
+      case REPLY -> reply(message, effects);
     }
   }
 
@@ -87,7 +87,9 @@ final class Acceptor extends Handshake {
     super.refuse(effects, e);
   }
 
-  private void name(HandshakePeer sent, List<HandshakeEffect> effects) throws HandshakeException {
+  private void name(ByteBuf message, List<HandshakeEffect> effects) throws HandshakeException {
+    HandshakePeer sent = HandshakeMessages.readName(message);
+    resumption().readAnnouncement(message);
     boolean needsName = (sent.flags() & DistFlags.NAME_ME) != 0;
     HandshakePeer named = needsName ? assignName(sent) : sent;
     checkFlags(named);
@@ -156,11 +158,13 @@ final class Acceptor extends Handshake {
     state = State.REPLY;
     HandshakePeer sender =
         new HandshakePeer(self.node(), self.flags() | extraFlags, self.creation());
-    effects.add(new HandshakeEffect.Send(HandshakeMessages.challenge(sender, challenge)));
+    ByteBuf message = HandshakeMessages.challenge(sender, challenge);
+    effects.add(new HandshakeEffect.Send(resumption().announceInChallenge(message)));
   }
 
-  private void reply(HandshakeMessages.Reply reply, List<HandshakeEffect> effects)
-      throws HandshakeException {
+  private void reply(ByteBuf message, List<HandshakeEffect> effects) throws HandshakeException {
+    HandshakeMessages.Reply reply =
+        HandshakeMessages.readReply(standardPart(message, HandshakeMessages.REPLY_MESSAGE));
     Cookie theirs = null;
     for (Cookie cookie : cookies) {
       theirs = cookie.verifies(reply.digest(), challenge) ? cookie : theirs;
@@ -170,7 +174,9 @@ final class Acceptor extends Handshake {
           ConnectFailure.COOKIE_REJECTED,
           "the peer's digest was made with another cookie" + SAME_COOKIE);
     }
-    effects.add(new HandshakeEffect.Send(HandshakeMessages.ack(theirs.digest(reply.challenge()))));
+    resumption().handleChallenges(reply.challenge(), challenge);
+    ByteBuf ack = HandshakeMessages.ack(theirs.digest(reply.challenge()));
+    effects.add(new HandshakeEffect.Send(resumption().answer(peer, message, ack)));
     establish(effects, peer);
   }
 }

@@ -227,9 +227,10 @@ final class Dial implements HandshakeHandler.Listener {
     dialedAddress = address;
     long startNanos = System.nanoTime();
     Bootstrap client = SocketTransport.client(settings.eventLoop());
-    if (table.stalls().mayBeNarrow(node)) {
-      SocketTransport.of(settings.eventLoop()).keepPacketsSmall(client);
-    }
+    table
+        .stalls()
+        .segmentBytes(node)
+        .ifPresent(bytes -> SocketTransport.of(settings.eventLoop()).limitSegments(client, bytes));
     long timeoutMillis = settings.connectTimeout().toMillis() / (wasOutOfReach ? 2 : 1);
     ChannelFuture connecting =
         client
@@ -275,14 +276,27 @@ final class Dial implements HandshakeHandler.Listener {
             node,
             cookies.get(0),
             table.newChallenge(),
-            message -> table.checkChallenge(opened, message),
+            message -> checkChallenge(opened, message),
             () -> table.hasRoomFor(node) && isNeeded.getAsBoolean());
     initiator = started;
+    started.use(table.resumptionOn(opened));
+    Duration timeout = settings.handshakeTimeout();
+    Duration firstTimeout = timeout;
     TlsHandlers tls = table.tls();
     if (tls != null && !plain) {
-      tls.dial(opened, started, openingMillis);
+      tls.dial(opened, started);
+      firstTimeout = tls.firstTimeout(openingMillis, timeout);
     }
-    opened.pipeline().addLast(new HandshakeHandler(started, this, settings.handshakeTimeout()));
+    opened.pipeline().addLast(new HandshakeHandler(started, this, firstTimeout, timeout));
+  }
+
+  private void checkChallenge(Channel opened, HandshakeMessages.Challenge message)
+      throws HandshakeException {
+    table.checkChallenge(opened, message);
+    if (table.isInterrupted(node) && !Objects.requireNonNull(initiator).peerHasConnection()) {
+      // It may have closed on purpose, so the owner of this endpoint decides about a new one.
+      throw new HandshakeException(ConnectFailure.LOCAL, "the peer has ended the connection");
+    }
   }
 
   private void connectFailed(InetSocketAddress address, Throwable cause) {
@@ -298,10 +312,11 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   @Override
-  public void established(ChannelHandlerContext context, HandshakePeer peer, Duration took) {
+  public void established(
+      ChannelHandlerContext context, HandshakePeer peer, Resumption resumption, Duration took) {
     if (channel == context.channel()) {
       channel = null;
-      table.established(context, peer, true, took);
+      table.established(context, peer, resumption, true, took);
     } else {
       Sockets.close(context.channel());
     }
@@ -314,9 +329,11 @@ final class Dial implements HandshakeHandler.Listener {
     }
     boolean isTlsStalled = message.equals(TlsFailures.NO_ANSWER) && !mayBePlain;
     if (failure == ConnectFailure.TIMEOUT || isTlsStalled) {
-      table.stalls().handleStalled(node);
+      table.stalls().handleHandshakeStalled(node, table.tls() != null && !plain);
     }
-    if (failure == ConnectFailure.ALREADY_CONNECTED) {
+    if (deadline.isDone()) {
+      end(failure, message);
+    } else if (failure == ConnectFailure.ALREADY_CONNECTED) {
       yieldToPeer();
     } else if (failure == ConnectFailure.TLS && mayBePlain && !plain && !guessed) {
       table.tlsFailed(node, message);
@@ -342,7 +359,7 @@ final class Dial implements HandshakeHandler.Listener {
       end(
           ConnectFailure.ALREADY_CONNECTED,
           "the peer's own dial established no connection in time");
-    } else {
+    } else if (state != State.HANDSHAKE) { // A handshake has its own timer.
       end(ConnectFailure.TIMEOUT, "no connection in time");
     }
   }

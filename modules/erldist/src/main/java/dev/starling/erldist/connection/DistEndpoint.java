@@ -111,7 +111,8 @@ public final class DistEndpoint implements AutoCloseable {
 
   /**
    * Dials {@code node} beside its connection if that has stalled, and replaces it once the new one
-   * works. The old one stays if it recovers before the peer is asked to give it up.
+   * works. The old one stays if it recovers before the peer is asked to give it up. See also {@link
+   * DistEndpointBuilder#resumeWithin}.
    *
    * @param quiet a connection has stalled if it has received nothing for so long. On Linux, it also
    *     has if its own packets are lost again and again, and has not while a backlog is delivered

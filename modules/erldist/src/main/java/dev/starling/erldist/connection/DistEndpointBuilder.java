@@ -31,6 +31,7 @@ public final class DistEndpointBuilder {
   private Duration connectTimeout = Duration.ofSeconds(7);
   private Duration handshakeTimeout = Duration.ofSeconds(7);
   private Duration tickTime = Duration.ofSeconds(60);
+  private Duration resumeWithin = Duration.ZERO;
   private int maxFrameBytes = 128 << 20;
   private long maxUnfinishedBytes = 512L << 20;
   private int maxHandshakes = 256;
@@ -114,8 +115,8 @@ public final class DistEndpointBuilder {
   }
 
   /**
-   * Timeout for the whole handshake, starting when the socket is connected. Default: 7 s, the same
-   * as Erlang's {@code net_setuptime}. Delays of the event loop do not count.
+   * How long a handshake may make no progress. It may take eight times as long in all. Default: 7
+   * s, the same as Erlang's {@code net_setuptime}. Delays of the event loop do not count.
    */
   public DistEndpointBuilder handshakeTimeout(Duration value) {
     handshakeTimeout = check("handshakeTimeout", value);
@@ -129,6 +130,17 @@ public final class DistEndpointBuilder {
    */
   public DistEndpointBuilder tickTime(Duration value) {
     tickTime = check("tickTime", value);
+    return this;
+  }
+
+  /**
+   * Lets connections outlast outages of up to this length. If the peer has this option too, a
+   * connection resumes on a new socket after a reset or {@link DistEndpoint#reconnect}, and loses
+   * nothing. The socket to any other peer gets this long to recover before {@code reconnect}
+   * replaces it. Default: a connection ends with its socket.
+   */
+  public DistEndpointBuilder resumeWithin(Duration value) {
+    resumeWithin = check("resumeWithin", value);
     return this;
   }
 
@@ -230,6 +242,7 @@ public final class DistEndpointBuilder {
             connectTimeout,
             handshakeTimeout,
             tickTime,
+            resumeWithin,
             maxFrameBytes,
             maxUnfinishedBytes,
             maxHandshakes,

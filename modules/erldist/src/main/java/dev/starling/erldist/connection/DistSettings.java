@@ -22,6 +22,7 @@ record DistSettings(
     Duration connectTimeout,
     Duration handshakeTimeout,
     Duration tickTime,
+    Duration resumeWithin,
     int maxFrameBytes,
     long maxUnfinishedBytes,
     int maxHandshakes,

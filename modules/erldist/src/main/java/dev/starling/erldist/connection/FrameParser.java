@@ -40,6 +40,11 @@ final class FrameParser {
      * @param why the reason with offset and limit, for the log
      */
     void lost(@Nullable TupleTerm control, String why);
+
+    /** The peer has received so many bytes; see {@link Ledger}. */
+    default void receipt(long position) throws FrameException {
+      throw new FrameException("a receipt, which was not negotiated");
+    }
   }
 
   /**
@@ -143,6 +148,10 @@ final class FrameParser {
     int type = in.readUnsignedByte();
     if (type == PASS_THROUGH) {
       message(in, start, true, stream);
+      return;
+    }
+    if (type == Ledger.RECEIPT && in.readableBytes() == Long.BYTES) {
+      stream.sink().receipt(in.readLong());
       return;
     }
     int header = in.isReadable() ? in.readUnsignedByte() : -1;

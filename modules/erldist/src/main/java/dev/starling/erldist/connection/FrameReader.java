@@ -111,6 +111,11 @@ final class FrameReader {
     }
   }
 
+  /** Returns whether reading from the peer is paused. */
+  boolean isDecoding() {
+    return decoding;
+  }
+
   /** Drops fragmented messages that make no progress. Must be called at each tick. */
   void tick() {
     FragmentAssembler fragments = stream.fragments();

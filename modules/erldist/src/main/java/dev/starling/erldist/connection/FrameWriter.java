@@ -9,6 +9,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,14 +30,18 @@ final class FrameWriter {
 
   private static final int SMALLEST_BATCH_BYTES = 512;
 
-  private final Channel channel;
   private final boolean withHeader;
   private final int maxFrameBytes;
   private final TermEncoder encoder = TermEncoder.ofCurrentThread();
   private final Runnable endOfTurn = this::endOfTurn;
 
-  private final UnsentLimit unsent;
+  private Channel channel;
+  private UnsentLimit unsent;
+  private @Nullable Ledger ledger;
   private long handedOverBytes;
+
+  /** The last bytes of the stream, which found the socket closed and wait in the ledger. */
+  private long strandedBytes;
 
   private TupleTerm lastControl = TupleTerm.EMPTY;
 
@@ -58,8 +64,41 @@ final class FrameWriter {
     this.channel = channel;
     this.withHeader = withHeader;
     this.maxFrameBytes = maxFrameBytes;
+    this.unsent = unsentLimit(channel);
+  }
+
+  private static UnsentLimit unsentLimit(Channel channel) {
     SocketTransport transport = SocketTransport.of(channel.eventLoop());
-    this.unsent = new UnsentLimit(bytes -> transport.limitUnsent(channel, bytes));
+    return new UnsentLimit(bytes -> transport.limitUnsent(channel, bytes));
+  }
+
+  /** Keeps all bytes in a ledger, and sends its receipts. Must be called before the first frame. */
+  void use(Ledger value) {
+    ledger = value;
+  }
+
+  /** Goes on with another socket, which first gets the bytes that the peer lacks. */
+  void resume(Channel next, List<ByteBuf> lacking) {
+    channel = next;
+    unsent = unsentLimit(next);
+    strandedBytes = 0;
+    for (ByteBuf bytes : lacking) {
+      var unused = next.write(bytes, next.voidPromise());
+    }
+    flushLater();
+  }
+
+  /** Returns whether the ledger had no room for bytes that no socket has taken. */
+  boolean hasLostBytes() {
+    return strandedBytes > 0 && ledger != null && !ledger.keeps(handedOverBytes - strandedBytes);
+  }
+
+  /** Writes a receipt if it cannot wait for another frame. */
+  void receiptIfUrgent() {
+    if (ledger != null && ledger.isReceiptUrgent()) {
+      ledger.writeReceiptIfDue(batch());
+      written();
+    }
   }
 
   void message(TupleTerm control, @Nullable Term payload) {
@@ -89,8 +128,7 @@ final class FrameWriter {
     head.setInt(0, checkedLength((long) headBytes + payload.length()));
     batch().writeBytes(head);
     handOver();
-    handedOverBytes += payload.length();
-    var unused = channel.write(payload.bytes(), channel.voidPromise());
+    var unused = write(payload.bytes(), channel.voidPromise());
     wrote = true;
     written();
   }
@@ -159,8 +197,20 @@ final class FrameWriter {
   ChannelFuture writeAfterBatch(ByteBuf frames) {
     handOver();
     wrote = true;
-    handedOverBytes += frames.readableBytes();
-    return channel.write(frames);
+    return write(frames, channel.newPromise());
+  }
+
+  private ChannelFuture write(ByteBuf bytes, ChannelPromise accepted) {
+    handedOverBytes += bytes.readableBytes();
+    if (ledger == null) {
+      return channel.write(bytes, accepted);
+    }
+    if (channel.isOpen()) {
+      return channel.write(ledger.keep(bytes), accepted);
+    }
+    strandedBytes += bytes.readableBytes();
+    ledger.keep(bytes).release();
+    return accepted; // It never completes, so large messages wait for the next socket.
   }
 
   /** Writes a tick, which is an empty frame. Does not count as a written message. */
@@ -183,7 +233,7 @@ final class FrameWriter {
 
   /** Number of unsent bytes, in the current batch and in the channel. */
   long pendingBytes() {
-    return (batch == null ? 0 : batch.readableBytes()) + waitingInChannel();
+    return (batch == null ? 0 : batch.readableBytes()) + waitingInChannel() + strandedBytes;
   }
 
   private long waitingInChannel() {
@@ -217,6 +267,9 @@ final class FrameWriter {
     if (out == null) {
       out = channel.alloc().ioBuffer(nextBatchBytes);
       batch = out;
+      if (ledger != null) {
+        ledger.writeReceiptIfDue(out);
+      }
     }
     return out;
   }
@@ -254,8 +307,7 @@ final class FrameWriter {
       int bytes = out.readableBytes();
       nextBatchBytes =
           bytes >= FULL_BATCH_BYTES ? PACKET_BYTES : Math.max(SMALLEST_BATCH_BYTES, bytes);
-      handedOverBytes += bytes;
-      var unused = channel.write(out, channel.voidPromise());
+      var unused = write(out, channel.voidPromise());
     }
   }
 }

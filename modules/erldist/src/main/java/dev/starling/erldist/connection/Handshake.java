@@ -25,6 +25,21 @@ abstract sealed class Handshake permits Initiator, Acceptor {
 
   private int lengthBytes = HandshakeMessages.LENGTH_BYTES;
   private boolean over;
+  private Resumption resumption = Resumption.off();
+
+  /** Must be called before the first message. */
+  final void use(Resumption extension) {
+    resumption = extension;
+  }
+
+  final Resumption resumption() {
+    return resumption;
+  }
+
+  /** Reads the part of a message that Erlang defines, and leaves the appended fields unread. */
+  static ByteBuf standardPart(ByteBuf message, int bytes) {
+    return message.readSlice(Math.min(bytes, message.readableBytes()));
+  }
 
   /**
    * Over TLS, as in {@code inet_tls_dist}, the length of a message has 4 bytes. Must be called
@@ -103,7 +118,7 @@ abstract sealed class Handshake permits Initiator, Acceptor {
     return effects;
   }
 
-  /** The timeout for the whole handshake has expired. */
+  /** The handshake has taken too long. */
   final List<HandshakeEffect> timedOut() {
     List<HandshakeEffect> effects = new ArrayList<>(1);
     if (!over) {

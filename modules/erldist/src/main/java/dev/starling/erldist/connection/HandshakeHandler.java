@@ -1,6 +1,5 @@
 package dev.starling.erldist.connection;
 
-import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -8,7 +7,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +22,8 @@ final class HandshakeHandler extends ByteToMessageDecoder {
      *
      * @param took how long the handshake took
      */
-    void established(ChannelHandlerContext context, HandshakePeer peer, Duration took);
+    void established(
+        ChannelHandlerContext context, HandshakePeer peer, Resumption resumption, Duration took);
 
     /** The handshake has failed. The socket is closed afterwards. */
     void failed(ChannelHandlerContext context, ConnectFailure failure, String message);
@@ -32,12 +31,18 @@ final class HandshakeHandler extends ByteToMessageDecoder {
 
   private final Handshake handshake;
   private final Listener party;
+  private final Duration firstTimeout;
   private final Duration timeout;
   private final long startedNanos = System.nanoTime();
 
-  private @Nullable Future<?> timer;
+  private @Nullable HandshakeTimer timer;
 
-  HandshakeHandler(Handshake handshake, Listener party, Duration timeout) {
+  /**
+   * @param firstTimeout how long the peer may take for its first answer
+   * @param timeout how long it may take for each further one
+   */
+  HandshakeHandler(Handshake handshake, Listener party, Duration firstTimeout, Duration timeout) {
+    this.firstTimeout = firstTimeout;
     this.handshake = handshake;
     this.party = party;
     this.timeout = timeout;
@@ -46,14 +51,14 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   /** Starts the handshake. The socket of the pipeline must be connected. */
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    timer = PatientTimeout.start(context.executor(), timeout, () -> timedOut(context));
+    timer = HandshakeTimer.start(context.channel(), firstTimeout, timeout, () -> timedOut(context));
     run(context, handshake.start());
   }
 
   @Override
   protected void handlerRemoved0(ChannelHandlerContext context) {
     if (timer != null) {
-      timer.cancel(false);
+      timer.stop();
     }
   }
 
@@ -63,7 +68,12 @@ final class HandshakeHandler extends ByteToMessageDecoder {
       in.skipBytes(in.readableBytes());
       return;
     }
-    run(context, handshake.receive(in));
+    int unread = in.readableBytes();
+    List<HandshakeEffect> effects = handshake.receive(in);
+    if (timer != null && in.readableBytes() < unread) {
+      timer.handleProgress();
+    }
+    run(context, effects);
   }
 
   @Override
@@ -134,7 +144,10 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     for (HandshakeEffect effect : effects) {
       if (effect instanceof HandshakeEffect.Established established) {
         party.established(
-            context, established.peer(), Duration.ofNanos(System.nanoTime() - startedNanos));
+            context,
+            established.peer(),
+            handshake.resumption(),
+            Duration.ofNanos(System.nanoTime() - startedNanos));
       } else if (effect instanceof HandshakeEffect.Failed failed) {
         closeWhenSent(context);
         party.failed(context, failed.failure(), failed.message());

@@ -57,8 +57,9 @@ final class InboundHandshake implements HandshakeHandler.Listener {
   }
 
   @Override
-  public void established(ChannelHandlerContext context, HandshakePeer peer, Duration took) {
-    table.inboundEstablished(this, context, peer, took);
+  public void established(
+      ChannelHandlerContext context, HandshakePeer peer, Resumption resumption, Duration took) {
+    table.inboundEstablished(this, context, peer, resumption, took);
   }
 
   @Override

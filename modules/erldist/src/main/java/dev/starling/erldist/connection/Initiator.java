@@ -26,6 +26,7 @@ final class Initiator extends Handshake {
   private final BooleanSupplier stillWanted;
 
   private State state = State.STATUS;
+  private boolean peerHasConnection;
   private @Nullable String answeredAs;
   private @Nullable HandshakePeer peer;
 
@@ -53,7 +54,8 @@ final class Initiator extends Handshake {
 
   @Override
   List<HandshakeEffect> start() {
-    return List.of(new HandshakeEffect.Send(HandshakeMessages.name(self)));
+    return List.of(
+        new HandshakeEffect.Send(resumption().announceInName(HandshakeMessages.name(self))));
   }
 
   @Override
@@ -61,7 +63,7 @@ final class Initiator extends Handshake {
     return switch (state) {
       case STATUS -> HandshakeMessages.MAX_STATUS_MESSAGE;
       case CHALLENGE -> HandshakeMessages.MAX_NAME_MESSAGE;
-      case ACK -> HandshakeMessages.ACK_MESSAGE;
+      case ACK -> HandshakeMessages.ACK_MESSAGE + resumption().maxFieldsBytes();
     };
   }
 
@@ -83,8 +85,12 @@ final class Initiator extends Handshake {
   void handle(ByteBuf message, List<HandshakeEffect> effects) throws HandshakeException {
     switch (state) {
       case STATUS -> status(HandshakeMessages.readStatus(message), effects);
-      case CHALLENGE -> challenge(HandshakeMessages.readChallenge(message), effects);
-      case ACK -> ack(HandshakeMessages.readAck(message), effects);
+      case CHALLENGE -> {
+        HandshakeMessages.Challenge read = HandshakeMessages.readChallenge(message);
+        resumption().readAnnouncement(message);
+        challenge(read, effects);
+      }
+      case ACK -> ack(message, effects);
     }
   }
 
@@ -109,6 +115,7 @@ final class Initiator extends Handshake {
   }
 
   private void answerAlive(List<HandshakeEffect> effects) throws HandshakeException {
+    peerHasConnection = true;
     boolean wanted = stillWanted.getAsBoolean();
     effects.add(new HandshakeEffect.Send(HandshakeMessages.status(Boolean.toString(wanted))));
     if (!wanted) {
@@ -116,6 +123,11 @@ final class Initiator extends Handshake {
           ConnectFailure.LOCAL, "the connection is not wanted any more on this side");
     }
     state = State.CHALLENGE;
+  }
+
+  /** Returns whether the peer has reported a connection to this node. */
+  boolean peerHasConnection() {
+    return peerHasConnection;
   }
 
   /** Returns the name of the node that answered if it is not the dialed one, otherwise null. */
@@ -135,17 +147,20 @@ final class Initiator extends Handshake {
     checkFlags(message.peer());
     peer = message.peer();
     state = State.ACK;
-    effects.add(
-        new HandshakeEffect.Send(
-            HandshakeMessages.reply(challenge, cookie.digest(message.challenge()))));
+    resumption().handleChallenges(challenge, message.challenge());
+    ByteBuf reply = HandshakeMessages.reply(challenge, cookie.digest(message.challenge()));
+    effects.add(new HandshakeEffect.Send(resumption().offer(message.peer(), reply)));
   }
 
-  private void ack(ByteBuf digest, List<HandshakeEffect> effects) throws HandshakeException {
+  private void ack(ByteBuf message, List<HandshakeEffect> effects) throws HandshakeException {
+    ByteBuf digest =
+        HandshakeMessages.readAck(standardPart(message, HandshakeMessages.ACK_MESSAGE));
     if (!cookie.verifies(digest, challenge) || peer == null) {
       throw new HandshakeException(
           ConnectFailure.COOKIE_REJECTED,
           "the peer's acknowledgement was made with another cookie" + SAME_COOKIE);
     }
+    resumption().readAnswer(message);
     establish(effects, peer);
   }
 }

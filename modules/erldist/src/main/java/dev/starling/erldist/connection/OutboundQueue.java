@@ -6,12 +6,14 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -46,7 +48,7 @@ final class OutboundQueue {
    */
   private static final int ROOM_BESIDE_FRAGMENT = 256;
 
-  private final Channel channel;
+  private final ByteBufAllocator allocator;
   private final FrameWriter writer;
   private final boolean fragments;
   private final Map<Pid, Lane> lanes = new HashMap<>();
@@ -65,7 +67,7 @@ final class OutboundQueue {
    * @param fragments whether the peer supports distribution headers and fragments
    */
   OutboundQueue(Channel channel, boolean fragments, int maxFrameBytes) {
-    this.channel = channel;
+    this.allocator = channel.alloc();
     this.fragments = fragments;
     this.writer = new FrameWriter(channel, fragments, maxFrameBytes);
   }
@@ -113,6 +115,13 @@ final class OutboundQueue {
     }
     writeNext();
     writer.flushLater();
+  }
+
+  /** See {@link FrameWriter#resume}. */
+  void resume(Channel next, List<ByteBuf> lacking) {
+    writer.resume(next, lacking);
+    fragmentUnderWay = false;
+    writeNext();
   }
 
   /** See {@link PacedConnection#hold}. */
@@ -191,7 +200,7 @@ final class OutboundQueue {
     if (lane == null || released) {
       return null;
     }
-    ByteBuf out = channel.alloc().ioBuffer(fragmentBytes + ROOM_BESIDE_FRAGMENT);
+    ByteBuf out = allocator.ioBuffer(fragmentBytes + ROOM_BESIDE_FRAGMENT);
     while (!lane.messages.isEmpty() && out.readableBytes() < fragmentBytes) {
       OutboundMessage message = lane.messages.element();
       long before = message.waitingBytes();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * therefore waits for at most one second and then continues in parallel.
  *
  * <p>A dial can also run beside a connection that has stalled. The same rules then decide between
- * two dials, and the old connection ends when the new one is established.
+ * two dials, and the new socket either resumes the connection or replaces it.
  */
 final class PeerTable implements TcpConnection.Table {
   private enum LogKind {
@@ -64,7 +64,8 @@ final class PeerTable implements TcpConnection.Table {
   /** Oldest first. */
   private final Set<InboundHandshake> incoming = new LinkedHashSet<>();
 
-  private final Stalls stalls = new Stalls();
+  private final Stalls stalls = new Stalls(System::nanoTime);
+  private final Recovery recovery;
 
   private @Nullable InetSocketAddress listenAddress;
   private boolean closed;
@@ -72,6 +73,7 @@ final class PeerTable implements TcpConnection.Table {
   PeerTable(DistSettings settings, LogLimiter log) {
     this.settings = settings;
     this.log = log;
+    this.recovery = new Recovery(settings, stalls, log);
     this.unfinished = new MemoryBudget(settings.maxUnfinishedBytes());
     this.tls =
         settings.tls() == null ? null : new TlsHandlers(settings.tls(), settings.plainAllowed());
@@ -125,13 +127,48 @@ final class PeerTable implements TcpConnection.Table {
       return inProgress.result();
     }
     TcpConnection old = connections.get(node);
-    if (old == null || !old.isStalled(quiet)) {
+    if (old == null || !recovery.needsNewSocket(old, quiet)) {
       return CompletableFuture.failedStage(
           new ConnectException(node, ConnectFailure.LOCAL, "has no stalled connection"));
     }
-    stalls.handleStalled(node);
-    BooleanSupplier isNeeded = () -> connections.get(node) != old || old.isStalled(quiet);
+    BooleanSupplier isNeeded = () -> connections.get(node) != old || old.carrier().isStalled(quiet);
     return start(new Dial(node, this, settings, false, isNeeded));
+  }
+
+  @Override
+  public CompletionStage<Connection> dialBeside(TcpConnection connection) {
+    String node = connection.peer().node();
+    Dial inProgress = dials.get(node);
+    return inProgress != null
+        ? inProgress.result()
+        : start(new Dial(node, this, settings, false, () -> true));
+  }
+
+  @Override
+  public boolean hasHandshakeWith(String node) {
+    Dial dial = dials.get(node);
+    return (dial != null && dial.isKnownToPeer()) || peerDials(node);
+  }
+
+  boolean isInterrupted(String node) {
+    TcpConnection connection = connections.get(node);
+    return connection != null && connection.isInterrupted();
+  }
+
+  /** Returns the extension for the handshake on a socket. */
+  Resumption resumptionOn(Channel channel) {
+    if (settings.resumeWithin().isZero()) {
+      return Resumption.off();
+    }
+    return Resumption.of(
+        peer -> {
+          TcpConnection old = connections.get(peer.node());
+          return old == null ? null : old.ledgerFor(peer, isEncrypted(channel));
+        });
+  }
+
+  private static boolean isEncrypted(Channel channel) {
+    return channel.pipeline().get(SslHandler.class) != null;
   }
 
   private CompletionStage<Connection> start(Dial dial) {
@@ -205,9 +242,9 @@ final class PeerTable implements TcpConnection.Table {
     if (tls != null) {
       tls.accept(channel, acceptor);
     }
-    channel
-        .pipeline()
-        .addLast(new HandshakeHandler(acceptor, started, settings.handshakeTimeout()));
+    acceptor.use(resumptionOn(channel));
+    Duration timeout = settings.handshakeTimeout();
+    channel.pipeline().addLast(new HandshakeHandler(acceptor, started, timeout, timeout));
   }
 
   /** Returns the status to send to a peer that dials. */
@@ -243,13 +280,17 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   void inboundEstablished(
-      InboundHandshake from, ChannelHandlerContext context, HandshakePeer peer, Duration took) {
+      InboundHandshake from,
+      ChannelHandlerContext context,
+      HandshakePeer peer,
+      Resumption resumption,
+      Duration took) {
     incoming.remove(from);
-    established(context, peer, false, took);
+    established(context, peer, resumption, false, took);
     // The resolver remembers the last address of each node. A node that has only dialed us is
     // looked up now: if its EPMD dies together with it, the refused port is the only proof that it
     // is down.
-    if (settings.resolver().guess(peer.node()) == null) {
+    if (resumption.agreement() == null && settings.resolver().guess(peer.node()) == null) {
       settings.resolver().resolve(peer.node());
     }
   }
@@ -293,7 +334,16 @@ final class PeerTable implements TcpConnection.Table {
 
   /** Replaces a completed handshake, inbound or outbound, by a connection. */
   void established(
-      ChannelHandlerContext context, HandshakePeer peer, boolean dialed, Duration took) {
+      ChannelHandlerContext context,
+      HandshakePeer peer,
+      Resumption resumption,
+      boolean dialed,
+      Duration took) {
+    Resumption.Agreement agreed = resumption.agreement();
+    if (agreed != null) {
+      resume(context, peer.node(), agreed);
+      return;
+    }
     Channel channel = context.channel();
     TcpConnection old = connections.get(peer.node());
     if (old != null) {
@@ -317,11 +367,12 @@ final class PeerTable implements TcpConnection.Table {
             peer.creation(),
             visible,
             dialed,
-            context.pipeline().get(SslHandler.class) != null,
+            isEncrypted(channel),
             (InetSocketAddress) channel.remoteAddress(),
             took);
     TcpConnection connection =
-        new TcpConnection(channel, info, settings, parser, largeTerms, log, this);
+        new TcpConnection(
+            channel, info, recovery.newLedger(resumption), settings, parser, largeTerms, log, this);
     connections.put(peer.node(), connection);
     try {
       settings.handler().connected(connection);
@@ -331,7 +382,27 @@ final class PeerTable implements TcpConnection.Table {
     if (dial != null) {
       dial.succeed(connection);
     }
-    context.pipeline().replace(context.handler(), null, connection);
+    context.pipeline().replace(context.handler(), null, connection.carrier());
+  }
+
+  private void resume(ChannelHandlerContext context, String node, Resumption.Agreement agreed) {
+    TcpConnection connection = connections.get(node);
+    Dial dial = dials.remove(node);
+    if (connection != null && connection.resume(context.channel(), agreed)) {
+      recovery.handleResumed(connection);
+      if (dial != null) {
+        dial.succeed(connection);
+      }
+      context.pipeline().replace(context.handler(), null, connection.carrier());
+      return;
+    }
+    Sockets.close(context.channel());
+    if (connection != null) {
+      connection.end(CloseReason.UNREACHABLE);
+    }
+    if (dial != null) {
+      dial.fail(ConnectFailure.CLOSED, "the connection cannot resume where the peer asks");
+    }
   }
 
   Stalls stalls() {
@@ -407,8 +478,16 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   @Override
-  public void ended(TcpConnection connection) {
-    connections.remove(connection.peer().node(), connection);
+  public void ended(TcpConnection connection, CloseReason reason) {
+    String node = connection.peer().node();
+    connections.remove(node, connection);
+    recovery.handleEnded(connection, reason);
+    if (connection.carrier().isAbandoned() && reason != CloseReason.REPLACED) {
+      Dial toResume = dials.remove(node);
+      if (toResume != null) {
+        toResume.fail(ConnectFailure.LOCAL, "its connection has ended");
+      }
+    }
   }
 
   @Override

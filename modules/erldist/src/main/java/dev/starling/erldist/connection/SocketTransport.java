@@ -27,6 +27,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The socket implementation of Netty to use. An event loop supports only one of them. */
 public enum SocketTransport {
@@ -49,7 +50,7 @@ public enum SocketTransport {
     }
 
     @Override
-    void keepPacketsSmall(Bootstrap client) {
+    void limitSegments(Bootstrap client, int bytes) {
       // The JDK has no such option.
     }
 
@@ -81,19 +82,14 @@ public enum SocketTransport {
     }
 
     @Override
-    void keepPacketsSmall(Bootstrap client) {
-      client.option(TCP_MAXSEG, SMALL_SEGMENT_BYTES);
+    void limitSegments(Bootstrap client, int bytes) {
+      client.option(TCP_MAXSEG, bytes);
     }
 
     @Override
     Delivery delivery(Channel channel, long withinNanos) {
-      EpollTcpInfo info;
-      try {
-        info = ((EpollSocketChannel) channel).tcpInfo();
-      } catch (ChannelException closed) {
-        return Delivery.STUCK;
-      }
-      if (info.retransmits() >= TIMEOUTS_OF_STUCK) {
+      EpollTcpInfo info = tcpInfo(channel);
+      if (info == null || info.retransmits() >= TIMEOUTS_OF_STUCK) {
         return Delivery.STUCK;
       }
       boolean isAcknowledged = TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv()) < withinNanos;
@@ -116,8 +112,14 @@ public enum SocketTransport {
   private static final ChannelOption<Integer> TCP_MAXSEG =
       new IntegerUnixChannelOption("dev.starling.TCP_MAXSEG", 6, 2);
 
-  /** With the headers of IPv6 and TCP, this makes the 1,280 bytes that IPv6 guarantees. */
-  private static final int SMALL_SEGMENT_BYTES = 1_220;
+  /** The longest pause between repetitions of a packet. Linux has the option since 6.15. */
+  private static final ChannelOption<Integer> TCP_RTO_MAX_MS =
+      new IntegerUnixChannelOption("dev.starling.TCP_RTO_MAX_MS", 6, 44);
+
+  /** With less, the kernel's 15 repetitions would end before Erlang's tick time. */
+  private static final int SHORT_RTO_MILLIS = 5_000;
+
+  private static final int USUAL_RTO_MILLIS = 120_000;
 
   private static final int UNLIMITED_EVENTS = 0;
   private static final int ACCEPTS_PER_TURN = 128;
@@ -205,9 +207,40 @@ public enum SocketTransport {
   abstract void keepKernelQueueShort(Channel channel);
 
   /** Announces a small segment size, which holds for both directions of a connection. */
-  abstract void keepPacketsSmall(Bootstrap client);
+  abstract void limitSegments(Bootstrap client, int bytes);
 
   abstract Delivery delivery(Channel channel, long withinNanos);
+
+  /** Returns the size of the segments that a socket sends; the largest int if it is not known. */
+  int segmentBytes(Channel channel) {
+    EpollTcpInfo info = tcpInfo(channel);
+    return info == null ? Integer.MAX_VALUE : (int) info.sndMss();
+  }
+
+  /** Returns the time since the last acknowledgement; the largest long if it is not known. */
+  long sinceAckNanos(Channel channel) {
+    EpollTcpInfo info = tcpInfo(channel);
+    return info == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv());
+  }
+
+  /** Sets whether the kernel stops doubling its pauses between repetitions early, if it can. */
+  void retryOften(Channel channel, boolean often) {
+    try {
+      if (channel instanceof EpollSocketChannel) {
+        channel.config().setOption(TCP_RTO_MAX_MS, often ? SHORT_RTO_MILLIS : USUAL_RTO_MILLIS);
+      }
+    } catch (ChannelException unknownOption) {
+      // The socket recovers at the kernel's own pace.
+    }
+  }
+
+  private static @Nullable EpollTcpInfo tcpInfo(Channel channel) {
+    try {
+      return channel instanceof EpollSocketChannel socket ? socket.tcpInfo() : null;
+    } catch (ChannelException closed) {
+      return null;
+    }
+  }
 
   /** Applies the limit that {@link UnsentLimit} computed. */
   abstract void limitUnsent(Channel channel, long bytes);

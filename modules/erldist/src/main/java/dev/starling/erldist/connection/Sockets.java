@@ -1,8 +1,13 @@
 package dev.starling.erldist.connection;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
 
 /** Operations for inbound and outbound sockets. */
 final class Sockets {
@@ -22,6 +27,24 @@ final class Sockets {
   static void discardUnsent(Channel channel) {
     if (channel.isOpen()) {
       channel.config().setOption(ChannelOption.SO_LINGER, 0);
+    }
+  }
+
+  /** Closes a socket so that the peer sees a failure, and not the end of the stream or of TLS. */
+  static void reset(Channel channel) {
+    discardUnsent(channel);
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    var unused = first == null ? channel.close() : first.close();
+  }
+
+  /** Returns false if this host no longer has the address from which a socket sends. */
+  static boolean hasLocalAddress(Channel channel) {
+    try (DatagramChannel trial = DatagramChannel.open()) {
+      trial.bind(
+          new InetSocketAddress(((InetSocketAddress) channel.localAddress()).getAddress(), 0));
+      return true;
+    } catch (IOException e) {
+      return !(e instanceof BindException);
     }
   }
 

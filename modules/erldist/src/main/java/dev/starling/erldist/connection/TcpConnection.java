@@ -4,26 +4,24 @@ import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.LogLimiter;
 import dev.starling.erldist.internal.PacedConnection;
-import dev.starling.erldist.internal.SystemErrors;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** An established connection over one socket. It is the last handler of the socket's pipeline. */
-final class TcpConnection extends ChannelInboundHandlerAdapter
-    implements Connection, PacedConnection {
+/**
+ * An established connection. Without a {@link Ledger} it ends with its socket. With one, another
+ * socket can take over, and the {@link DistHandler} notices only a delay.
+ */
+final class TcpConnection implements Connection, PacedConnection {
   private enum LogKind {
     BROKEN_FRAME,
     LOST_MESSAGE,
@@ -34,7 +32,13 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   /** The table of all connections. */
   interface Table {
     /** Called when a connection has ended, before the {@link DistHandler} is notified. */
-    void ended(TcpConnection connection);
+    void ended(TcpConnection connection, CloseReason reason);
+
+    /** Dials the peer of a connection that has no socket, unless a dial is in progress. */
+    CompletionStage<Connection> dialBeside(TcpConnection connection);
+
+    /** Returns whether a handshake with a node is in progress, whichever side has dialed. */
+    boolean hasHandshakeWith(String node);
 
     /** Number of unsent bytes of all connections. */
     long pendingBytes();
@@ -43,7 +47,6 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   /** The buffer of a message that is being assembled may exceed the received bytes by this much. */
   private static final int PIECE_ROUNDING_BYTES = 64 * 1024;
 
-  private final Channel channel;
   private final PeerInfo peer;
   private final DistSettings settings;
   private final LogLimiter log;
@@ -52,6 +55,15 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   private final FrameReader reader;
   private final OutboundQueue outbound;
   private final TickCounter ticks = new TickCounter();
+  private final @Nullable Ledger ledger;
+
+  /** The current socket, or during an interruption the last one. */
+  private Carrier carrier;
+
+  private @Nullable Interruption interruption;
+
+  /** Until when a further interruption waits with its first dial. */
+  private long nextDialNanos = System.nanoTime();
 
   /** Whether bytes arrived since the last tick. Initially true, because of the handshake. */
   private boolean receivedSinceTick = true;
@@ -64,12 +76,14 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   TcpConnection(
       Channel channel,
       PeerInfo peer,
+      @Nullable Ledger ledger,
       DistSettings settings,
       FrameParser parser,
       LargeTerms large,
       LogLimiter log,
       Table table) {
-    this.channel = channel;
+    this.ledger = ledger;
+    this.carrier = new Carrier(channel, this, false);
     this.peer = peer;
     this.settings = settings;
     this.log = log;
@@ -84,6 +98,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
             UnpooledByteBufAllocator.DEFAULT,
             new LargePayloadDecoding(large));
     this.outbound = new OutboundQueue(channel, fragments, settings.maxFrameBytes());
+    if (ledger != null) {
+      outbound.writer().use(ledger);
+    }
   }
 
   /**
@@ -93,11 +110,83 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   private FragmentAssembler assembler(MemoryBudget ofAll) {
     int largest = settings.maxFrameBytes();
     long maxBytes = Math.max(largest + PIECE_ROUNDING_BYTES, ofAll.maxBytes() / 2);
-    return new FragmentAssembler(largest, Math.min(maxBytes, 2L * largest), ofAll, channel.alloc());
+    return new FragmentAssembler(
+        largest, Math.min(maxBytes, 2L * largest), ofAll, channel().alloc());
   }
 
   Channel channel() {
-    return channel;
+    return carrier.channel();
+  }
+
+  Carrier carrier() {
+    return carrier;
+  }
+
+  boolean isResumable() {
+    return ledger != null;
+  }
+
+  boolean isInterrupted() {
+    return interruption != null;
+  }
+
+  /** Returns the ledger if that process may resume this connection now, otherwise null. */
+  @Nullable Ledger ledgerFor(HandshakePeer other, boolean encrypted) {
+    boolean isSame =
+        other.creation() == peer.creation()
+            && other.flags() == peer.flags()
+            && encrypted == peer.encrypted();
+    return isSame && untilTooLateNanos() > 0 ? ledger : null;
+  }
+
+  /** Handshakes do not count as input, or a path that carries nothing else would never fail. */
+  private long untilTooLateNanos() {
+    return overflowed ? 0 : settings.resumeWithin().toNanos() - silentNanos();
+  }
+
+  /** Goes on with another socket. Returns false if the agreement does not fit this connection. */
+  boolean resume(Channel next, Resumption.Agreement agreed) {
+    if (agreed.ledger() != ledger || !agreed.ledger().canResumeAt(agreed.positions())) {
+      return false;
+    }
+    finishInterruption();
+    next.config().setAutoRead(!reader.isDecoding());
+    carrier.abandon();
+    carrier = new Carrier(next, this, true);
+    outbound.resume(next, agreed.ledger().resumeAt(agreed.positions()));
+    settings.eventLoop().execute(this::handleWritable);
+    return true;
+  }
+
+  /** The peer has closed the socket. Behind a proxy, its change to a new one looks the same. */
+  void handleClosedByPeer() {
+    if (table.hasHandshakeWith(peer.node())) {
+      handleSocketFailed(CloseReason.REMOTE_CLOSED);
+    } else {
+      end(CloseReason.REMOTE_CLOSED);
+    }
+  }
+
+  void handleSocketFailed(CloseReason reason) {
+    long leftNanos = untilTooLateNanos();
+    if (ended || ledger == null || leftNanos <= 0 || settings.eventLoop().isShuttingDown()) {
+      end(reason);
+      return;
+    }
+    carrier.abandon();
+    long nowNanos = System.nanoTime();
+    long waitNanos = Math.min(Math.max(0, nextDialNanos - nowNanos), Interruption.PAUSE_NANOS);
+    nextDialNanos = nowNanos + waitNanos + Interruption.PAUSE_NANOS;
+    interruption =
+        new Interruption(this, table, settings.eventLoop(), reason, Duration.ofNanos(leftNanos));
+    interruption.dialAfter(waitNanos);
+  }
+
+  private void finishInterruption() {
+    if (interruption != null) {
+      interruption.finish();
+      interruption = null;
+    }
   }
 
   @Override
@@ -138,11 +227,12 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     }
     long pending = outbound.pendingBytes();
     if (pending > settings.maxPendingBytes()
+        || outbound.writer().hasLostBytes()
         || (pending > settings.highWaterBytes()
             && table.pendingBytes() > settings.maxTotalPendingBytes())) {
       // Closes the connection later, because the caller may be in the middle of an operation.
       overflowed = true;
-      channel.eventLoop().execute(this::overflow);
+      settings.eventLoop().execute(this::overflow);
       return false;
     }
     return true;
@@ -150,24 +240,16 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean isWritable() {
-    return !ended && !overflowed && channel.isWritable();
+    return !ended
+        && !overflowed
+        && (isInterrupted()
+            ? committedBytes() < settings.highWaterBytes()
+            : channel().isWritable());
   }
 
   @Override
   public long silentNanos() {
     return System.nanoTime() - lastReceivedNanos;
-  }
-
-  /**
-   * Returns whether a new connection would do better than this one. Silence alone does not show
-   * that, because a peer that only answers is silent while a slow link carries our own backlog.
-   */
-  boolean isStalled(Duration quiet) {
-    return switch (SocketTransport.of(settings.eventLoop()).delivery(channel, quiet.toNanos())) {
-      case STUCK -> true;
-      case DRAINING -> false;
-      case UNKNOWN -> silentNanos() >= quiet.toNanos();
-    };
   }
 
   @Override
@@ -209,6 +291,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
   /** Handles one tick of the endpoint's ticker. */
   void tick() {
+    if (ended) {
+      return;
+    }
+    carrier.tick();
     reader.tick();
     boolean wrote = outbound.writer().wroteSinceLastCall();
     boolean pending = outbound.pendingBytes() > 0;
@@ -232,16 +318,27 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     if (reason == CloseReason.LOCAL) {
       outbound.writer().flush();
     } else if (reason == CloseReason.REPLACED) {
-      Sockets.discardUnsent(channel);
+      Sockets.discardUnsent(channel());
     }
     outbound.release();
-    table.ended(this);
+    if (ledger != null) {
+      ledger.release();
+    }
+    if (isInterrupted()) {
+      finishInterruption();
+      settings.eventLoop().execute(this::releaseInput); // The caller may be the reader.
+    }
+    table.ended(this, reason);
     try {
       settings.handler().closed(this, reason);
     } catch (Throwable e) {
       handlerFailed("closed", e);
     }
-    Sockets.close(channel);
+    Sockets.close(channel());
+  }
+
+  void releaseInput() {
+    reader.release();
   }
 
   private void overflow() {
@@ -261,19 +358,20 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     end(CloseReason.OVERFLOW);
   }
 
-  @Override
-  public void channelRead(ChannelHandlerContext context, Object message) {
+  void handleRead(ByteBuf bytes) {
+    if (ended) {
+      return;
+    }
     receivedSinceTick = true;
     lastReceivedNanos = System.nanoTime();
-    ByteBuf bytes = (ByteBuf) message;
+    if (ledger != null) {
+      ledger.handleRead(bytes);
+      outbound.writer().receiptIfUrgent();
+    }
     try {
-      if (!ended) {
-        reader.read(bytes);
-      }
+      reader.read(bytes);
     } catch (FrameException e) {
       broken(e);
-    } finally {
-      bytes.release();
     }
   }
 
@@ -301,7 +399,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void read(boolean on) {
-      channel.config().setAutoRead(on);
+      if (!isInterrupted()) {
+        channel().config().setAutoRead(on);
+      }
     }
 
     @Override
@@ -325,6 +425,15 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public void receipt(long position) throws FrameException {
+      if (ledger == null) {
+        FrameParser.Sink.super.receipt(position);
+      } else {
+        ledger.handleReceipt(position);
+      }
+    }
+
+    @Override
     public void lost(@Nullable TupleTerm control, String why) {
       if (ended) {
         return;
@@ -338,9 +447,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  @Override
-  public void channelWritabilityChanged(ChannelHandlerContext context) {
-    if (ended || !channel.isWritable()) {
+  void handleWritable() {
+    if (ended) {
       return;
     }
     outbound.writer().flush();
@@ -353,33 +461,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  @Override
-  public void channelInactive(ChannelHandlerContext context) {
-    end(CloseReason.REMOTE_CLOSED);
-  }
-
-  @Override
-  public void handlerRemoved(ChannelHandlerContext context) {
-    reader.release();
-  }
-
-  @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (cause instanceof ClosedChannelException) {
-      // A write failed because the socket was closed. The reason for closing is reported elsewhere.
-      return;
-    }
-    if (SystemErrors.isReset(cause)) {
-      end(CloseReason.RESET);
-    } else if (cause instanceof IOException || TlsFailures.isTls(cause)) {
-      end(CloseReason.UNREACHABLE);
-    } else {
-      handlerFailed("frame parsing", cause);
-      end(CloseReason.PROTOCOL_ERROR);
-    }
-  }
-
-  private void handlerFailed(String method, Throwable cause) {
+  void handlerFailed(String method, Throwable cause) {
     log.log(
         LogKind.HANDLER_FAILED,
         Level.ERROR,

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -50,18 +51,20 @@ final class TlsHandlers {
     return thread;
   }
 
+  /** Starts TLS on a socket that this node has opened. */
+  void dial(Channel opened, Handshake handshake) {
+    handshake.useTls();
+    opened.pipeline().addLast(handler(identity.dial(), opened));
+  }
+
   /**
-   * Starts TLS on a socket that this node has opened.
+   * Returns how long a dial waits for the first answer.
    *
    * @param openingMillis how long it took to open the socket
    */
-  void dial(Channel opened, Handshake handshake, long openingMillis) {
-    SslHandler handler = handler(identity.dial(), opened);
-    if (plainAllowed) {
-      handler.setHandshakeTimeoutMillis(PROBE_MILLIS + PROBE_ROUND_TRIPS * openingMillis);
-    }
-    handshake.useTls();
-    opened.pipeline().addLast(handler);
+  Duration firstTimeout(long openingMillis, Duration usual) {
+    Duration probe = Duration.ofMillis(PROBE_MILLIS + PROBE_ROUND_TRIPS * openingMillis);
+    return plainAllowed && probe.compareTo(usual) < 0 ? probe : usual;
   }
 
   /** Starts TLS on a socket that a peer has opened, if the peer begins with it. */

@@ -58,7 +58,12 @@ final class TestNode implements AutoCloseable {
   }
 
   static TestNode startOn(SocketTransport transport, String name) {
-    return new TestNode(transport, name, COOKIE, null, new RecordingHandler(), options -> options);
+    return startOn(transport, name, options -> options);
+  }
+
+  static TestNode startOn(
+      SocketTransport transport, String name, UnaryOperator<DistEndpointBuilder> options) {
+    return new TestNode(transport, name, COOKIE, null, new RecordingHandler(), options);
   }
 
   static TestNode startWithCookie(String name, String cookie) {

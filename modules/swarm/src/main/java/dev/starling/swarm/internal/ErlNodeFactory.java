@@ -1,7 +1,9 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.EpmdService;
 import dev.starling.erldist.internal.Causes;
@@ -15,8 +17,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 /** Creates the Erlang node for the settings of a swarm. */
 final class ErlNodeFactory {
   private static final String DEFAULT_NAME = "starling";
+  private static final Duration LONGEST_OUTAGE = Duration.ofDays(1);
+  private static final AtomicBoolean TOLD_OF_SOCKETS = new AtomicBoolean();
+  private static final String NO_NATIVE_TRANSPORT =
+      "Netty's native transport for Linux is not available, so this node cannot get past a path"
+          + " that drops large packets; behind a tunnel, set an MTU that the path carries";
 
   private ErlNodeFactory() {}
 
@@ -43,7 +52,11 @@ final class ErlNodeFactory {
             .hidden(settings.hidden())
             .busyPolling(settings.busyPolling())
             .distPort(settings.distPort())
-            .epmd(epmdMode(settings));
+            .epmd(epmdMode(settings))
+            .connections(endpoint -> endpoint.resumeWithin(resumeWithin(settings)));
+    if (SocketTransport.best() == SocketTransport.NIO && !TOLD_OF_SOCKETS.getAndSet(true)) {
+      BackgroundLogger.of("dev.starling.swarm").log(System.Logger.Level.INFO, NO_NATIVE_TRANSPORT);
+    }
     if (settings.listen() != null) {
       builder.listenAddress(address("listen", settings.listen()));
     }
@@ -51,6 +64,11 @@ final class ErlNodeFactory {
       builder.epmdPort(settings.epmdPort());
     }
     return builder;
+  }
+
+  private static Duration resumeWithin(SwarmSettings settings) {
+    Duration downAfter = settings.health().downAfter();
+    return downAfter.compareTo(LONGEST_OUTAGE) < 0 ? downAfter : LONGEST_OUTAGE;
   }
 
   /**

@@ -306,8 +306,8 @@ final class NodeParts {
     }
 
     @Override
-    public void redialed(String to) {
-      loop.input((core, now) -> core.silentConnections().handleRedialed(now, to));
+    public void redialed(String to, boolean succeeded) {
+      loop.input((core, now) -> core.silentConnections().handleRedialed(now, to, succeeded));
     }
 
     @Override

@@ -115,7 +115,7 @@ public final class FaultSource {
 
   private void disturbConnection(String node, String other) {
     switch (random.nextInt(4)) {
-      case 0 -> world.reset(node, other);
+      case 0 -> world.interrupt(node, other);
       case 1 -> world.halfClose(node, other);
       case 2 -> world.stall(node, other, millis(100, 20_000));
       default -> {

@@ -29,12 +29,14 @@ final class Network {
   final Codec codec = new Codec();
   final Regions regions = new Regions(this);
   final Bottlenecks bottlenecks;
+  private final Interruptions interruptions;
   private long messages;
   private long bytes;
 
   Network(World world, SplittableRandom random) {
     this.world = world;
     this.random = random;
+    this.interruptions = new Interruptions(world, this);
     this.bottlenecks = new Bottlenecks(this, () -> new Bottleneck(world.eventQueue(), random));
   }
 
@@ -146,6 +148,24 @@ final class Network {
     return true;
   }
 
+  /** Resets the socket of a connection at both ends. Returns false without a connection. */
+  boolean interrupt(String a, String b) {
+    VirtualConnection connection = connection(a, b);
+    if (connection == null) {
+      return false;
+    }
+    VirtualSocket socket = connection.socketAt(world.requireProcess(a));
+    socket.fail();
+    for (SimulatedProcess end : List.of(connection.dialer, connection.acceptor)) {
+      world
+          .eventQueue()
+          .after(
+              random.nextLong(RESET_SPREAD_NANOS),
+              () -> interruptions.handleReset(connection, socket, end));
+    }
+    return true;
+  }
+
   private @Nullable VirtualConnection connection(String end, String other) {
     SimulatedProcess process = world.process(end);
     VirtualConnection open = process == null ? null : process.connections.get(world.nodeOn(other));
@@ -163,22 +183,23 @@ final class Network {
   /** Dials beside a connection if that has stalled. */
   void redial(SimulatedProcess dialer, String target, long quietNanos) {
     VirtualConnection old = dialer.connections.get(target);
-    if (old == null || !isStalled(old, dialer, quietNanos)) {
-      reportRedialed(dialer, target);
+    if (old == null || !old.isStalledAt(dialer, quietNanos)) {
+      reportRedialed(dialer, target, false);
       return;
     }
     dialer.outOfReach.add(target);
     VirtualDial dial = dialTo(dialer, target);
     dial.isRedial = true;
-    dial.isNeeded = () -> !old.isOpenAt(dialer) || isStalled(old, dialer, quietNanos);
+    dial.isNeeded = () -> !old.isOpenAt(dialer) || old.isStalledAt(dialer, quietNanos);
   }
 
-  private boolean isStalled(VirtualConnection connection, SimulatedProcess end, long quietNanos) {
-    return connection.from(end).isStuck()
-        || world.nowNanos() - connection.to(end).lastReceivedNanos >= quietNanos;
+  /** Dials for an interrupted connection, unless a dial is in progress. */
+  void dialToResume(SimulatedProcess dialer, VirtualConnection interrupted) {
+    VirtualDial dial = dialTo(dialer, interrupted.other(dialer).node);
+    dial.isNeeded = () -> dial.reportsFailure || interrupted.isInterruptedAt(dialer);
   }
 
-  private void reportRedialed(SimulatedProcess dialer, String target) {
+  private void reportRedialed(SimulatedProcess dialer, String target, boolean resumed) {
     world
         .eventQueue()
         .after(
@@ -186,7 +207,7 @@ final class Network {
             () ->
                 dialer.input(
                     CoreInput.dialFailed(target, DialFailure.SUPERSEDED),
-                    (core, now) -> core.silentConnections().handleRedialed(now, target)));
+                    (core, now) -> core.silentConnections().handleRedialed(now, target, resumed)));
   }
 
   /** Returns the dial in progress, which is started if there is none. */
@@ -260,6 +281,17 @@ final class Network {
       back.send(() -> settle(dial, DialFailure.SUPERSEDED));
       return;
     }
+    VirtualConnection old = dialer.connections.get(dial.target);
+    if (old != null
+        && old.isInterruptedAt(dialer)
+        && !acceptor.connections.containsKey(dialer.node)) {
+      back.send(
+          () -> {
+            settle(dial, DialFailure.SUPERSEDED);
+            dropNow(old, dialer);
+          });
+      return;
+    }
     VirtualDial own = acceptor.dials.get(dialer.node);
     // Applies even if the other node has accepted our dial: an earlier process of it may have done
     // so, whose answer is late.
@@ -277,12 +309,41 @@ final class Network {
                 core.sessions().handleDialFailed(now, dialer.node, DialFailure.SUPERSEDED, detail));
       }
     }
-    VirtualConnection connection =
-        new VirtualConnection(
-            dialer, acceptor, back.newLane(), wire(dialer.host, acceptor.host).newLane());
+    VirtualSocket socket =
+        new VirtualSocket(dialer, back.newLane(), wire(dialer.host, acceptor.host).newLane());
+    if (old != null
+        && old.other(dialer) == acceptor
+        && old.untilTooLateNanos(dialer) > 0
+        && old.untilTooLateNanos(acceptor) > 0) {
+      socket.from(acceptor).send(() -> resumed(dial, old, socket));
+      interruptions.sendReset(old, old.socketAt(acceptor), acceptor);
+      old.resumeAt(acceptor, socket);
+      acceptor.outOfReach.remove(dialer.node);
+      return;
+    }
+    VirtualConnection connection = new VirtualConnection(dialer, acceptor, socket);
     dial.accepted = connection;
     connection.from(acceptor).send(() -> established(dial, connection));
     open(acceptor, connection, 0);
+  }
+
+  private void resumed(VirtualDial dial, VirtualConnection connection, VirtualSocket socket) {
+    SimulatedProcess dialer = dial.dialer;
+    if (dialer.isDead()) {
+      interruptions.sendReset(connection, socket, dialer);
+    }
+    dialer.input(
+        CoreInput.of(CoreInput.Kind.CONNECTED, dial.target),
+        (core, now) -> {
+          if (dial.settled || socket.hasFailed() || !connection.isOpenAt(dialer)) {
+            interruptions.sendReset(connection, socket, dialer);
+          } else {
+            connection.resumeAt(dialer, socket);
+            dialer.outOfReach.remove(dial.target);
+            dial.resumed = true;
+          }
+          settle(dial, DialFailure.SUPERSEDED);
+        });
   }
 
   private void established(VirtualDial dial, VirtualConnection connection) {
@@ -300,6 +361,9 @@ final class Network {
           }
           settleQuietly(dial);
           open(dialer, connection, world.nowNanos() - dial.startedNanos);
+          if (connection.socketAt(dialer).hasFailed()) {
+            interruptions.handleReset(connection, connection.socketAt(dialer), dialer);
+          }
         });
   }
 
@@ -309,7 +373,7 @@ final class Network {
       dial.dialer.dials.remove(dial.target);
       dial.lanes.forEach(Wire.Lane::abort);
       if (dial.isRedial) {
-        reportRedialed(dial.dialer, dial.target);
+        reportRedialed(dial.dialer, dial.target, dial.resumed);
       }
     }
   }
@@ -325,7 +389,7 @@ final class Network {
     end.outOfReach.remove(other);
     connection.setOpenAt(end, true);
     end.connections.put(other, connection);
-    connection.to(end).lastReceivedNanos = world.nowNanos();
+    connection.handleReceived(end);
     end.connected(connection.other(end));
     ConnectedPeer peer = connection.other(end).asPeer(handshakeNanos);
     end.core.handle(end.now(), (core, now) -> core.sessions().handleConnected(now, peer));
@@ -350,6 +414,7 @@ final class Network {
           if (dial.reportsFailure) {
             core.sessions().handleDialFailed(now, dial.target, failure, failure.name());
           }
+          interruptions.handleDialFailed(dial, failure);
         });
   }
 
@@ -385,7 +450,7 @@ final class Network {
   }
 
   private void sendClose(SimulatedProcess end, VirtualConnection connection) {
-    connection.from(end).send(() -> drop(connection, connection.other(end), 0));
+    connection.socketAt(end).send(end, 0, () -> drop(connection, connection.other(end), 0));
   }
 
   /** Informs one end later that its connection is closed. */
@@ -393,7 +458,7 @@ final class Network {
     world.eventQueue().after(afterNanos, () -> dropNow(connection, end));
   }
 
-  private static void dropNow(VirtualConnection connection, SimulatedProcess end) {
+  static void dropNow(VirtualConnection connection, SimulatedProcess end) {
     String other = connection.other(end).node;
     end.input(
         CoreInput.of(CoreInput.Kind.DISCONNECTED, other),
@@ -417,7 +482,7 @@ final class Network {
   void send(
       SimulatedProcess from, VirtualConnection connection, List<Codec.Frame> frames, int size) {
     SimulatedProcess other = connection.other(from);
-    connection.from(from).send(() -> arrive(connection, from, other, frames), size);
+    connection.send(from, size, () -> arrive(connection, from, other, frames));
   }
 
   /**
@@ -430,17 +495,17 @@ final class Network {
       return false;
     }
     SimulatedProcess other = connection.other(from);
-    connection
-        .from(from)
-        .send(
-            () ->
-                other.input(
-                    CoreInput.of(CoreInput.Kind.CALL, from.node),
-                    (core, now) -> {
-                      if (connection.isOpenAt(other)) {
-                        arrival.accept(other);
-                      }
-                    }));
+    connection.send(
+        from,
+        0,
+        () ->
+            other.input(
+                CoreInput.of(CoreInput.Kind.CALL, from.node),
+                (core, now) -> {
+                  if (connection.isOpenAt(other)) {
+                    arrival.accept(other);
+                  }
+                }));
     return true;
   }
 
@@ -450,7 +515,7 @@ final class Network {
       SimulatedProcess to,
       List<Codec.Frame> frames) {
     if (frames.isEmpty()) {
-      connection.to(to).lastReceivedNanos = world.nowNanos();
+      connection.handleReceived(to);
     }
     to.inOneTurn(() -> frames.forEach(frame -> arrive(connection, from, to, frame)));
   }
@@ -465,7 +530,7 @@ final class Network {
         CoreInput.message(from.node, message, frame.hash()),
         (core, now) -> {
           if (connection.isOpenAt(to)) {
-            connection.to(to).lastReceivedNanos = world.nowNanos();
+            connection.handleReceived(to);
             to.received(from.node, message);
             core.sessions().handleMessage(now, from.node, message);
           } else {
@@ -487,19 +552,19 @@ final class Network {
       return;
     }
     SimulatedProcess other = connection.other(from);
-    connection
-        .from(from)
-        .send(
-            () ->
-                other.input(
-                    CoreInput.of(CoreInput.Kind.BEAM_PING, from.node),
-                    (core, now) -> {
-                      if (connection.isOpenAt(other)) {
-                        connection.from(other).send(() -> answer(connection, from, to, sequence));
-                      } else {
-                        refuseFrame(connection, from, other);
-                      }
-                    }));
+    connection.send(
+        from,
+        0,
+        () ->
+            other.input(
+                CoreInput.of(CoreInput.Kind.BEAM_PING, from.node),
+                (core, now) -> {
+                  if (connection.isOpenAt(other)) {
+                    connection.send(other, 0, () -> answer(connection, from, to, sequence));
+                  } else {
+                    refuseFrame(connection, from, other);
+                  }
+                }));
   }
 
   private void answer(
@@ -508,7 +573,7 @@ final class Network {
         CoreInput.beamAnswer(to, sequence),
         (core, now) -> {
           if (connection.isOpenAt(from) && !connection.isReset()) {
-            connection.to(from).lastReceivedNanos = world.nowNanos();
+            connection.handleReceived(from);
             from.answered(to);
             core.sessions().handleBeamAnswer(now, to, sequence);
           }

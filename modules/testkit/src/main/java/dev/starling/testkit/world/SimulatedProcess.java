@@ -531,9 +531,7 @@ public final class SimulatedProcess implements Transport {
   @Override
   public long silentNanos(String from) {
     VirtualConnection connection = connections.get(from);
-    return connection == null
-        ? Long.MAX_VALUE
-        : world.nowNanos() - connection.to(this).lastReceivedNanos;
+    return connection == null ? Long.MAX_VALUE : connection.silentNanos(this);
   }
 
   @Override

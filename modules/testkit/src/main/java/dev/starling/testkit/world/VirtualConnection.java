@@ -1,83 +1,167 @@
 package dev.starling.testkit.world;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
+
 /**
- * A TCP connection between two processes: two streams that keep the order of frames. Each end has
- * its own state, open or closed.
+ * A connection between two processes: two streams that keep the order of frames. Each end has its
+ * own state. It keeps the frames that have not arrived, and sends them again when it resumes on
+ * another socket.
  */
 final class VirtualConnection {
-  final SimulatedProcess dialer;
-  final SimulatedProcess acceptor;
-  private final Wire.Lane toDialer;
-  private final Wire.Lane toAcceptor;
-  private boolean openAtDialer;
-  private boolean openAtAcceptor;
-  private boolean reset;
-
-  VirtualConnection(
-      SimulatedProcess dialer,
-      SimulatedProcess acceptor,
-      Wire.Lane toDialer,
-      Wire.Lane toAcceptor) {
-    this.dialer = dialer;
-    this.acceptor = acceptor;
-    this.toDialer = toDialer;
-    this.toAcceptor = toAcceptor;
-    toDialer.pairWith(toAcceptor);
-    toDialer.onBytes = () -> bytesArrived(dialer);
-    toAcceptor.onBytes = () -> bytesArrived(acceptor);
+  private enum Phase {
+    CLOSED,
+    CARRIED,
+    /** Open, but its socket is known to have failed. */
+    INTERRUPTED
   }
 
-  private void bytesArrived(SimulatedProcess end) {
-    if (isOpenAt(end)) {
-      to(end).lastReceivedNanos = end.world().nowNanos();
-      end.bytesReceived(other(end).node);
+  private record Frame(Runnable arrival, int bytes) {}
+
+  private static final class End {
+    final Queue<Frame> underWay = new ArrayDeque<>(2);
+    Phase phase = Phase.CLOSED;
+    VirtualSocket socket;
+    long socketSinceNanos;
+
+    /** When the process last handled a frame, or a part of one arrived. */
+    long lastReceivedNanos;
+
+    /** Bytes that were written after the socket had failed. */
+    long strandedBytes;
+
+    End(VirtualSocket socket) {
+      this.socket = socket;
     }
+  }
+
+  final SimulatedProcess dialer;
+  final SimulatedProcess acceptor;
+
+  private final End ofDialer;
+  private final End ofAcceptor;
+  private boolean reset;
+
+  VirtualConnection(SimulatedProcess dialer, SimulatedProcess acceptor, VirtualSocket socket) {
+    this.dialer = dialer;
+    this.acceptor = acceptor;
+    this.ofDialer = new End(socket);
+    this.ofAcceptor = new End(socket);
+    listen(dialer);
+    listen(acceptor);
+  }
+
+  private End at(SimulatedProcess end) {
+    return end == dialer ? ofDialer : ofAcceptor;
+  }
+
+  private void listen(SimulatedProcess end) {
+    at(end).socketSinceNanos = end.world().nowNanos();
+    socketAt(end).from(other(end)).onBytes =
+        () -> {
+          if (isOpenAt(end)) {
+            handleReceived(end);
+            end.bytesReceived(other(end).node);
+          }
+        };
   }
 
   SimulatedProcess other(SimulatedProcess end) {
     return end == dialer ? acceptor : dialer;
   }
 
-  /** Returns the stream on which {@code end} sends. */
-  Wire.Lane from(SimulatedProcess end) {
-    return end == dialer ? toAcceptor : toDialer;
+  VirtualSocket socketAt(SimulatedProcess end) {
+    return at(end).socket;
   }
 
-  /** Returns the stream on which {@code end} receives. */
-  Wire.Lane to(SimulatedProcess end) {
-    return from(other(end));
+  /** Returns the stream on which {@code end} sends. */
+  Wire.Lane from(SimulatedProcess end) {
+    return socketAt(end).from(end);
+  }
+
+  /** Sends a frame with a payload of that size. It arrives once, and after all earlier ones. */
+  void send(SimulatedProcess end, int bytes, Runnable arrival) {
+    Frame frame = new Frame(arrival, bytes);
+    at(end).underWay.add(frame);
+    transmit(end, frame);
+  }
+
+  private void transmit(SimulatedProcess end, Frame frame) {
+    End sender = at(end);
+    VirtualSocket socket = sender.socket;
+    if (socket.hasFailed()) {
+      sender.strandedBytes += frame.bytes;
+      return;
+    }
+    socket.send(end, frame.bytes, () -> sender.underWay.remove().arrival.run());
+  }
+
+  /** Returns the bytes that no kernel has accepted yet. */
+  long pendingBytes(SimulatedProcess end) {
+    return from(end).pendingBytes() + at(end).strandedBytes;
+  }
+
+  void handleReceived(SimulatedProcess end) {
+    at(end).lastReceivedNanos = end.world().nowNanos();
+  }
+
+  long silentNanos(SimulatedProcess end) {
+    return end.world().nowNanos() - at(end).lastReceivedNanos;
+  }
+
+  /** Returns whether a new socket would do better than the current one. */
+  boolean isStalledAt(SimulatedProcess end, long quietNanos) {
+    long ageNanos = end.world().nowNanos() - at(end).socketSinceNanos;
+    return isInterruptedAt(end)
+        || from(end).isStuck()
+        || Math.min(silentNanos(end), ageNanos) >= quietNanos;
+  }
+
+  /** Returns for how long an end can still resume; 0 or less if it cannot. */
+  long untilTooLateNanos(SimulatedProcess end) {
+    return reset || !isOpenAt(end)
+        ? 0
+        : end.world().healthConfig().downAfter().toNanos() - silentNanos(end);
+  }
+
+  void interruptAt(SimulatedProcess end) {
+    at(end).phase = Phase.INTERRUPTED;
+  }
+
+  boolean isInterruptedAt(SimulatedProcess end) {
+    return at(end).phase == Phase.INTERRUPTED;
+  }
+
+  /** Gives up the socket of an open end, and sends what has not arrived on another. */
+  void resumeAt(SimulatedProcess end, VirtualSocket next) {
+    End resuming = at(end);
+    resuming.socket.fail();
+    resuming.socket = next;
+    resuming.phase = Phase.CARRIED;
+    resuming.strandedBytes = 0;
+    listen(end);
+    resuming.underWay.forEach(frame -> transmit(end, frame));
   }
 
   boolean isOpenAt(SimulatedProcess end) {
-    return end == dialer ? openAtDialer : openAtAcceptor;
+    return at(end).phase != Phase.CLOSED;
   }
 
   void setOpenAt(SimulatedProcess end, boolean open) {
-    if (end == dialer) {
-      openAtDialer = open;
-    } else {
-      openAtAcceptor = open;
-    }
+    at(end).phase = open ? Phase.CARRIED : Phase.CLOSED;
     if (!open) {
-      from(end).close();
-      if (to(end).isClosed()) {
-        abort();
-      }
+      socketAt(end).closeAt(end);
     }
   }
 
-  /** Returns whether data in transit is lost. */
+  /** Returns whether data in transit is lost for good. */
   boolean isReset() {
     return reset;
   }
 
   void reset() {
     reset = true;
-    abort();
-  }
-
-  private void abort() {
-    toDialer.abort();
-    toAcceptor.abort();
+    ofDialer.socket.stopPackets();
+    ofAcceptor.socket.stopPackets();
   }
 }

@@ -32,6 +32,9 @@ final class VirtualDial {
   /** Whether the dialer knows the result. */
   boolean settled;
 
+  /** Whether a connection has resumed on its socket. */
+  boolean resumed;
+
   /** The connection that the other side has accepted; null if it has not. */
   @Nullable VirtualConnection accepted;
 

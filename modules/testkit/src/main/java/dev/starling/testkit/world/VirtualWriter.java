@@ -102,7 +102,7 @@ final class VirtualWriter implements LinkWriter {
 
   @Override
   public long unsentBytes() {
-    return connection == null ? 0 : connection.from(process).pendingBytes();
+    return connection == null ? 0 : connection.pendingBytes(process);
   }
 
   /** Bytes cost nothing on other wires, and thousands of them would need too much memory. */

@@ -180,9 +180,6 @@ final class Wire {
 
   /** One direction of one connection. Keeps the order of frames, like TCP. */
   final class Lane {
-    /** When the receiving process last handled a frame, or a part of one arrived. */
-    long lastReceivedNanos;
-
     /** Runs when a packet brings the next bytes. */
     Runnable onBytes = () -> {};
 

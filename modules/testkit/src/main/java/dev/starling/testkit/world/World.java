@@ -510,7 +510,14 @@ public final class World {
     }
   }
 
-  /** Resets the connection between two nodes. Data in transit is lost. */
+  /** Resets the socket between two nodes. Their connection resumes if they meet again in time. */
+  public void interrupt(String a, String b) {
+    if (network.interrupt(a, b)) {
+      log("interrupt", a + " and " + b);
+    }
+  }
+
+  /** Ends the connection between two nodes for good. Data in transit is lost. */
   public void reset(String a, String b) {
     if (network.reset(a, b)) {
       log("reset", a + " and " + b);

@@ -57,6 +57,8 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
     this.group = name + ".Adapter";
     this.receivers = receivers;
     this.connectToAll = connectToAll;
+    node.addListener(
+        new BroadcastGaps(() -> topics.values().forEach(all -> all.forEach(Receiver::handleLoss))));
   }
 
   @Override

@@ -194,16 +194,26 @@ public final class Receivers {
         return true;
       }
       dropped.increment();
-      if (gap == null) {
-        Gap next = new Gap();
-        gap = next;
-        afterwards(() -> missed.accept(end(next)));
-      }
-      gap.count++;
+      openGap().count++;
       if (warnings.take()) {
         LOG.log(Level.WARNING, "the handler of {0} is too slow and loses messages", name);
       }
       return false;
+    }
+
+    /** Reports that an unknown number of messages may have been lost on their way. */
+    synchronized void handleLoss() {
+      var unused = openGap();
+    }
+
+    private Gap openGap() {
+      if (gap != null) {
+        return gap;
+      }
+      Gap next = new Gap();
+      gap = next;
+      afterwards(() -> missed.accept(end(next)));
+      return next;
     }
 
     private synchronized EventsMissed end(Gap reported) {

@@ -48,8 +48,8 @@ public final class ErlTransport implements Transport {
      */
     void dialFailed(String node, DialFailure failure, String detail, List<String> nodesThere);
 
-    /** A call of {@link #redial} has ended. */
-    void redialed(String node);
+    /** A call of {@link #redial} has ended, with a new socket or without. */
+    void redialed(String node, boolean succeeded);
 
     void beamAnswered(String node, long sequence);
 
@@ -76,7 +76,7 @@ public final class ErlTransport implements Transport {
   @Override
   public void redial(String to, long quietNanos) {
     node.reconnect(to, Duration.ofNanos(quietNanos))
-        .whenComplete((connected, error) -> outcomes.redialed(to));
+        .whenComplete((connected, error) -> outcomes.redialed(to, error == null));
   }
 
   private void dialled(String to, @Nullable Throwable error) {

@@ -1,0 +1,176 @@
+package dev.starling.erldist.connection;
+
+import dev.starling.erldist.internal.SystemErrors;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+
+/**
+ * One socket of a {@link TcpConnection}, as the last handler of its pipeline. It passes on the
+ * events of the socket until it is abandoned, and judges whether the socket still works.
+ */
+final class Carrier extends ChannelInboundHandlerAdapter {
+  private enum Phase {
+    /** It resumes a connection, and the peer may have given up the handshake. */
+    UNPROVEN,
+    CARRYING,
+    ABANDONED
+  }
+
+  private final Channel channel;
+  private final SocketTransport transport;
+  private final TcpConnection connection;
+  private final long openedNanos = System.nanoTime();
+
+  private Phase phase;
+
+  /** The first and the last time of the current series of calls of {@link #awaitRecovery}. */
+  private long stalledSinceNanos = openedNanos;
+
+  private long stalledUntilNanos = openedNanos;
+  private boolean retriesOften;
+
+  Carrier(Channel channel, TcpConnection connection, boolean resumes) {
+    this.channel = channel;
+    this.transport = SocketTransport.of(channel.eventLoop());
+    this.connection = connection;
+    this.phase = resumes ? Phase.UNPROVEN : Phase.CARRYING;
+    if (connection.isResumable()) {
+      // Otherwise a write that meets a reset looks the same as a close by the peer.
+      channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    }
+  }
+
+  Channel channel() {
+    return channel;
+  }
+
+  long ageNanos() {
+    return System.nanoTime() - openedNanos;
+  }
+
+  int segmentBytes() {
+    return transport.segmentBytes(channel);
+  }
+
+  boolean isAbandoned() {
+    return phase == Phase.ABANDONED;
+  }
+
+  /** Resets the socket. The connection hears nothing of it any more. */
+  void abandon() {
+    phase = Phase.ABANDONED;
+    Sockets.reset(channel);
+  }
+
+  /**
+   * Returns whether a new socket would do better than this one. Silence alone does not show that,
+   * because a peer that only answers is silent while a slow link carries our own backlog.
+   */
+  boolean isStalled(Duration quiet) {
+    return isAbandoned()
+        || switch (transport.delivery(channel, quiet.toNanos())) {
+          case STUCK -> true;
+          case DRAINING -> false;
+          case UNKNOWN -> Math.min(connection.silentNanos(), ageNanos()) >= quiet.toNanos();
+        };
+  }
+
+  /**
+   * Gives a stalled socket time to recover by itself. Called again and again while it is stalled.
+   *
+   * @return false if there is no hope any more
+   */
+  boolean awaitRecovery(Duration quiet, Duration patience) {
+    long nowNanos = System.nanoTime();
+    if (nowNanos - stalledUntilNanos > quiet.toNanos()) {
+      stalledSinceNanos = nowNanos;
+    }
+    stalledUntilNanos = nowNanos;
+    retriesOften = true;
+    transport.retryOften(channel, true);
+    return Math.max(nowNanos - stalledSinceNanos, connection.silentNanos()) < patience.toNanos()
+        && Sockets.hasLocalAddress(channel);
+  }
+
+  /** Returns whether {@link #awaitRecovery} was called so recently. */
+  boolean awaitedRecoveryWithin(Duration time) {
+    return retriesOften && System.nanoTime() - stalledUntilNanos < time.toNanos();
+  }
+
+  void tick() {
+    if (retriesOften && transport.delivery(channel, 0) != SocketTransport.Delivery.STUCK) {
+      retriesOften = false;
+      transport.retryOften(channel, false);
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    ByteBuf bytes = (ByteBuf) message;
+    try {
+      if (!isAbandoned()) {
+        phase = Phase.CARRYING;
+        connection.handleRead(bytes);
+      }
+    } finally {
+      bytes.release();
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (!isAbandoned() && channel.isWritable()) {
+      connection.handleWritable();
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      switch (phase) {
+        case UNPROVEN -> connection.handleSocketFailed(CloseReason.REMOTE_CLOSED);
+        case CARRYING -> connection.handleClosedByPeer();
+        case ABANDONED -> {}
+      }
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    if (!isAbandoned()) {
+      connection.handleSocketFailed(CloseReason.REMOTE_CLOSED);
+    }
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    if (!isAbandoned()) {
+      connection.releaseInput();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    if (isAbandoned() || cause instanceof ClosedChannelException) {
+      // A write failed because the socket was closed. The reason for closing is reported elsewhere.
+      return;
+    }
+    if (SystemErrors.isReset(cause)) {
+      connection.handleSocketFailed(CloseReason.RESET);
+    } else if (TlsFailures.isTls(cause)) {
+      connection.end(CloseReason.UNREACHABLE);
+    } else if (cause instanceof IOException) {
+      connection.handleSocketFailed(CloseReason.UNREACHABLE);
+    } else {
+      connection.handlerFailed("frame parsing", cause);
+      connection.end(CloseReason.PROTOCOL_ERROR);
+    }
+  }
+}

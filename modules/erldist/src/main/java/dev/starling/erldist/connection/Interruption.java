@@ -1,0 +1,77 @@
+package dev.starling.erldist.connection;
+
+import dev.starling.erldist.internal.PatientTimeout;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time in which a connection has no socket. It dials the peer until the connection resumes, and
+ * ends the connection if the peer refuses, or if that takes too long.
+ */
+final class Interruption {
+  /** Limits the rate of dials that fail at once, and of sockets that do. */
+  static final long PAUSE_NANOS = 500_000_000;
+
+  private final TcpConnection connection;
+  private final TcpConnection.Table table;
+  private final EventLoop loop;
+  private final CloseReason cause;
+  private final Future<?> deadline;
+
+  /**
+   * @param cause how the socket has ended
+   * @param limit how long the connection waits for another
+   */
+  Interruption(
+      TcpConnection connection,
+      TcpConnection.Table table,
+      EventLoop loop,
+      CloseReason cause,
+      Duration limit) {
+    this.connection = connection;
+    this.table = table;
+    this.loop = loop;
+    this.cause = cause;
+    this.deadline =
+        PatientTimeout.start(loop, limit, () -> connection.end(CloseReason.UNREACHABLE));
+  }
+
+  void dialAfter(long nanos) {
+    var unused = loop.schedule(this::dial, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** The connection has resumed or ended. */
+  void finish() {
+    deadline.cancel(false);
+  }
+
+  private void dial() {
+    if (!deadline.isDone()) {
+      table.dialBeside(connection).whenComplete((resumed, error) -> dialed(error));
+    }
+  }
+
+  private void dialed(@Nullable Throwable error) {
+    if (error == null || deadline.isDone()) {
+      return;
+    }
+    // A peer behind NAT may be about to resume, although its address refuses.
+    if (isRefusal(error.getCause()) && !table.hasHandshakeWith(connection.peer().node())) {
+      connection.end(cause);
+    } else {
+      dialAfter(PAUSE_NANOS);
+    }
+  }
+
+  private static boolean isRefusal(@Nullable Throwable error) {
+    return error instanceof ConnectException failed
+        && switch (failed.failure()) {
+          case TIMEOUT, UNREACHABLE, ALREADY_CONNECTED -> false;
+          case TLS -> !failed.reason().equals(TlsFailures.NO_ANSWER);
+          default -> true;
+        };
+  }
+}

@@ -1,0 +1,119 @@
+package dev.starling.erldist.connection;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+
+/** A proxy in front of a node, whose sockets can fall silent, be reset, or be slow. */
+final class FaultyPath implements AutoCloseable {
+  private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  private final List<Pair> pairs = new CopyOnWriteArrayList<>();
+  private final int targetPort;
+
+  private volatile int bytesPerSecond = Integer.MAX_VALUE;
+  private volatile boolean down;
+
+  FaultyPath(TestNode from, TestNode to) throws IOException {
+    targetPort = to.endpoint.port();
+    from.ports.put(to.name, listener.getLocalPort());
+    start(this::accept);
+  }
+
+  /** Returns how many sockets were opened so far. */
+  int sockets() {
+    return pairs.size();
+  }
+
+  void limit(int rate) {
+    bytesPerSecond = rate;
+  }
+
+  /** Sets whether new sockets are silent. */
+  void setDown(boolean value) {
+    down = value;
+  }
+
+  /** The existing sockets lose all further bytes. */
+  void silence() {
+    pairs.forEach(pair -> pair.silent = true);
+  }
+
+  void reset() {
+    pairs.forEach(Pair::reset);
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    reset();
+  }
+
+  private static void start(Runnable work) {
+    Thread thread = new Thread(work, "faulty-path");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void accept() {
+    try {
+      while (true) {
+        Pair pair = new Pair(listener.accept(), new Socket(listener.getInetAddress(), targetPort));
+        pairs.add(pair);
+        start(() -> pair.copy(pair.near, pair.far));
+        start(() -> pair.copy(pair.far, pair.near));
+      }
+    } catch (IOException closed) {
+      reset();
+    }
+  }
+
+  private final class Pair {
+    final Socket near;
+    final Socket far;
+    volatile boolean silent = down;
+
+    Pair(Socket near, Socket far) throws IOException {
+      this.near = near;
+      this.far = far;
+      for (Socket socket : List.of(near, far)) {
+        socket.setSoLinger(true, 0);
+        socket.setTcpNoDelay(true);
+      }
+    }
+
+    void copy(Socket from, Socket to) {
+      byte[] bytes = new byte[Math.min(8_191, bytesPerSecond / 10)];
+      try {
+        for (int n = from.getInputStream().read(bytes);
+            n >= 0;
+            n = from.getInputStream().read(bytes)) {
+          LockSupport.parkNanos(1_000_000_000L / bytesPerSecond * n);
+          if (!silent) {
+            to.getOutputStream().write(bytes, 0, n);
+          }
+        }
+        if (!silent) {
+          to.shutdownOutput();
+        }
+      } catch (IOException failed) {
+        if (!silent) {
+          reset();
+        }
+      }
+    }
+
+    void reset() {
+      try {
+        near.close();
+        far.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

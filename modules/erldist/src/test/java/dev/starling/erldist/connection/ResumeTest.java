@@ -1,0 +1,299 @@
+package dev.starling.erldist.connection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.Pid;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Connections that outlast their sockets. */
+class ResumeTest {
+  private static final String HOST = "127.0.0.1";
+  private static final String A = "a@" + HOST;
+  private static final String B = "b@" + HOST;
+  private static final Duration AT_ONCE = Duration.ZERO;
+  private static final UnaryOperator<DistEndpointBuilder> USUAL = options -> options;
+  private static final int ROUNDS = Boolean.getBoolean("starling.long") ? 120 : 12;
+
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final Random random = new Random(1);
+  private final EndpointLog log = open(new EndpointLog());
+
+  @TempDir Path directory;
+
+  private <T extends AutoCloseable> T open(T resource) {
+    opened.push(resource);
+    return resource;
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable resource : opened) {
+      resource.close();
+    }
+  }
+
+  private TestNode node(String name, UnaryOperator<DistEndpointBuilder> options) {
+    return node(SocketTransport.best(), name, options);
+  }
+
+  private TestNode node(
+      SocketTransport transport, String name, UnaryOperator<DistEndpointBuilder> options) {
+    return open(
+        TestNode.startOn(
+            transport,
+            name,
+            builder -> options.apply(builder.resumeWithin(Duration.ofMinutes(5)))));
+  }
+
+  private UnaryOperator<DistEndpointBuilder> tls() throws IOException {
+    PrivateAuthority authority = PrivateAuthority.open(directory);
+    authority.issue(HOST, List.of(), Duration.ofDays(1));
+    TlsFiles files =
+        new TlsFiles(
+            NodeName.parse(A),
+            authority.certificate(HOST),
+            authority.key(HOST),
+            authority.certificate());
+    return options -> options.tls(files);
+  }
+
+  /** Two connected nodes, each of which reaches the other through a proxy. */
+  private final class Linked {
+    final TestNode a;
+    final TestNode b;
+    final FaultyPath there;
+    final FaultyPath back;
+    final Connection connection;
+    final List<Term> sent = new ArrayList<>();
+
+    Linked(UnaryOperator<DistEndpointBuilder> options) throws IOException {
+      this(node(A, options), node(B, options));
+    }
+
+    Linked(TestNode a, TestNode b) throws IOException {
+      this.a = a;
+      this.b = b;
+      there = open(new FaultyPath(a, b));
+      back = open(new FaultyPath(b, a));
+      connection = Await.result(a.endpoint.connect(B));
+      b.handler.awaitEvent("connected " + A);
+    }
+
+    /** Sends the same message in both directions. */
+    void send(int size) {
+      byte[] bytes = new byte[size];
+      random.nextBytes(bytes);
+      Term message = BinaryTerm.of(bytes);
+      sent.add(message);
+      for (TestNode from : List.of(a, b)) {
+        Pid sender = new Pid(Atom.of(from.name), 1, 0, 1);
+        TupleTerm control = TupleTerm.of(IntegerTerm.of(6), sender, Atom.EMPTY, Atom.of("x"));
+        from.onLoop(() -> from.handler.connected.get(0).send(control, message));
+      }
+    }
+
+    void sendAllSizes() {
+      for (int i = 0; i < 20; i++) {
+        send(random.nextInt(1 << random.nextInt(19)));
+      }
+    }
+
+    void assertNothingIsLost() {
+      for (TestNode to : List.of(a, b)) {
+        RecordingHandler handler = to.handler;
+        Await.until(
+            "all arrive",
+            () -> handler.messages.size() >= sent.size() || handler.events.size() > 1);
+        assertEquals(1, handler.events.size(), handler.events::toString);
+        List<Term> received =
+            handler.messages.stream().map(RecordingHandler.Message::payload).toList();
+        assertTrue(sent.equals(received), "each arrives once, whole and in order");
+      }
+    }
+
+    void resetForGood() {
+      there.setDown(true);
+      back.setDown(true);
+      there.reset();
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"true,false", "true,true", "false,false", "false,true"})
+  void silenceResetsAndCrossingDialsLoseNothing(boolean nativeSockets, boolean encrypted)
+      throws IOException {
+    SocketTransport transport = nativeSockets ? SocketTransport.best() : SocketTransport.NIO;
+    UnaryOperator<DistEndpointBuilder> options = encrypted ? tls() : USUAL;
+    Linked pair = new Linked(node(transport, A, options), node(transport, B, options));
+    for (int round = 0; round < ROUNDS; round++) {
+      pair.sendAllSizes();
+      switch (round % 3) {
+        case 0 -> {
+          pair.there.reset();
+          pair.back.reset();
+        }
+        case 1 -> {
+          pair.there.silence();
+          pair.back.silence();
+          pair.sendAllSizes();
+          pair.a.endpoint.reconnect(B, AT_ONCE);
+          pair.b.endpoint.reconnect(A, AT_ONCE);
+        }
+        default -> {
+          // The old socket still delivers during the handshake.
+          var dial = pair.a.endpoint.reconnect(B, AT_ONCE);
+          pair.sendAllSizes();
+          assertSame(pair.connection, Await.result(dial));
+        }
+      }
+      pair.sendAllSizes();
+      pair.assertNothingIsLost();
+    }
+    assertTrue(pair.there.sockets() + pair.back.sockets() > ROUNDS);
+    log.await("connection resumed");
+  }
+
+  @Test
+  void aDeliberateCloseEndsTheConnectionWithoutADial() throws IOException {
+    Linked pair = new Linked(USUAL);
+    pair.b.endpoint.disconnect(A);
+
+    pair.a.handler.awaitEvents("connected " + B, "closed " + B + " REMOTE_CLOSED");
+    assertEquals(1, pair.there.sockets());
+  }
+
+  @Test
+  void aCloseThatArrivesAsAResetLeadsToNoNewConnection() throws IOException {
+    Linked pair = new Linked(USUAL);
+    pair.there.silence();
+    Await.result(pair.b.endpoint.disconnect(A));
+    pair.there.reset();
+
+    pair.a.handler.awaitEvents("connected " + B, "closed " + B + " RESET");
+    assertEquals(List.of("connected " + A, "closed " + A + " LOCAL"), pair.b.handler.events);
+  }
+
+  @Test
+  void aRefusalEndsTheConnection() throws IOException {
+    Linked pair = new Linked(USUAL);
+    pair.back.close();
+    pair.there.close();
+
+    pair.a.handler.awaitEvents("connected " + B, "closed " + B + " RESET");
+    log.await(B + ": connection lost, because it was reset");
+  }
+
+  @Test
+  void anInterruptionHasATimeLimit() throws IOException {
+    Linked pair = new Linked(options -> options.resumeWithin(Duration.ofSeconds(1)));
+    pair.resetForGood();
+
+    Await.until("it ends", () -> pair.a.endpoint.connection(B) == null);
+    log.await(B + ": connection lost");
+  }
+
+  @Test
+  void anInterruptionHasALimitInBytes() throws IOException {
+    Linked pair = new Linked(options -> options.maxPendingBytes(1 << 20));
+    pair.resetForGood();
+    for (int i = 0; i < 200; i++) {
+      pair.send(10_000);
+    }
+
+    pair.a.handler.awaitEvents("connected " + B, "closed " + B + " OVERFLOW");
+  }
+
+  @Test
+  void aConnectionWhoseBytesAreForgottenIsReplaced() throws IOException {
+    Linked pair = new Linked(options -> options.maxTotalPendingBytes(100_000));
+    pair.there.silence();
+    for (int i = 0; i < 20; i++) {
+      pair.send(10_000);
+    }
+
+    assertNotSame(pair.connection, Await.result(pair.a.endpoint.reconnect(B, AT_ONCE)));
+    assertEquals(List.of(), pair.a.handler.messages);
+    log.await(B + ": connection lost, because a new one replaces it");
+  }
+
+  @Test
+  void anotherProcessGetsNothingOfTheOldConnection() throws IOException {
+    Linked pair = new Linked(USUAL);
+    pair.there.silence();
+    pair.send(10);
+    TestNode restarted = node(B, USUAL); // Even its creation is the same.
+
+    Await.result(pair.a.knows(restarted).endpoint.reconnect(B, AT_ONCE));
+
+    pair.a.handler.awaitEvents("connected " + B, "closed " + B + " REPLACED", "connected " + B);
+    assertEquals(List.of(), restarted.handler.messages);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPeerThatCannotResumeKeepsItsSocketAndGetsNoReceipts(boolean dials) throws IOException {
+    TestNode plain = open(TestNode.start(dials ? A : B));
+    TestNode current = node(dials ? B : A, USUAL);
+    Linked pair = dials ? new Linked(plain, current) : new Linked(current, plain);
+
+    assertEquals(
+        ConnectFailure.LOCAL,
+        Await.failure(current.endpoint.reconnect(plain.name, AT_ONCE)).failure());
+    for (int size : new int[] {1_000_000, 1}) {
+      pair.send(size);
+      pair.assertNothingIsLost();
+    }
+  }
+
+  @Test
+  void suchASocketIsReplacedInTheEnd() throws IOException {
+    Duration limit = Duration.ofMillis(100);
+    Linked pair =
+        new Linked(node(A, options -> options.resumeWithin(limit)), open(TestNode.start(B)));
+    Await.until("it is silent", () -> pair.connection.silentNanos() > limit.toNanos());
+
+    assertNotSame(pair.connection, Await.result(pair.a.endpoint.reconnect(B, AT_ONCE)));
+  }
+
+  @Tag("slow")
+  @Test
+  void aHandshakeOutlastsItsTimeoutWhileItMakesProgress() throws IOException {
+    Duration timeout = Duration.ofSeconds(4);
+    UnaryOperator<DistEndpointBuilder> tls = tls();
+    UnaryOperator<DistEndpointBuilder> options =
+        builder ->
+            tls.apply(builder).handshakeTimeout(timeout).connectTimeout(Duration.ofSeconds(1));
+    TestNode a = node(A, options);
+    open(new FaultyPath(a, node(B, options))).limit(600);
+
+    Duration took = Await.result(a.endpoint.connect(B)).peer().handshake();
+
+    assertTrue(took.compareTo(timeout) > 0, "the path is slow enough");
+  }
+}

@@ -1,0 +1,74 @@
+package dev.starling.testkit.world;
+
+import dev.starling.core.port.DialFailure;
+
+/** Dials for connections whose socket has failed, as {@code erldist} does without the core. */
+final class Interruptions {
+  private static final long PAUSE_NANOS = 500_000_000;
+
+  private final World world;
+  private final Network network;
+
+  Interruptions(World world, Network network) {
+    this.world = world;
+    this.network = network;
+  }
+
+  /** One end has given up a socket. The other end learns that when the reset reaches it. */
+  void sendReset(VirtualConnection connection, VirtualSocket socket, SimulatedProcess from) {
+    socket.fail();
+    SimulatedProcess to = connection.other(from);
+    network.wire(from.host, to.host).send(() -> handleReset(connection, socket, to));
+  }
+
+  void handleReset(VirtualConnection connection, VirtualSocket socket, SimulatedProcess end) {
+    Use use = new Use(connection, socket, end);
+    after(0, use, () -> interrupt(use));
+  }
+
+  /** A dial has failed. A refusal ends the connection that waits for it. */
+  void handleDialFailed(VirtualDial dial, DialFailure failure) {
+    VirtualConnection connection = dial.dialer.connections.get(dial.target);
+    if (connection != null && connection.isInterruptedAt(dial.dialer) && failure.confirmsDeath()) {
+      Network.dropNow(connection, dial.dialer);
+    }
+  }
+
+  private record Use(VirtualConnection connection, VirtualSocket socket, SimulatedProcess end) {
+    boolean lasts() {
+      return connection.isOpenAt(end) && connection.socketAt(end) == socket;
+    }
+
+    String peer() {
+      return connection.other(end).node;
+    }
+  }
+
+  private void interrupt(Use use) {
+    if (!use.connection.isInterruptedAt(use.end)) {
+      use.connection.interruptAt(use.end);
+      keepDialing(use);
+    }
+  }
+
+  private void keepDialing(Use use) {
+    if (use.connection.untilTooLateNanos(use.end) <= 0) {
+      Network.dropNow(use.connection, use.end);
+    } else {
+      network.dialToResume(use.end, use.connection);
+      after(PAUSE_NANOS, use, () -> keepDialing(use));
+    }
+  }
+
+  /** Runs an action in the process, if the connection still has that socket by then. */
+  private void after(long nanos, Use use, Runnable action) {
+    CoreInput input = CoreInput.dialFailed(use.peer(), DialFailure.SUPERSEDED);
+    Runnable ifLasting =
+        () -> {
+          if (use.lasts()) {
+            action.run();
+          }
+        };
+    world.eventQueue().after(nanos, () -> use.end.input(input, (core, now) -> ifLasting.run()));
+  }
+}
