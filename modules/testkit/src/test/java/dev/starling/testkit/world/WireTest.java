@@ -120,11 +120,12 @@ class WireTest {
   void partsOfAFrameCountAsTraffic() {
     shape("b", 64, 200, 0, 64_000);
     Wire.Lane lane = lane("a", "b");
-    lane.onBytes = () -> lane.lastReceivedNanos = world.nowNanos();
+    long[] lastBytesNanos = {0};
+    lane.onBytes = () -> lastBytesNanos[0] = world.nowNanos();
     lane.send(() -> {}, 1_000_000);
     world.advance(Duration.ofSeconds(3));
 
-    assertEquals(3e9, (double) lane.lastReceivedNanos, 0.2e9);
+    assertEquals(3e9, (double) lastBytesNanos[0], 0.2e9);
   }
 
   @Test
