@@ -14,6 +14,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -83,33 +84,42 @@ public final class WriteMajority implements Protocol {
    *
    * <p>A new process under the name of a voter counts as that voter, so that writes go on after a
    * lost majority. Not so for a holder: the real voters may run behind a partition, and choose the
-   * next.
+   * next. If that process has got a seat of its own, the name has two seats, and counts once.
    *
    * @param voters the voters of a swarm with {@link Quorum#majorityOf}; empty before it has any
    * @param states tells whose seats have no process
    * @param holds whether this node commands, or holds a lock or a shard
    */
   public boolean isReached(
-      Collection<String> voters, Voters states, BooleanSupplier holds, Predicate<String> has) {
+      List<String> voters, Voters states, BooleanSupplier holds, Predicate<String> has) {
     return isReached(voters, has)
         && (isReached(voters, node -> has.test(node) && !isMissing(states, node))
             || !holds.getAsBoolean());
   }
 
   private static boolean isMissing(Voters states, String node) {
+    boolean seated = false;
     for (Voters.Voter seat : states.seats()) {
-      if (seat.state() == Voters.Voter.State.MISSING && seat.node().equals(node)) {
-        return true;
+      if (seat.node().equals(node)) {
+        if (seat.state() != Voters.Voter.State.MISSING) {
+          return false;
+        }
+        seated = true;
       }
     }
-    return false;
+    return seated;
   }
 
-  private boolean isReached(Collection<String> voters, Predicate<String> has) {
+  private boolean isReached(List<String> voters, Predicate<String> has) {
     if (voters.isEmpty()) {
       return 1 + count(listed, has) >= Math.max(quorum.size(), (others + 1) / 2 + 1);
     }
-    return 2 * count(voters, node -> node.equals(self) || has.test(node)) > voters.size();
+    int copies = 0;
+    for (int seat = 0; seat < voters.size(); seat++) {
+      String node = voters.get(seat);
+      copies += voters.indexOf(node) == seat && (node.equals(self) || has.test(node)) ? 1 : 0;
+    }
+    return 2 * copies > voters.size();
   }
 
   private static int count(Collection<String> nodes, Predicate<String> condition) {
