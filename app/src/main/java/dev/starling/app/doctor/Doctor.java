@@ -9,8 +9,10 @@ import dev.starling.core.api.Voters;
 import dev.starling.crdt.HybridClock;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.node.ErlNode;
 import dev.starling.server.json.VotersAdvice;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.SwarmNode;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -73,7 +76,10 @@ public final class Doctor {
     }
   }
 
-  /** Finds out why {@code node} and this host do not meet. Takes up to 30 s. */
+  /**
+   * Finds out why {@code node} and this host do not meet. Closes the doctor's node if they do, so
+   * that its traffic does not disturb the last check.
+   */
   public void examine(NodeName node) throws InterruptedException {
     checkName(node);
     boolean found = await(() -> isConnected(node) || isFailing(node));
@@ -92,8 +98,13 @@ public final class Doctor {
                     + " name the node: --strategy epmd --hosts %s")
                 .formatted(node, SEARCH.toSeconds(), node));
       }
+      Supplier<ErlNode> bareNodes = swarm instanceof SwarmNode real ? real.bareNodes() : null;
       checkClock(node);
       checkVoters(node.toString());
+      if (bareNodes != null) {
+        swarm.close();
+        findings.accept(new PacketCheck(bareNodes, node.toString()).run());
+      }
     }
   }
 

@@ -73,8 +73,9 @@ class DoctorCommandTest {
         ok     address     127.0.0.1 is 127.0.0.1
         ok     discovery   finds c@127.0.0.1
         ok     clock       differs by less than a minute
+        ok     packets     a message of N bytes passes in both directions
         """,
-        run.out());
+        run.out().replaceAll("(3|10),000", "N"));
     assertEquals(0, run.exitCode());
   }
 
@@ -84,6 +85,7 @@ class DoctorCommandTest {
     try (Swarm ignored = start("d@nowhere.invalid", ownGossipPort)) {
       Run run = doctor(ownGossipPort, "d@nowhere.invalid", "--cookie", "right");
       assertTrue(run.out().contains("but has its address from discovery"), run.out());
+      assertTrue(run.out().contains("passes in both directions"), run.out());
       assertEquals(0, run.exitCode(), run.out());
     }
   }

@@ -32,6 +32,7 @@ import picocli.CommandLine.TypeConversionException;
           + " options, @FILE or environment variables as the node on this machine, which may be"
           + " running, except with --epmd none. For up to 30 s, it joins the swarm as a hidden"
           + " observer named doctor-….",
+      "Then it sends NODE large messages, to find a path that drops large packets.",
       "Exits with 1 if something is wrong."
     })
 public final class DoctorCommand extends AppCommand {

@@ -44,7 +44,12 @@ final class ErlNodeFactory {
    * @throws IllegalArgumentException if a setting is invalid
    */
   static ErlNodeBuilder builder(SwarmSettings settings, @Nullable CookieInFile cookieFile) {
-    String name = settings.name() == null ? DEFAULT_NAME : settings.name();
+    return builder(settings.name() == null ? DEFAULT_NAME : settings.name(), settings, cookieFile);
+  }
+
+  /** Returns a builder with these settings, but another name. */
+  static ErlNodeBuilder builder(
+      String name, SwarmSettings settings, @Nullable CookieInFile cookieFile) {
     Supplier<List<Cookie>> cookies = cookies(settings, cookieFile);
     ErlNodeBuilder builder =
         ErlNode.builder(name, cookies.get().get(0))

@@ -15,6 +15,7 @@ import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.Beam;
 import dev.starling.swarm.Comms;
@@ -62,6 +63,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Swarm}: runs the protocol core on an Erlang node, together with discovery. */
@@ -167,6 +169,11 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (settings.deployment().handOverOnShutdown()) {
       changeHook(Runtime.getRuntime()::addShutdownHook);
     }
+  }
+
+  /** Returns a source of {@link BareNodes}, which still works after this node is closed. */
+  public Supplier<ErlNode> bareNodes() {
+    return new BareNodes(settings, parts.node);
   }
 
   private String describeStart() {
