@@ -6,7 +6,15 @@ import java.util.function.ToDoubleFunction;
 enum Figure {
   CRITICAL_IDLE("critical message on an idle link, p90, ms", Figure::messageMillis),
   CRITICAL_LOADED("critical message beside twice the link's rate, p90, ms", Figure::messageMillis),
-  BULK("bulk data, kbit/s", link -> link.bytesPerSecond / 125.0),
+  BULK("bulk data, kbit/s", link -> link.bytesPerSecond() / 125.0),
+  STREAM("stream of HIGH messages, kbit/s", link -> link.bytesPerSecond() / 125.0),
+  LIGHT_CRITICAL("CRITICAL messages that fit the link, one way, p90, ms", link -> Double.NaN),
+  LIGHT_HIGH("HIGH messages that fit the link, one way, p90, ms", link -> Double.NaN),
+  BURST_12_KB("12 kB after a pause, ms", link -> Double.NaN),
+  BURST_100_KB("100 kB after a pause, ms", link -> Double.NaN),
+  BURST_1_MB("1 MB after a pause, ms", link -> Double.NaN),
+  LOST_MESSAGES("messages lost in outages of up to 20 s, per 1,000", link -> 0),
+  FAILED_CALLS("calls that fail in these outages, per 1,000", link -> 0),
   AGE_1("age of 1 position, ms", link -> ageMillis(link, 1)),
   AGE_30("age of 30 positions, ms", link -> ageMillis(link, 30)),
   AGE_100("age of 100 positions, ms", link -> ageMillis(link, 100)),
@@ -14,8 +22,8 @@ enum Figure {
   IDLE_BYTES("idle link, bytes/s", link -> Double.NaN),
   CATCH_UP_BYTES("catching up with 10 changes, bytes", link -> 10 * StarlingNode.ENTRY_BYTES),
   RELAY("a relay takes over, ms", link -> Figure.SUSPECT_AFTER_MILLIS),
-  SHORT_OUTAGE("data flow after a short outage, ms", link -> link.roundTripMillis / 2.0),
-  LONG_OUTAGE("data flow after a long outage, ms", link -> link.roundTripMillis / 2.0);
+  SHORT_OUTAGE("data flow after a short outage, ms", link -> link.roundTripMillis() / 2.0),
+  LONG_OUTAGE("data flow after a long outage, ms", link -> link.roundTripMillis() / 2.0);
 
   private static final int SUSPECT_AFTER_MILLIS = 5_000;
   private static final int SYNC_INTERVAL_MILLIS = 500;
@@ -28,6 +36,14 @@ enum Figure {
   Figure(String title, ToDoubleFunction<Profile> limit) {
     this.title = title;
     this.limit = limit;
+  }
+
+  /** Returns whether bare TCP is the yardstick, rather than the limit. */
+  boolean isComparedWithTcp() {
+    return switch (this) {
+      case BULK, STREAM, LIGHT_CRITICAL, LIGHT_HIGH, BURST_12_KB, BURST_100_KB, BURST_1_MB -> true;
+      default -> false;
+    };
   }
 
   private static double messageMillis(Profile link) {

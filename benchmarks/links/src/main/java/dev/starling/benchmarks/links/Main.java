@@ -16,10 +16,11 @@ final class Main {
   private static final int ATTEMPTS = 3;
 
   private final Options options;
-  private final Results results = new Results();
+  private final Results results;
 
   private Main(Options options) {
     this.options = options;
+    this.results = new Results(options.links());
   }
 
   public static void main(String[] arguments) throws InterruptedException {
@@ -41,14 +42,19 @@ final class Main {
   /** Returns whether all samples were taken. */
   private boolean run() throws InterruptedException {
     List<Callable<Boolean>> samples = new ArrayList<>();
+    // Steady links have the most rows, so they begin first.
+    List<Callable<Boolean>> shorter = new ArrayList<>();
     for (int number = 1; number <= options.samples(); number++) {
       for (Profile link : options.links()) {
         for (Contender contender : options.contenders()) {
-          String name = word(contender) + "-" + word(link) + "-" + number;
-          samples.add(() -> sample(name, contender, link));
+          String name = word(contender) + "-" + link.name() + "-" + number;
+          int sample = number;
+          (link.kind() == Profile.Kind.STEADY ? samples : shorter)
+              .add(() -> sample(name, contender, link, sample));
         }
       }
     }
+    samples.addAll(shorter);
     boolean complete = true;
     for (Future<Boolean> sample :
         Executors.newFixedThreadPool(options.parallel()).invokeAll(samples)) {
@@ -63,12 +69,12 @@ final class Main {
     return complete;
   }
 
-  private boolean sample(String name, Contender contender, Profile link)
+  private boolean sample(String name, Contender contender, Profile link, int number)
       throws InterruptedException {
     List<Row> missing = new ArrayList<>(options.rows());
-    missing.removeIf(row -> !row.appliesTo(contender));
+    missing.removeIf(row -> !row.appliesTo(contender, link));
     for (int attempt = 1; attempt <= ATTEMPTS && !missing.isEmpty(); attempt++) {
-      try (Session session = new Session(name + "." + attempt, contender, link)) {
+      try (Session session = new Session(name + "." + attempt, contender, link, number)) {
         session.start();
         Measurements measurements = new Measurements(session, options.quick());
         for (Row row : List.copyOf(missing)) {
@@ -86,7 +92,7 @@ final class Main {
 
   private boolean record(Session session, Map<Figure, Double> figures) {
     Results.Delays delays = session.delays();
-    boolean counts = results.add(session.contender, session.link, figures, delays);
+    boolean counts = results.add(session.contender, session.link, session.sample, figures, delays);
     figures.forEach(
         (figure, value) ->
             System.err.printf(

@@ -7,26 +7,32 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** The method of each row. What has not happened when the time is up counts as infinite. */
 final class Measurements {
-  private static final long SECOND = 1_000_000_000;
+  static final long SECOND = 1_000_000_000;
   private static final long TICK_NANOS = SECOND / 10;
 
   /** No timer of a contender has a multiple of it. */
-  private static final long CRITICAL_INTERVAL_NANOS = 430_000_000;
+  static final long CRITICAL_INTERVAL_NANOS = 430_000_000;
 
   private static final long PATIENCE_NANOS = 90 * SECOND;
   private static final int CHANGES = 10;
 
-  private interface Step {
+  /** A faster stream takes much of a core, so only one runs at a time. */
+  private static final int COSTLY_BYTES_PER_SECOND = 2_500_000;
+
+  private static final Semaphore COSTLY_STREAM = new Semaphore(1);
+
+  interface Step {
     void run(int number) throws IOException, InterruptedException;
   }
 
-  private interface Condition {
+  interface Condition {
     boolean holds() throws IOException, InterruptedException;
   }
 
@@ -38,6 +44,7 @@ final class Measurements {
   /** By which times and sizes are divided. */
   private final int divisor;
 
+  private final NoteRows notes;
   private int nextId;
 
   Measurements(Session session, boolean quick) {
@@ -46,10 +53,24 @@ final class Measurements {
     base = session.base();
     truck = session.truck();
     divisor = quick ? 5 : 1;
+    notes = new NoteRows(session, divisor);
   }
 
   Map<Figure, Double> measure(Row row) throws IOException, InterruptedException {
-    session.open();
+    boolean costly = row == Row.STREAM && session.link.bytesPerSecond() > COSTLY_BYTES_PER_SECOND;
+    int permits = costly ? 1 : 0;
+    COSTLY_STREAM.acquire(permits);
+    try {
+      session.open();
+      Map<Figure, Double> figures = figures(row);
+      session.endRow();
+      return figures;
+    } finally {
+      COSTLY_STREAM.release(permits);
+    }
+  }
+
+  private Map<Figure, Double> figures(Row row) throws IOException, InterruptedException {
     return switch (row) {
       case BULK -> Map.of(Figure.BULK, bulkKilobitsPerSecond());
       case CRITICAL ->
@@ -57,7 +78,11 @@ final class Measurements {
               Figure.CRITICAL_IDLE,
               criticalMillis(0),
               Figure.CRITICAL_LOADED,
-              criticalMillis(2 * session.link.bytesPerSecond));
+              criticalMillis(2 * session.link.bytesPerSecond()));
+      case LIGHT -> notes.light();
+      case STREAM -> Map.of(Figure.STREAM, notes.streamKilobitsPerSecond());
+      case BURST -> notes.bursts();
+      case FADES -> notes.fades();
       case POSITIONS -> positions();
       case IDLE -> Map.of(Figure.IDLE_BYTES, idleBytesPerSecond());
       case RELAY -> Map.of(Figure.RELAY, takeOverMillis());
@@ -68,7 +93,7 @@ final class Measurements {
   }
 
   private double bulkKilobitsPerSecond() throws IOException, InterruptedException {
-    int blocks = session.link.bulkBytes / divisor / Node.DATA_BYTES;
+    int blocks = session.link.bulkBytes() / divisor / Node.DATA_BYTES;
     int before = truck.said("received").times();
     long start = System.nanoTime();
     IntStream.range(0, blocks).forEach(block -> base.tell("data"));
@@ -225,7 +250,7 @@ final class Measurements {
     return ThreadLocalRandom.current().nextLong(maxSeconds * SECOND);
   }
 
-  private static void repeat(long forNanos, long intervalNanos, Step step)
+  static void repeat(long forNanos, long intervalNanos, Step step)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     for (int number = 0; number * intervalNanos < forNanos; number++) {
@@ -235,7 +260,7 @@ final class Measurements {
   }
 
   /** Checks at 10 Hz, and returns whether the condition came true in time. */
-  private static boolean until(Condition condition) throws IOException, InterruptedException {
+  static boolean until(Condition condition) throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (!condition.holds()) {
       if (System.nanoTime() - start > PATIENCE_NANOS) {

@@ -7,8 +7,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
+import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -39,23 +41,44 @@ final class Network implements AutoCloseable {
   private static final int LAST_BYTE_OF_DESTINATION = 19;
   private static final AtomicInteger DEVICES = new AtomicInteger();
 
+  /** So many samples begin at different places of a recording. */
+  private static final int PARTS = 5;
+
+  /** Timers for the same moment may run in any order, so each delivers the oldest packet. */
+  private record Lane(Pipe pipe, Queue<byte[]> underWay) {}
+
   private record Namespace(Process holder, Tun device) {}
 
   final Lateness lateness = new Lateness();
   private final Map<Host, Namespace> namespaces = new ConcurrentHashMap<>();
-  private final Map<Host, Map<Host, Pipe>> pipes = new EnumMap<>(Host.class);
+  private final Map<Host, Map<Host, Lane>> lanes = new ConcurrentHashMap<>();
+  private final Profile profile;
+  private final int sample;
   private final List<Process> processes = new ArrayList<>();
   private final ScheduledThreadPoolExecutor deliveries =
       new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
   private volatile boolean shaped = true;
 
-  Network(Profile profile) {
+  /** Networks with the same number of a sample have the same jitter, or part of a recording. */
+  Network(Profile profile, int sample) {
+    this.profile = profile;
+    this.sample = sample;
+    rewind();
+  }
+
+  /** Empties the buffers, and lets jitter and recordings begin anew. */
+  void rewind() {
+    Recording recording = profile.recording();
+    long skippedNanos = recording == null ? 0 : recording.up().lengthNanos() * (sample - 1) / PARTS;
+    long originNanos = System.nanoTime() - skippedNanos;
+    SplittableRandom random = new SplittableRandom(sample);
     for (Host from : Host.values()) {
-      Map<Host, Pipe> outgoing = new EnumMap<>(Host.class);
+      Map<Host, Lane> outgoing = new EnumMap<>(Host.class);
       for (Host to : Host.values()) {
-        outgoing.put(to, new Pipe(profile, new Random(), System.nanoTime()));
+        Pipe pipe = new Pipe(profile, from == Host.BASE, random.split(), originNanos);
+        outgoing.put(to, new Lane(pipe, new ConcurrentLinkedQueue<>()));
       }
-      pipes.put(from, outgoing);
+      lanes.put(from, outgoing);
     }
   }
 
@@ -113,9 +136,10 @@ final class Network implements AutoCloseable {
         continue;
       }
       if (shaped) {
-        pipe(from, to)
+        Lane lane = lane(from, to);
+        lane.pipe()
             .arrivalNanos(System.nanoTime(), packet.length)
-            .ifPresent(dueNanos -> deliver(target.device(), packet, dueNanos));
+            .ifPresent(dueNanos -> deliver(target.device(), lane, packet, dueNanos));
       } else {
         target.device().write(packet);
       }
@@ -123,17 +147,22 @@ final class Network implements AutoCloseable {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // A delivery throws nothing.
-  private void deliver(Tun device, byte[] packet, long dueNanos) {
+  private void deliver(Tun device, Lane lane, byte[] packet, long dueNanos) {
+    lane.underWay().add(packet);
     Runnable delivery =
         () -> {
           lateness.add(System.nanoTime() - dueNanos);
-          device.write(packet);
+          device.write(lane.underWay().remove());
         };
     deliveries.schedule(delivery, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
   private Pipe pipe(Host from, Host to) {
-    return Objects.requireNonNull(Objects.requireNonNull(pipes.get(from)).get(to));
+    return lane(from, to).pipe();
+  }
+
+  private Lane lane(Host from, Host to) {
+    return Objects.requireNonNull(Objects.requireNonNull(lanes.get(from)).get(to));
   }
 
   /** Without shaping, packets arrive at once and are not counted. */

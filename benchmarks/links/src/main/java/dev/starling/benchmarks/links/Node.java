@@ -12,7 +12,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A process that obeys lines on its standard input, and prints lines of a word and a number. All
- * contenders know the commands below, and {@code probe}, which they repeat at once.
+ * contenders know the commands below, and {@code probe}, which they repeat at once. After the word
+ * {@code download}, a command goes to a bare connection beside the contender's.
  */
 interface Node {
   int CRITICAL_BYTES = 100;
@@ -54,10 +55,11 @@ interface Node {
     Node node =
         switch (Contender.valueOf(arguments[0])) {
           case STARLING -> new StarlingNode(host);
-          case TCP -> new TcpNode(host);
+          case TCP -> new TcpNode(host, TcpNode.PORT);
           case NATS -> new NatsNode(host);
           case ERLANG -> throw new IllegalArgumentException("links_beam.erl is that node");
         };
+    Node download = new TcpNode(host, TcpNode.DOWNLOAD_PORT);
     // Data that wait for the link must not hold up other commands.
     Executor data = Executors.newSingleThreadExecutor();
     Executor others = Executors.newSingleThreadExecutor();
@@ -67,6 +69,12 @@ interface Node {
       List<String> words = List.of(line.split(" ", -1));
       if (line.equals("probe")) {
         say(line, 0);
+      } else if (words.get(0).equals("download")) {
+        others.execute(
+            () -> {
+              obey(download, words.subList(1, words.size()));
+              say("download", 0);
+            });
       } else {
         (line.equals("data") ? data : others).execute(() -> obey(node, words));
       }

@@ -1,9 +1,13 @@
 package dev.starling.benchmarks.links;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.DoubleFunction;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.ToIntFunction;
 
 /** The undisturbed samples, and their table. Thread-safe. */
@@ -16,24 +20,33 @@ final class Results {
    */
   record Delays(int shaperMillis, int nodesMillis) {
     boolean disturb(Profile link) {
-      return shaperMillis > link.roundTripMillis / 10 || nodesMillis > link.roundTripMillis / 4;
+      int millis = link.meanRoundTripMillis();
+      return shaperMillis > Math.max(8, millis / 10) || nodesMillis > Math.max(10, millis / 4);
     }
   }
 
-  private record Sample(Contender contender, Profile link, Figure figure, double value) {}
+  private record Sample(
+      Contender contender, String link, int number, Figure figure, double value) {}
 
+  private final List<Profile> links;
   private final List<Sample> samples = new ArrayList<>();
   private final List<Delays> accepted = new ArrayList<>();
   private int disturbed;
 
+  /** Takes the links in the order of the table. */
+  Results(List<Profile> links) {
+    this.links = links;
+  }
+
   /** Returns whether the figures count. That does not depend on their values. */
   synchronized boolean add(
-      Contender contender, Profile link, Map<Figure, Double> figures, Delays delays) {
+      Contender contender, Profile link, int number, Map<Figure, Double> figures, Delays delays) {
     if (delays.disturb(link)) {
       disturbed++;
       return false;
     }
-    figures.forEach((figure, value) -> samples.add(new Sample(contender, link, figure, value)));
+    figures.forEach(
+        (figure, value) -> samples.add(new Sample(contender, link.name(), number, figure, value)));
     accepted.add(delays);
     return true;
   }
@@ -44,10 +57,11 @@ final class Results {
     for (Contender contender : Contender.values()) {
       text.append(' ').append(contender.title).append(" |");
     }
-    text.append("\n|").append(" --- |".repeat(3 + Contender.values().length)).append('\n');
+    text.append(" ratio |\n|").append(" --- |".repeat(4 + Contender.values().length)).append('\n');
     for (Figure figure : Figure.values()) {
-      for (Profile link : Profile.values()) {
-        if (samples.stream().anyMatch(it -> it.figure() == figure && it.link() == link)) {
+      for (Profile link : links) {
+        if (samples.stream()
+            .anyMatch(it -> it.figure() == figure && it.link().equals(link.name()))) {
           text.append(line(figure, link, wanted));
         }
       }
@@ -63,35 +77,75 @@ final class Results {
 
   private String line(Figure figure, Profile link, int wanted) {
     List<String> cells = new ArrayList<>();
-    cells.addAll(List.of(figure.title, Main.word(link), number(figure.limit.applyAsDouble(link))));
+    cells.addAll(List.of(figure.title, link.name(), number(figure.limit.applyAsDouble(link))));
     for (Contender contender : Contender.values()) {
-      double[] values =
-          samples.stream()
-              .filter(it -> it.figure() == figure && it.link() == link)
-              .filter(it -> it.contender() == contender)
-              .mapToDouble(Sample::value)
-              .sorted()
-              .toArray();
-      cells.add(cell(values, wanted));
+      cells.add(cell(values(contender, figure, link).values(), wanted, Results::number));
     }
+    cells.add(ratios(figure, link, wanted));
     return "| " + String.join(" | ", cells) + " |\n";
   }
 
-  private static String cell(double[] sorted, int wanted) {
+  /** Returns the values by the numbers of their samples. */
+  private Map<Integer, Double> values(Contender contender, Figure figure, Profile link) {
+    Map<Integer, Double> values = new HashMap<>();
+    samples.stream()
+        .filter(it -> it.figure() == figure && it.link().equals(link.name()))
+        .filter(it -> it.contender() == contender)
+        .forEach(it -> values.put(it.number(), it.value()));
+    return values;
+  }
+
+  /** Divides each sample of Starling by the yardstick's sample with the same number. */
+  private String ratios(Figure figure, Profile link, int wanted) {
+    Map<Integer, Double> own = values(Contender.STARLING, figure, link);
+    if (figure.isComparedWithTcp()) {
+      Map<Integer, Double> tcp = values(Contender.TCP, figure, link);
+      return ratio(own, number -> tcp.getOrDefault(number, Double.NaN), "bare TCP", wanted);
+    }
+    String ofLimit = ratio(own, number -> figure.limit.applyAsDouble(link), "limit", wanted);
+    if (figure != Figure.CRITICAL_LOADED || link.loss() == 0) {
+      return ofLimit;
+    }
+    Map<Integer, Double> idle = values(Contender.STARLING, Figure.CRITICAL_IDLE, link);
+    return ofLimit
+        + "; "
+        + ratio(own, number -> idle.getOrDefault(number, Double.NaN), "idle", wanted);
+  }
+
+  private static String ratio(
+      Map<Integer, Double> own, IntToDoubleFunction yardstick, String name, int wanted) {
+    List<Double> ratios = new ArrayList<>();
+    own.forEach(
+        (number, value) -> {
+          double divisor = yardstick.applyAsDouble(number);
+          if (divisor > 0 && Double.isFinite(divisor)) {
+            ratios.add(value / divisor);
+          }
+        });
+    String cell = cell(ratios, wanted, value -> number("%.2f", value));
+    return ratios.size() < wanted ? cell : cell + " × " + name;
+  }
+
+  private static String cell(Collection<Double> values, int wanted, DoubleFunction<String> format) {
+    double[] sorted = values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
     int count = sorted.length;
     if (count < wanted) {
       return count == 0 ? "–" : "only " + count + " of " + wanted + " samples";
     }
-    String median = number((sorted[(count - 1) / 2] + sorted[count / 2]) / 2);
-    String least = number(sorted[0]);
-    String most = number(sorted[count - 1]);
+    String median = format.apply((sorted[(count - 1) / 2] + sorted[count / 2]) / 2);
+    String least = format.apply(sorted[0]);
+    String most = format.apply(sorted[count - 1]);
     return least.equals(most) ? median : median + " (" + least + "–" + most + ")";
   }
 
   static String number(double value) {
+    return number("%,.0f", value);
+  }
+
+  private static String number(String pattern, double value) {
     if (Double.isNaN(value)) {
       return "–";
     }
-    return Double.isInfinite(value) ? "timeout" : String.format(Locale.ROOT, "%,.0f", value);
+    return Double.isInfinite(value) ? "timeout" : String.format(Locale.ROOT, pattern, value);
   }
 }

@@ -16,17 +16,20 @@ final class Session implements AutoCloseable {
   final String name;
   final Contender contender;
   final Profile link;
+  final int sample;
   final Network network;
   private final Lateness answers = new Lateness();
   private final Thread prober = new Thread(this::probe, "prober");
   private List<Remote> nodes = List.of();
   private boolean opened;
+  private Results.Delays delays = new Results.Delays(0, 0);
 
-  Session(String name, Contender contender, Profile link) {
+  Session(String name, Contender contender, Profile link, int sample) {
+    this.sample = sample;
     this.name = name;
     this.contender = contender;
     this.link = link;
-    network = new Network(link);
+    network = new Network(link, sample);
   }
 
   void start() throws IOException, InterruptedException {
@@ -66,21 +69,50 @@ final class Session implements AutoCloseable {
     return nodes.get(1);
   }
 
-  /** Connects the base and the truck. Starling's nodes start anew, without any data. */
+  /** Connects the base and the truck. Starling and bare TCP start anew, without any data. */
   void open() throws IOException, InterruptedException {
     if (contender == Contender.STARLING) {
-      stopSwarm();
       base().ask("start " + Host.TRUCK.node());
       truck().ask("open " + Host.BASE.node());
     } else if (!opened) {
+      int before = base().said("open").times();
       base().tell("open " + Host.TRUCK.node());
       truck().ask("open " + Host.BASE.node());
-      base().await("open", 1);
+      base().await("open", before + 1);
     }
     opened = true;
     Thread.sleep(3_000); // The greetings end.
+    if (link.kind() == Profile.Kind.DOWNLOAD) {
+      startDownload();
+    } else if (link.kind() != Profile.Kind.STEADY) {
+      network.rewind();
+    }
     network.lateness.clear();
     answers.clear();
+  }
+
+  private void startDownload() throws IOException, InterruptedException {
+    int before = base().said("download").times();
+    base().tell("download open");
+    truck().ask("download open");
+    base().await("download", before + 1);
+    base().ask("download flood");
+    Thread.sleep(5_000); // It fills the buffer.
+  }
+
+  /** Ends the traffic and the connection of Starling and bare TCP. */
+  void endRow() throws IOException, InterruptedException {
+    delays = new Results.Delays(network.lateness.millis(0.99), answers.millis(0.9));
+    if (contender == Contender.STARLING || contender == Contender.TCP) {
+      network.setShaped(false);
+      for (Remote node : nodes) {
+        node.ask("download close");
+        node.ask("close");
+      }
+      network.rewind();
+      network.setShaped(true);
+      opened = false;
+    }
   }
 
   void stopSwarm() throws IOException, InterruptedException {
@@ -103,9 +135,9 @@ final class Session implements AutoCloseable {
     }
   }
 
-  /** Returns how late the machine has been since {@link #open}. */
+  /** Returns how late the machine was in the last row. */
   Results.Delays delays() {
-    return new Results.Delays(network.lateness.millis(0.99), answers.millis(0.9));
+    return delays;
   }
 
   @Override

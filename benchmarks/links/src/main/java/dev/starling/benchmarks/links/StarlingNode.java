@@ -5,10 +5,13 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.discovery.epmd.Epmd;
+import dev.starling.swarm.Comms;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
@@ -25,14 +29,17 @@ import org.jspecify.annotations.Nullable;
 final class StarlingNode implements Node {
   static final int ENTRY_BYTES = 100;
   static final int POSITION_BYTES = 40;
+  private static final int WAITING_BLOCKS = 128;
 
   public record Position(double lat, double lon, double alt, double heading, long at) {}
 
   private final Host host;
+  private final Notes notes = new Notes();
   private final Map<String, Long> positionMillis = new ConcurrentHashMap<>();
   private final AtomicLong positions = new AtomicLong();
   private final AtomicLong blocks = new AtomicLong();
   private volatile @Nullable Swarm swarm;
+  private volatile @Nullable Thread flooder;
   private volatile String peer = "";
 
   StarlingNode(Host host) {
@@ -59,7 +66,12 @@ final class StarlingNode implements Node {
       builder.dataDirectory(Path.of(arguments.get(1)));
     }
     swarm = builder.start();
-    swarm().comms().onMessage(message -> {});
+    swarm().comms().onMessage(message -> notes.receive(message.body().as(byte[].class)));
+    swarm()
+        .expose(
+            "links",
+            "answer",
+            (caller, none) -> CompletableFuture.completedFuture(Value.from(true)));
     map("blocks").subscribe(change -> Node.say("received", 0));
     if (host == Host.BASE) {
       swarm().overlay().subscribe(change -> moved(change.id(), change.after()));
@@ -76,7 +88,7 @@ final class StarlingNode implements Node {
   public void critical(int id) {
     swarm()
         .comms()
-        .send(peer, Value.from(Node.random(CRITICAL_BYTES)), Priority.CRITICAL)
+        .send(peer, Value.from(Notes.filler(CRITICAL_BYTES)), Priority.CRITICAL)
         .completion()
         .thenAccept(
             outcome -> {
@@ -92,11 +104,19 @@ final class StarlingNode implements Node {
   }
 
   @Override
-  public long other(String command, List<String> arguments) {
+  public long other(String command, List<String> arguments)
+      throws IOException, InterruptedException {
     return switch (command) {
       case "start" -> start(arguments);
       case "close" -> close();
       case "send" -> send(Priority.valueOf(arguments.get(0)));
+      case "notes" ->
+          Notes.send(
+              arguments,
+              (priority, note) -> swarm().comms().send(peer, Value.from(note), priority));
+      case "noted" -> notes.receivedBytes();
+      case "flood" -> flood();
+      case "call" -> call(arguments.get(0));
       case "healthy" -> swarm().monitor().healthy().size();
       case "move" -> move(Integer.parseInt(arguments.get(0)), Long.parseLong(arguments.get(1)));
       case "age" -> meanAgeMillis(Integer.parseInt(arguments.get(0)));
@@ -108,7 +128,12 @@ final class StarlingNode implements Node {
     };
   }
 
-  private long close() {
+  private long close() throws InterruptedException {
+    Thread flood = flooder;
+    if (flood != null) {
+      flood.interrupt();
+      flood.join();
+    }
     if (swarm != null) {
       swarm().close();
       swarm = null;
@@ -117,7 +142,38 @@ final class StarlingNode implements Node {
   }
 
   private long send(Priority priority) {
-    swarm().comms().send(peer, Value.from(Node.random(DATA_BYTES)), priority);
+    swarm().comms().send(peer, Value.from(Notes.filler(DATA_BYTES)), priority);
+    return 0;
+  }
+
+  /** Keeps the queue filled until the node is closed. */
+  private long flood() {
+    Comms comms = swarm().comms();
+    Semaphore room = new Semaphore(WAITING_BLOCKS);
+    Runnable loop =
+        () -> {
+          try {
+            while (true) {
+              room.acquire();
+              comms
+                  .send(peer, Value.from(Notes.filler(DATA_BYTES)), Priority.HIGH)
+                  .completion()
+                  .thenRun(room::release);
+            }
+          } catch (InterruptedException e) {
+            // The row is over.
+          }
+        };
+    Thread thread = new Thread(loop);
+    flooder = thread;
+    thread.start();
+    return 0;
+  }
+
+  private long call(String id) {
+    swarm()
+        .call(peer, "links", "answer", List.of(), Duration.ofMinutes(2))
+        .thenRun(() -> Node.say("returned-" + id, 0));
     return 0;
   }
 

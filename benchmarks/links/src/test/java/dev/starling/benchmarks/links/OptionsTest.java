@@ -22,7 +22,9 @@ class OptionsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--links lan | lan is none of radio, mobile, satellite",
+        "--links lan | lan is none of radio, mobile, satellite, radio-jitter, mobile-jitter,"
+            + " satellite-jitter, wifi-jitter, radio-download, mobile-download, satellite-download, fast",
+        "--recordings /nowhere | cannot read the folder /nowhere",
         "--samples 0 | --samples must be from 1 to 99, not 0",
         "--rows      | --rows needs a value",
         "--fast      | there is no option --fast"

@@ -2,17 +2,20 @@ package dev.starling.benchmarks.links;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ResultsTest {
-  private final Results results = new Results();
+  private final Results results = new Results(Profile.BUILT_IN);
+  private int number;
 
   private boolean add(Contender contender, double value, int shaperMillis, int nodesMillis) {
     return results.add(
         contender,
         Profile.RADIO,
+        ++number,
         Map.of(Figure.CRITICAL_LOADED, value),
         new Results.Delays(shaperMillis, nodesMillis));
   }
@@ -28,14 +31,25 @@ class ResultsTest {
 
     assertEquals(
         """
-        | work | link | limit | Starling | bare TCP | Erlang | NATS |
-        | --- | --- | --- | --- | --- | --- | --- |
+        | work | link | limit | Starling | bare TCP | Erlang | NATS | ratio |
+        | --- | --- | --- | --- | --- | --- | --- | --- |
         | critical message beside twice the link's rate, p90, ms | radio | 400 | 700 (500–timeout) \
-        | only 1 of 3 samples | – | – |
+        | only 1 of 3 samples | – | – | 1.75 (1.25–timeout) × limit |
 
         The shaper was at most 20 ms late (p99), and the nodes 50 ms (p90). Disturbed samples: 2.
         """,
         results.table(3));
+  }
+
+  @Test
+  void aRatioPairsTheSamplesWithTheSameNumber() {
+    Results.Delays none = new Results.Delays(0, 0);
+    results.add(Contender.STARLING, Profile.RADIO, 1, Map.of(Figure.STREAM, 10.0), none);
+    results.add(Contender.STARLING, Profile.RADIO, 2, Map.of(Figure.STREAM, 45.0), none);
+    results.add(Contender.TCP, Profile.RADIO, 2, Map.of(Figure.STREAM, 50.0), none);
+    results.add(Contender.TCP, Profile.RADIO, 1, Map.of(Figure.STREAM, 20.0), none);
+
+    assertTrue(results.table(2).contains("| 0.70 (0.50–0.90) × bare TCP |"), results.table(2));
   }
 
   @Test
