@@ -30,7 +30,7 @@ released_starter() {
     maven -f "$source/pom.xml" -pl modules/spring-boot-starter -am package -P-errorprone -DskipTests -Dspotless.check.skip=true >&2 || return 1
     touch "$source/built"
   fi
-  printf '%s:' "$source"/modules/{spring-boot-starter,swarm,discovery,core,crdt,erldist,journal}/target/classes
+  printf '%s:' "$source"/modules/{spring-boot-starter,shedlock,swarm,discovery,core,crdt,erldist,journal}/target/classes
 }
 
 check_applications() {
