@@ -30,7 +30,7 @@ final class WatchSchedule {
   private final String self;
   private final Deadlines deadlines;
 
-  /** How much sooner or later a ping may leave, so that it shares a packet with an answer. */
+  /** How much later a ping may leave, so that it shares a packet with an answer. */
   private final long slackNanos;
 
   private final WatchRing ring;
@@ -151,7 +151,8 @@ final class WatchSchedule {
 
   /** Returns whether to ping a member together with the answer to its ping. */
   boolean isPingNearlyDue(Now now, MonitoredNode member) {
-    return member.nextPingNanos - now.nanos() <= 2 * slackNanos && follows(member);
+    return member.nextPingNanos - now.nanos() <= deadlines.intervalNanos / 2 + slackNanos
+        && follows(member);
   }
 
   boolean isPingDue(Now now, MonitoredNode member) {

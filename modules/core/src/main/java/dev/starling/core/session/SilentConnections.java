@@ -32,7 +32,7 @@ public final class SilentConnections implements Protocol {
   private static final int STALLS_OF_A_PROBLEM = 3;
   private static final String STALLS_TEXT =
       "new connections fall silent within seconds; unless the link keeps failing, the path drops"
-          + " large packets: find the largest that passes with ping -M do -s SIZE, and lower the MTU"
+          + " large packets: starling doctor names a size that passes; lower the MTU"
           + " of the network interface on both hosts to that size";
 
   private final Transport transport;

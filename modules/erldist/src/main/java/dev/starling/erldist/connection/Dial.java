@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,8 @@ final class Dial implements HandshakeHandler.Listener {
 
   /** How long a dial waits for a handshake that the peer seems to have started. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private static final long CHECK_MILLIS = 250;
 
   private State state = State.GAVE_WAY;
   private boolean patient = true;
@@ -181,6 +184,21 @@ final class Dial implements HandshakeHandler.Listener {
                 attempt();
               }
             });
+    var unused = result.whenComplete((connection, failure) -> timer.cancel(false));
+  }
+
+  /** Stops opening a socket as soon as the old one works, since each attempt loads the link. */
+  void endOnceNeedless() {
+    Runnable check =
+        () -> {
+          if (state == State.CONNECTING && !isNeeded.getAsBoolean()) {
+            end(ConnectFailure.LOCAL, "its connection works again");
+          }
+        };
+    Future<?> timer =
+        settings
+            .eventLoop()
+            .scheduleWithFixedDelay(check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     var unused = result.whenComplete((connection, failure) -> timer.cancel(false));
   }
 

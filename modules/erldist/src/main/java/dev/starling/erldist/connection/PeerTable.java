@@ -6,6 +6,7 @@ import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -44,6 +45,8 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   private static final String NO_ROOM = "this node has reached its connection limit";
+  private static final long FAR_NANOS = 150_000_000;
+  private static final long FAR_LOOKUP_SECONDS = 30;
 
   private final DistSettings settings;
   private final LogLimiter log;
@@ -132,7 +135,9 @@ final class PeerTable implements TcpConnection.Table {
           new ConnectException(node, ConnectFailure.LOCAL, "has no stalled connection"));
     }
     BooleanSupplier isNeeded = () -> connections.get(node) != old || old.carrier().isStalled(quiet);
-    return start(new Dial(node, this, settings, false, isNeeded));
+    Dial beside = new Dial(node, this, settings, false, isNeeded);
+    beside.endOnceNeedless();
+    return start(beside);
   }
 
   @Override
@@ -291,7 +296,21 @@ final class PeerTable implements TcpConnection.Table {
     // looked up now: if its EPMD dies together with it, the refused port is the only proof that it
     // is down.
     if (resumption.agreement() == null && settings.resolver().guess(peer.node()) == null) {
-      settings.resolver().resolve(peer.node());
+      lookUp(peer.node(), context.channel());
+    }
+  }
+
+  /** On a narrow link, a dozen packets for EPMD would jam the first messages of a connection. */
+  private void lookUp(String node, Channel channel) {
+    if (SocketTransport.of(settings.eventLoop()).roundTripNanos(channel) < FAR_NANOS) {
+      settings.resolver().resolve(node);
+    } else {
+      Future<?> later =
+          settings
+              .eventLoop()
+              .schedule(
+                  () -> settings.resolver().resolve(node), FAR_LOOKUP_SECONDS, TimeUnit.SECONDS);
+      channel.closeFuture().addListener(ended -> later.cancel(false));
     }
   }
 

@@ -89,10 +89,13 @@ public enum SocketTransport {
     @Override
     Delivery delivery(Channel channel, long withinNanos) {
       EpollTcpInfo info = tcpInfo(channel);
-      if (info == null || info.retransmits() >= TIMEOUTS_OF_STUCK) {
+      if (info == null) {
         return Delivery.STUCK;
       }
       boolean isAcknowledged = TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv()) < withinNanos;
+      if (info.retransmits() >= (isAcknowledged ? TIMEOUTS_OF_STUCK_IF_HEARD : TIMEOUTS_OF_STUCK)) {
+        return Delivery.STUCK;
+      }
       return info.unacked() > 1 && isAcknowledged ? Delivery.DRAINING : Delivery.UNKNOWN;
     }
   };
@@ -107,6 +110,9 @@ public enum SocketTransport {
   }
 
   private static final int TIMEOUTS_OF_STUCK = 2;
+
+  /** While the other host is heard, the first timeouts usually mean that a queue has grown. */
+  private static final int TIMEOUTS_OF_STUCK_IF_HEARD = 4;
 
   /** The level and the number of the option are the same on all processors that run Linux. */
   private static final ChannelOption<Integer> TCP_MAXSEG =
@@ -215,6 +221,12 @@ public enum SocketTransport {
   int segmentBytes(Channel channel) {
     EpollTcpInfo info = tcpInfo(channel);
     return info == null ? Integer.MAX_VALUE : (int) info.sndMss();
+  }
+
+  /** Returns the round-trip time that the kernel has measured; 0 if it is not known. */
+  long roundTripNanos(Channel channel) {
+    EpollTcpInfo info = tcpInfo(channel);
+    return info == null ? 0 : TimeUnit.MICROSECONDS.toNanos(info.rtt());
   }
 
   /** Returns the time since the last acknowledgement; the largest long if it is not known. */

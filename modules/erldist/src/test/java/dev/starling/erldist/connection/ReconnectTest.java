@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -114,6 +116,30 @@ class ReconnectTest {
         assertEquals(ConnectFailure.LOCAL, Await.failure(dial).failure());
         assertSame(kept, connection());
       }
+    }
+  }
+
+  @Test
+  void aDialThatGetsNoAnswerEndsWhenTheConnectionRecovers() throws IOException {
+    Duration quiet = Duration.ofSeconds(1);
+    try (TestNode lost =
+            TestNode.startWithResolver(
+                "n@127.0.0.1", name -> new CompletableFuture<>(), options -> options);
+        RawPeer old = RawPeer.connect(lost, PEER)) {
+      lost.handler.awaitEvent("connected " + PEER);
+      Connection kept = lost.handler.connected.get(0);
+      Await.until("it is silent", () -> kept.silentNanos() >= quiet.toNanos());
+      var dial = lost.endpoint.reconnect(PEER, quiet).toCompletableFuture();
+      lost.onLoop(() -> assertFalse(dial.isDone()));
+
+      Await.until(
+          "ticks end the dial",
+          () -> {
+            old.sendHex("00000000");
+            return dial.isDone();
+          });
+
+      assertEquals(ConnectFailure.LOCAL, Await.failure(dial).failure());
     }
   }
 

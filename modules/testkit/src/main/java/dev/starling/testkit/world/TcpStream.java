@@ -107,9 +107,9 @@ final class TcpStream {
     return Math.max(0, writtenBytes - sentBytes - UNSENT_BYTES);
   }
 
-  /** Returns whether the oldest segment was repeated twice without an acknowledgement. */
-  boolean isStuck() {
-    return timeouts >= 2;
+  /** Returns whether the oldest segment was repeated so often that a queue does not explain it. */
+  boolean isStuck(boolean isPeerHeard) {
+    return timeouts >= (isPeerHeard ? 4 : 2);
   }
 
   /** Drops what the kernel has not accepted. The rest is still sent, but not for ever. */

@@ -113,7 +113,7 @@ final class VirtualConnection {
   boolean isStalledAt(SimulatedProcess end, long quietNanos) {
     long ageNanos = end.world().nowNanos() - at(end).socketSinceNanos;
     return isInterruptedAt(end)
-        || from(end).isStuck()
+        || from(end).isStuck(silentNanos(end) < quietNanos)
         || Math.min(silentNanos(end), ageNanos) >= quietNanos;
   }
 

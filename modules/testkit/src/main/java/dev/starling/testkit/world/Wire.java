@@ -208,8 +208,8 @@ final class Wire {
     }
 
     /** Returns whether the sender's kernel would know that its packets do not arrive. */
-    boolean isStuck() {
-      return (cut && !held.isEmpty()) || (stream != null && stream.isStuck());
+    boolean isStuck(boolean isPeerHeard) {
+      return (cut && !held.isEmpty()) || (stream != null && stream.isStuck(isPeerHeard));
     }
 
     /** Returns the bytes that the sender's kernel has not accepted yet. */

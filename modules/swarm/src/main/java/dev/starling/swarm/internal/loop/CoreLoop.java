@@ -122,9 +122,13 @@ public final class CoreLoop implements CoreAccess {
     return member != null && member.connected() && member.kind() == PeerKind.BEAM;
   }
 
-  /** Returns whether the link to a node is worse than good. Only for the event loop. */
+  /**
+   * Returns whether the link to a node is worse than good, or not measured yet. Only for the event
+   * loop.
+   */
   public boolean isSlow(String node) {
-    return core.comms().quality(node).compareTo(LinkQuality.GOOD) > 0;
+    return !core.comms().isMeasured(node)
+        || core.comms().quality(node).compareTo(LinkQuality.GOOD) > 0;
   }
 
   @Override

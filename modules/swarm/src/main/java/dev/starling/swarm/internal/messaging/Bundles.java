@@ -29,6 +29,9 @@ public final class Bundles {
   /** Bounds the memory for compression. Further slow links go without. */
   static final int MAX_COMPRESSING = 64;
 
+  /** After such a handshake, a link counts as slow until it is measured. */
+  private static final long SLOW_HANDSHAKE_MILLIS = 200;
+
   /** A larger buffer for encoding is not kept beyond its turn. */
   private static final int KEPT_BYTES = 64 << 10;
 
@@ -71,7 +74,8 @@ public final class Bundles {
     Connection connection = node.connection(peer);
     Stream stream = new Stream(peer, senders, connection != null && connection.peer().encrypted());
     stream.ended = connection == null;
-    if (!stream.ended) {
+    if (connection != null) {
+      stream.setSlow(connection.peer().handshake().toMillis() >= SLOW_HANDSHAKE_MILLIS);
       streams.put(peer, stream);
     }
     return stream;
