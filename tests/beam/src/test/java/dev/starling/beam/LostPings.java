@@ -17,6 +17,8 @@ final class LostPings {
   /** The last message of the handshake on this side. */
   private static final int CHALLENGE_REPLY = 'r';
 
+  private static final byte[] RESUMPTION = "Rsm1".getBytes(StandardCharsets.US_ASCII);
+
   private static final int TLS_HANDSHAKE = 22;
 
   /** The end of a control message for the process starling, and the tag of a binary. */
@@ -60,6 +62,11 @@ final class LostPings {
       in.get(frame);
       if (!handshakeDone) {
         handshakeDone = frame[prefixBytes] == CHALLENGE_REPLY;
+        // Nodes that can resume count the bytes of the stream, which this class changes.
+        int announcement = indexOf(RESUMPTION, frame);
+        if (announcement >= 0) {
+          frame[announcement] = 0;
+        }
       } else {
         // The inflater needs every frame. An inflated bundle of bulk data may exceed the limit.
         byte[] inflated = withoutPings(frame, each);

@@ -18,6 +18,9 @@ final class SentBytes {
   /** Smaller writes are copied together. Larger ones share their buffer with the socket. */
   private static final int CHUNK_BYTES = 2_048;
 
+  /** A buffer is not shared if it is so many times as large as its content. */
+  private static final int MAX_WASTE = 8;
+
   private final long maxBytes;
   private final MemoryBudget ofAll;
   private final Deque<ByteBuf> chunks = new ArrayDeque<>(4);
@@ -49,7 +52,7 @@ final class SentBytes {
     ByteBuf forSocket = written;
     if (open != null && length <= open.writableBytes()) {
       open.writeBytes(written, written.readerIndex(), length);
-    } else if (length >= CHUNK_BYTES && length >= written.capacity() / 2) {
+    } else if (length >= CHUNK_BYTES && length >= written.capacity() / MAX_WASTE) {
       forSocket = written.retainedSlice();
       open = null;
       append(written);
