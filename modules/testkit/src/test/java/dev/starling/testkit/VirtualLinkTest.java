@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.testkit.world.BareSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** Slow links as a test of an application sets them. */
 class VirtualLinkTest {
@@ -43,6 +46,52 @@ class VirtualLinkTest {
     }
     assertTrue(swarm.advanceUntil(() -> arrivals.size() == receivers.length, MINUTE));
     return arrivals.get(arrivals.size() - 1).minus(start).toMillis() / 1e3;
+  }
+
+  /** Returns the bytes per second of a socket on a link of 1 Mbit/s and 80 ms, after a change. */
+  private double carried(Consumer<VirtualLink> change) {
+    VirtualSwarm fresh = swarm();
+    VirtualLink link = fresh.link("a", "b").rate(1_000_000).roundTrip(Duration.ofMillis(80));
+    change.accept(link);
+    BareSocket socket = link.connect();
+    socket.flood();
+    fresh.advance(MINUTE);
+    return socket.arrivedBytes() / 60.0;
+  }
+
+  /** The expected values are what a socket of Linux with CUBIC carried in a minute. */
+  @Test
+  void troubleCostsAboutAsMuchAsOnARealSocket() {
+    assertEquals(
+        100_100, carried(link -> link.jitter(Duration.ZERO, Duration.ofSeconds(1))), 12_000);
+    assertEquals(62_500, carried(link -> link.otherTraffic(1)), 12_000);
+    assertEquals(109_867, carried(link -> link.halfDuplex(Duration.ofMillis(5))), 12_000);
+    assertEquals(81_200, carried(link -> link.fade(Duration.ofSeconds(10))), 12_000);
+  }
+
+  @Test
+  void aTraceRepeatsUntilARateReplacesIt() {
+    long[] trace = {10, 10, 20, 100};
+    assertEquals(40 * 1_440, carried(link -> link.replay(trace)), 1_500);
+    assertEquals(40 * 1_440, carried(link -> link.replay(trace, new long[] {1})), 1_500);
+    assertEquals(30_000, carried(link -> link.replay(trace).rate(250_000)), 1_500);
+  }
+
+  @Test
+  void impossibleTroubleIsRefused() {
+    VirtualLink link = swarm.link("a");
+    List<Executable> calls =
+        List.of(
+            () -> link.otherTraffic(1),
+            () -> link.rate(1_000).otherTraffic(101),
+            () -> link.jitter(MINUTE, Duration.ZERO),
+            () -> link.halfDuplex(MINUTE.negated()),
+            () -> link.fade(MINUTE.negated()),
+            () -> link.replay(new long[0]),
+            () -> link.replay(new long[] {0, 0}),
+            () -> link.replay(new long[] {5, 4}),
+            () -> link.replay(new long[] {1_800_000_000_000L}));
+    calls.forEach(call -> assertThrows(IllegalArgumentException.class, call));
   }
 
   @Test

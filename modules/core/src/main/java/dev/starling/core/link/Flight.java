@@ -14,12 +14,25 @@ final class Flight {
    *
    * @param bytes all that was written before it
    * @param criticalBytes those of them that belong to critical messages
+   * @param underWayBytes those of them that were not known to have arrived
+   * @param writingNanos the time in which the latter were written
    */
-  record Mark(long number, long bytes, long criticalBytes, long sentNanos) {}
+  record Mark(
+      long number,
+      long bytes,
+      long criticalBytes,
+      long underWayBytes,
+      long writingNanos,
+      long sentNanos) {}
 
   private final Deque<Mark> marks = new ArrayDeque<>(2);
   private Mark last;
   private Mark confirmed;
+
+  /** Where and when the bytes that are under way began. */
+  private long startBytes;
+
+  private long startNanos;
 
   /**
    * Starts with nothing under way.
@@ -27,16 +40,32 @@ final class Flight {
    * @param number lower than the number of any mark
    */
   Flight(long number, long nowNanos) {
-    this.last = new Mark(number, 0, 0, nowNanos);
+    this.last = new Mark(number, 0, 0, 0, 0, nowNanos);
     this.confirmed = last;
   }
 
-  /** Adds a mark, and returns its number. */
-  long add(long bytes, long criticalBytes, long nowNanos) {
+  /**
+   * Adds a mark, and returns its number.
+   *
+   * @param earlierBytes what was written before this moment. On a link without marks under way, it
+   *     may have arrived long ago, and says nothing about the rate
+   */
+  long add(long bytes, long earlierBytes, long criticalBytes, long nowNanos) {
     if (marks.size() == MAX_MARKS) {
       marks.remove();
     }
-    last = new Mark(last.number() + 1, bytes, criticalBytes, nowNanos);
+    if (marks.isEmpty()) {
+      startBytes = earlierBytes;
+      startNanos = nowNanos;
+    }
+    last =
+        new Mark(
+            last.number() + 1,
+            bytes,
+            criticalBytes,
+            bytes - startBytes,
+            nowNanos - startNanos,
+            nowNanos);
     marks.add(last);
     return last.number();
   }
@@ -50,6 +79,8 @@ final class Flight {
     do {
       confirmed = marks.remove();
     } while (confirmed.number() < number);
+    startBytes = confirmed.bytes();
+    startNanos = confirmed.sentNanos();
     return confirmed;
   }
 

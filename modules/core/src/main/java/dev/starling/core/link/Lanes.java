@@ -36,6 +36,7 @@ final class Lanes {
   private boolean foreign;
 
   private boolean foreignFirst;
+  private long signalBytes;
 
   Lanes(LinkPeer peer, LinkWriter writer, Function<Lane, @Nullable Source> sources) {
     this.peer = peer;
@@ -46,7 +47,7 @@ final class Lanes {
   /** Writes a message now if it may, and otherwise queues it. */
   void add(Message message, int partBytes, boolean hasRoom) {
     Lane lane = message.lane();
-    if (!holds(lane) && (lane.isControl() || (hasRoom && turns.isEmpty()))) {
+    if (!holds(lane) && (lane.isControl() || hasRoom)) {
       write(lane, message, partBytes);
     } else {
       Queue<Message> queue = queued.computeIfAbsent(lane, none -> new ArrayDeque<>());
@@ -123,10 +124,17 @@ final class Lanes {
     int atOnceBytes =
         lane == Lane.SIGNAL ? Integer.MAX_VALUE : lane.isControl() ? CONTROL_BYTES : 0;
     int maxBytes = Math.max(partBytes, atOnceBytes);
+    long before = writer.writtenBytes();
     if (readable != null && !writer.write(readable, maxBytes)) {
       unfinished.add(lane);
       turns.add(lane);
     }
+    signalBytes += lane == Lane.SIGNAL ? writer.writtenBytes() - before : 0;
+  }
+
+  /** Returns all bytes that were written, except for pings, marks and acknowledgements. */
+  long dataBytes() {
+    return writer.writtenBytes() - signalBytes;
   }
 
   /** Writes all that a lane holds, whatever the window says. */

@@ -1,9 +1,7 @@
 package dev.starling.core.link;
 
-import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
-import dev.starling.core.message.LinkMessage.Load;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.LinkWriter;
@@ -11,10 +9,9 @@ import dev.starling.core.port.LinkWriter.Format;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** The sending side of one connection: measures its path, and decides when its lanes may write. */
+/** The sending side of one connection: decides when its lanes may write, and sends marks. */
 final class Link {
   /** No message takes more at once, however fast the link is. */
   static final int MAX_PIECE_BYTES = 16_384;
@@ -31,34 +28,9 @@ final class Link {
   /** Without pacing, so much may wait for the operating system to accept it. */
   private static final int UNPACED_BYTES = 64 << 10;
 
-  /** While it matters, a mark follows the last one after this time, with other traffic. */
-  private static final long MARK_AGAIN_NANOS = 2_000_000_000;
-
-  /** No queue that the window allows, and no single lost packet, delays a mark by so much more. */
-  private static final long INTERRUPTION_NANOS = 1_000_000_000;
-
-  /** A longer pause would cost more than a wrong measurement. */
-  private static final long MAX_DOUBTED_NANOS = 1_500_000_000;
-
-  /** Timers are too coarse for a shorter pause. */
-  private static final long MIN_PAUSE_NANOS = 5_000_000;
-
-  /** Pieces that follow each other faster are spread well enough by their receipts. */
-  private static final long MIN_GAP_NANOS = 20_000_000;
-
-  /** Compression pays off from this round trip on, up to that rate. */
-  private static final long SLOW_NANOS = 10_000_000;
-
-  private static final double SLOW_BYTES_PER_SECOND = 500_000;
-
-  /** More than pings and their answers need. */
-  private static final double IDLE_BYTES_PER_SECOND = 400;
-
   final String node;
   final Format format;
-  final PathDelay delay = new PathDelay();
-  final Window window = new Window();
-  final Usage usage;
+  final Path path;
 
   /** Whether the scheduler will look at this link after the current input. */
   boolean touched;
@@ -69,18 +41,19 @@ final class Link {
   private final Shared shared;
   private final Flight flight;
   private final Lanes lanes;
-  private final Pause pause;
+  private final Allowance criticalAllowance = new Allowance();
+  private final Allowance highAllowance = new Allowance();
   private final List<Message> riders = new ArrayList<>(0);
 
   private long criticalBytes;
-  private long confirmedNanos;
+
+  /** What had been written when a lane last got room in the window. */
+  private long lastTurnBytes;
+
   private long writtenBeforeInput;
   private boolean pulling;
   private boolean leaving;
   private boolean confirms;
-
-  /** Whether the bytes between the last two confirmed marks were those of an idle link. */
-  private boolean wasIdle;
 
   /** What the links of a node have in common. */
   interface Shared {
@@ -93,25 +66,21 @@ final class Link {
     long busyNanos(String node);
 
     void pingBeam(String node, long sequence);
-
-    /** The link has to be {@linkplain Link#resume resumed} in time. */
-    void paused(Link link);
   }
 
   Link(Now now, LinkPeer peer, LinkWriter writer, Shared shared) {
     this.node = peer.node();
     this.format = peer.format();
     this.lanes = new Lanes(peer, writer, shared::source);
-    this.pause = new Pause(() -> shared.paused(this));
     this.writer = writer;
     this.shared = shared;
     this.flight = new Flight(format == Format.BUNDLES ? 0 : FIRST_PING, now.nanos());
-    this.usage = new Usage(now.nanos());
+    this.path = new Path(now, node, flight, shared);
   }
 
   /** Writes a message now if it may, and otherwise before anything that its lane pulls. */
   void send(Message message) {
-    lanes.add(message, partBytes(), hasRoom());
+    lanes.add(message, partBytes(), !message.lane().isControl() && isIdle() && takeRoom());
   }
 
   void sendLater(Message message) {
@@ -140,7 +109,7 @@ final class Link {
     }
     pulling = true;
     try {
-      for (Lane lane = next(); lane != null; lane = next()) {
+      for (Lane lane = next(now); lane != null; lane = next(now)) {
         long before = writer.writtenBytes();
         if (lanes.takeTurn(now, lane, pieceBytes(), partBytes())) {
           long bytes = writer.writtenBytes() - before;
@@ -154,24 +123,59 @@ final class Link {
     }
   }
 
-  /** One piece of critical messages is always allowed, so that a single one waits for nothing. */
-  private @Nullable Lane next() {
+  private @Nullable Lane next(Now now) {
     if (lanes.turns.isEmpty()) {
       return null;
     }
-    if (lanes.turns.contains(Lane.CRITICAL)
-        && criticalBytes - flight.confirmed().criticalBytes() < window.pieceBytes()) {
+    if (lanes.turns.contains(Lane.CRITICAL) && criticalMayPass(now)) {
       return Lane.CRITICAL;
     }
-    return hasRoom() ? lanes.turns.next() : null;
+    if (takeRoom()) {
+      return lanes.turns.next();
+    }
+    return lanes.turns.contains(Lane.HIGH)
+            && highAllowance.permits(now.nanos(), underWayBytes(), path.lightBytes(now))
+        ? Lane.HIGH
+        : null;
+  }
+
+  /**
+   * Critical messages have room of their own, which does not shrink with the window. Beyond one
+   * piece, a flood of them leaves other lanes their turns.
+   */
+  private boolean criticalMayPass(Now now) {
+    long bytes = criticalBytes - flight.confirmed().criticalBytes();
+    return bytes < path.pacer.pieceBytes()
+        || (bytes < path.capacity.startBytes() && lanes.turns.next() == Lane.CRITICAL)
+        || criticalAllowance.permits(now.nanos(), bytes, path.lightBytes(now));
+  }
+
+  private long underWayBytes() {
+    return writer.writtenBytes() - flight.confirmed().bytes();
+  }
+
+  private boolean takeRoom() {
+    boolean room = hasRoom();
+    if (room) {
+      lastTurnBytes = writer.writtenBytes();
+    }
+    return room;
   }
 
   private boolean hasRoom() {
     if (!shared.pacing()) {
       return writer.unsentBytes() < UNPACED_BYTES + (leaving ? LAST_BYTES : 0);
     }
-    long room = window.bytes() - (writer.writtenBytes() - flight.confirmed().bytes());
-    return leaving ? room + LAST_BYTES > 0 : room > 0 && !pause.holdsBack();
+    long room = path.window.bytes() - underWayBytes();
+    if (leaving) {
+      return room + LAST_BYTES > 0;
+    }
+    // Pings and votes alone can fill a small window, so one piece is always allowed.
+    boolean fits =
+        2 * room >= partBytes()
+            || flight.oldest() == null
+            || lastTurnBytes < flight.confirmed().bytes();
+    return fits && !path.holdsBack();
   }
 
   /** Returns how much may be written before the next mark. Compression leaves some of that over. */
@@ -183,12 +187,12 @@ final class Link {
   /** Returns the distance between marks. Each costs both nodes time, which slow ones lack. */
   private int markBytes() {
     return shared.busyNanos(node) == 0
-        ? window.pieceBytes()
-        : Math.max(window.pieceBytes(), window.bytes() / 2);
+        ? path.pacer.pieceBytes()
+        : Math.max(path.pacer.pieceBytes(), path.window.bytes() / 2);
   }
 
   int pieceBytes() {
-    return Math.min(window.pieceBytes(), MAX_PIECE_BYTES);
+    return Math.min(path.pacer.pieceBytes(), MAX_PIECE_BYTES);
   }
 
   /** Writes all that was sent, because the connection is about to end. */
@@ -219,14 +223,18 @@ final class Link {
 
   /** Ends an input that has touched this link. */
   void finishInput(Now now) {
+    if (path.advance(now, isIdle())) {
+      mark(now);
+    }
     pull(now);
     boolean wrote = writer.writtenBytes() != writtenBeforeInput;
     if (wrote) {
       sendRiders();
     }
     boolean full = !lanes.turns.isEmpty();
-    usage.setFull(now.nanos(), full);
-    boolean isOld = now.nanos() - flight.last().sentNanos() >= MARK_AGAIN_NANOS;
+    path.usage.wrote(now.nanos(), lanes.dataBytes());
+    path.usage.setFull(now.nanos(), full);
+    boolean isOld = now.nanos() - flight.last().sentNanos() >= Path.MARK_AGAIN_NANOS;
     boolean tellsLoad = format == Format.BUNDLES && shared.tides().isLoadedItself(now);
     if (isOld && (full || (wrote && tellsLoad && shared.busyNanos(node) == 0))) {
       mark(now);
@@ -240,105 +248,28 @@ final class Link {
     long bytes = writer.writtenBytes() - flight.last().bytes();
     if (bytes >= markBytes() - MIN_PART_BYTES) {
       mark(now);
-      long gapNanos = window.gapNanos(bytes);
-      if (gapNanos >= MIN_GAP_NANOS && usage.wasFullSince(now.nanos() - delay.smoothedNanos())) {
-        pause.gapUntil(now.nanos() + gapNanos);
+      if (shared.pacing() && path.usage.wasFullSince(now.nanos() - path.delay.smoothedNanos())) {
+        path.pacer.handlePiece(now.nanos(), bytes);
       }
     }
   }
 
-  /** Returns how long the queue of the path needs to drain; 0 if there is none. */
-  long drainNanos(Now now) {
-    long nanos =
-        Math.min(delay.recentQueueNanos() * 5 / 4, 4 * window.targetNanos())
-            + Math.min(delay.doubtedNanos(), MAX_DOUBTED_NANOS);
-    return isDelayFresh(now) && nanos >= MIN_PAUSE_NANOS ? nanos : 0;
-  }
-
-  /**
-   * Measures the path once its queue is empty. A link that is part of the queue sends nothing that
-   * can wait until then.
-   *
-   * @param ofFullLinksNanos the longest pause of the full links, whose queue this one may share. It
-   *     takes that pause, unless its own queue is clearly another one
-   */
-  void letPathDrain(Now now, long ofFullLinksNanos) {
-    long nanos = drainNanos(now);
-    if (nanos > 0 && shared.busyNanos(node) == 0) {
-      boolean full = isPartOfQueue();
-      delay.probed();
-      boolean ownQueue = (full && nanos < ofFullLinksNanos / 3) || ofFullLinksNanos == 0;
-      pause.drainUntil(now.nanos() + (ownQueue ? nanos : ofFullLinksNanos), full);
-    }
-  }
-
-  /**
-   * Links that are not full can fill a shared radio together. On a LAN, a delay is a busy process.
-   */
-  boolean isPartOfQueue() {
-    return usage.isMostlyFull()
-        || (delay.baseNanos() >= SLOW_NANOS
-            && carriesData()
-            && delay.smoothedNanos() - delay.baseNanos() >= window.targetNanos() / 3);
-  }
-
-  long untilResumeNanos(Now now) {
-    return pause.untilEndNanos(now.nanos());
-  }
-
-  /** Ends the pause. Returns false if another one follows. */
-  boolean resume(Now now) {
-    if (pause.isDraining()) {
-      mark(now);
-      // The mark travels alone, and so do those of links whose pause ends a little later.
-      pause.endDrain(now.nanos() + Math.max(MIN_PAUSE_NANOS, drainNanos(now) / 4));
-    } else {
-      pause.end();
-    }
-    return !pause.holdsBack();
-  }
-
   private void mark(Now now) {
-    long number = flight.add(writer.writtenBytes(), criticalBytes, now.nanos());
+    long number = flight.add(writer.writtenBytes(), writtenBeforeInput, criticalBytes, now.nanos());
     switch (format) {
       case BEAM -> shared.pingBeam(node, number);
       case TERMS -> send(new SessionMessage.Ping(number));
-      case BUNDLES -> send(new LinkMessage.Mark(number, shared.tides().millis(now), load(now)));
+      case BUNDLES ->
+          send(new LinkMessage.Mark(number, shared.tides().millis(now), path.load(now)));
     }
-  }
-
-  private Load load(Now now) {
-    if (!shared.tides().isLoadedItself(now)) {
-      return Load.NONE;
-    }
-    return isQueueing(now) ? Load.HERE : Load.NEARBY;
-  }
-
-  /** Returns whether the traffic of this link has lately waited in the path. */
-  private boolean isQueueing(Now now) {
-    return queueNanos(now) >= Tides.QUEUE_NANOS
-        && (carriesData() || usage.wasFullSince(flight.confirmed().sentNanos()));
-  }
-
-  /** A rare mark confirms the pings of several intervals at once, which overstates the rate. */
-  private boolean carriesData() {
-    return usage.bytesPerSecond() > IDLE_BYTES_PER_SECOND && !wasIdle;
-  }
-
-  /** Returns the delay of the last mark; 0 if that says nothing any more. */
-  private long queueNanos(Now now) {
-    return isDelayFresh(now) ? delay.queueNanos() : 0;
-  }
-
-  private boolean isDelayFresh(Now now) {
-    return now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS;
+    writer.flush(); // Otherwise the mark would wait for the rest of its bundle.
   }
 
   /** The peer has sent a mark. */
   void handleMark(Now now, LinkMessage.Mark mark) {
     Tides tides = shared.tides();
-    delay.sampleReturn(tides.period(now), tides.millis(now) - mark.atMillis());
-    tides.handleHeard(now, mark.load());
+    path.delay.sampleReturn(tides.period(now), tides.millis(now) - mark.atMillis());
+    tides.handleHeard(now, node, mark.load());
     send(new LinkMessage.Receipt(mark.number(), tides.millis(now)));
   }
 
@@ -349,50 +280,8 @@ final class Link {
    *     for a peer that does not tell, the whole round trip counts as the way there
    */
   void handleReceipt(Now now, long number, long aheadMillis) {
-    noteInterruption(now);
-    Flight.Mark before = flight.confirmed();
-    Flight.Mark mark = flight.confirm(number);
-    if (mark != null) {
-      long roundTripNanos = now.nanos() - mark.sentNanos();
-      long period = shared.tides().period(now);
-      long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
-      delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
-      confirmedNanos = now.nanos();
-      long bytes = mark.bytes() - before.bytes();
-      wasIdle = bytes * 1e9 <= IDLE_BYTES_PER_SECOND * (mark.sentNanos() - before.sentNanos());
-      usage.confirmed(bytes, 2 * delay.queueNanos() >= window.targetNanos());
-      boolean full = usage.wasFullSince(mark.sentNanos());
-      window.confirmed(now.nanos(), bytes, delay, full, usage.bytesPerSecond());
-      double rate = Math.max(usage.bytesPerSecond(), usage.capacityBytesPerSecond());
-      writer.setSlow(delay.baseNanos() >= SLOW_NANOS && rate < SLOW_BYTES_PER_SECOND);
-      if (isQueueing(now)) {
-        shared.tides().handleQueueing(now);
-      }
-    }
-  }
-
-  /** Ends the interval of measurement if that is due, and returns whether it was. */
-  boolean measure(Now now) {
-    noteInterruption(now);
-    if (!usage.isOver(now.nanos(), delay.baseNanos() + window.targetNanos())) {
-      return false;
-    }
-    if (!usage.next(now.nanos(), overdueNanos(now) < 3 * window.targetNanos())) {
-      window.unused(usage.bytesPerSecond());
-    }
-    return true;
-  }
-
-  private void noteInterruption(Now now) {
-    if (overdueNanos(now) > INTERRUPTION_NANOS + 4 * window.targetNanos()) {
-      usage.interrupted();
-    }
-  }
-
-  /** Returns by how much the oldest mark has exceeded the round trip. */
-  private long overdueNanos(Now now) {
-    Flight.Mark oldest = flight.oldest();
-    return oldest == null ? 0 : now.nanos() - oldest.sentNanos() - delay.baseNanos();
+    path.handleReceipt(now, number, aheadMillis);
+    writer.setSlow(path.isSlow());
   }
 
   boolean isWriting(Lane lane) {
@@ -401,15 +290,5 @@ final class Link {
 
   boolean isIdle() {
     return lanes.turns.isEmpty();
-  }
-
-  LinkTraffic traffic(Now now) {
-    double capacity = usage.capacityBytesPerSecond();
-    return new LinkTraffic(
-        node,
-        Math.round(8 * usage.bytesPerSecond()),
-        capacity == 0 ? OptionalLong.empty() : OptionalLong.of(Math.round(8 * capacity)),
-        Math.max(queueNanos(now), overdueNanos(now)),
-        usage.isOverloaded());
   }
 }

@@ -11,14 +11,15 @@ import dev.starling.core.port.Protocol;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +45,9 @@ public final class LinkScheduler implements Protocol, Links {
   /** Links that the current input has concerned. */
   private final Queue<Link> touched = new ArrayDeque<>();
 
-  private final List<Link> paused = new ArrayList<>();
-  private long pausedPeriod;
+  /** Links that have a timer. */
+  private final Set<Link> timed = new LinkedHashSet<>();
+
   private boolean left;
 
   /** Null if it has to be rebuilt. */
@@ -96,7 +98,7 @@ public final class LinkScheduler implements Protocol, Links {
     traffic = null;
     if (link != null) {
       touched.remove(link);
-      paused.remove(link);
+      timed.remove(link);
       problems.solved(OVERLOADED, node);
     }
   }
@@ -237,15 +239,15 @@ public final class LinkScheduler implements Protocol, Links {
    */
   public long unloadedNanos(Now now, String node, long pingNanos) {
     Link link = links.get(node);
-    return link != null && link.delay.isMeasured() && tides.isLoaded(now)
-        ? Math.min(pingNanos, link.delay.certainNanos())
+    return link != null && link.path.delay.isMeasured() && tides.isLoaded(now)
+        ? Math.min(pingNanos, link.path.delay.certainNanos())
         : pingNanos;
   }
 
   /** Returns the round trip of a link without any queue; 0 if it is not known. */
   public long baseNanos(String node) {
     Link link = links.get(node);
-    return link == null ? 0 : link.delay.baseNanos();
+    return link == null ? 0 : link.path.delay.baseNanos();
   }
 
   /** Returns the measurements of all links, sorted by node name. Immutable. */
@@ -254,7 +256,7 @@ public final class LinkScheduler implements Protocol, Links {
     if (current == null || now.nanos() - trafficNanos >= TRAFFIC_NANOS) {
       current =
           links.values().stream()
-              .map(link -> link.traffic(now))
+              .map(link -> link.path.traffic(now))
               .sorted(Comparator.comparing(LinkTraffic::node))
               .toList();
       traffic = current;
@@ -274,14 +276,23 @@ public final class LinkScheduler implements Protocol, Links {
       } finally {
         link.touched = false;
       }
-      if (link.measure(now)) {
+      noteTimer(now, link);
+      if (link.path.measure(now)) {
         reportOverload(now, link);
       }
     }
   }
 
+  private void noteTimer(Now now, Link link) {
+    if (link.path.untilNextNanos(now) != Long.MAX_VALUE) {
+      timed.add(link);
+    } else if (!timed.isEmpty()) {
+      timed.remove(link);
+    }
+  }
+
   private void reportOverload(Now now, Link link) {
-    if (!link.usage.isOverloaded()) {
+    if (!link.path.usage.isOverloaded()) {
       problems.solved(OVERLOADED, link.node);
     } else if (!link.isOverloadReported) {
       String text =
@@ -290,10 +301,10 @@ public final class LinkScheduler implements Protocol, Links {
               "more is offered than the link to this node carries, about %,.0f kbit/s, so messages"
                   + " and shared data below the priority critical arrive late; unless this is a"
                   + " transfer that will end, send less, or give messages a lifetime",
-              link.usage.bytesPerSecond() / 125);
+              link.path.usage.bytesPerSecond() / 125);
       problems.report(now.epochMillis(), OVERLOADED, link.node, text);
     }
-    link.isOverloadReported = link.usage.isOverloaded();
+    link.isOverloadReported = link.path.usage.isOverloaded();
   }
 
   @Override
@@ -308,23 +319,21 @@ public final class LinkScheduler implements Protocol, Links {
   /** Pauses the loaded links at the start of a period, each until its queue has drained. */
   @Override
   public void advance(Now now) {
-    if (tides.isLoaded(now) && tides.period(now) != pausedPeriod) {
-      pausedPeriod = tides.period(now);
+    if (tides.takePause(now)) {
       long longestNanos =
           links.values().stream()
-              .filter(Link::isPartOfQueue)
-              .mapToLong(link -> link.drainNanos(now))
+              .filter(link -> link.path.isPartOfQueue())
+              .mapToLong(link -> link.path.drainNanos(now))
               .max()
               .orElse(0);
-      inOrder().forEach(link -> link.letPathDrain(now, longestNanos));
+      for (Link link : inOrder()) {
+        link.path.letDrain(now, longestNanos);
+        noteTimer(now, link);
+      }
     }
-    for (int i = paused.size() - 1; i >= 0; i--) {
-      Link link = paused.get(i);
-      if (link.untilResumeNanos(now) <= 0) {
+    for (Link link : timed) {
+      if (link.path.untilNextNanos(now) <= 0) {
         touch(link.node);
-        if (link.resume(now)) {
-          paused.remove(i);
-        }
       }
     }
   }
@@ -333,10 +342,10 @@ public final class LinkScheduler implements Protocol, Links {
   public long untilNextNanos(Now now) {
     long until = touched.isEmpty() ? Long.MAX_VALUE : 0;
     if (tides.isLoaded(now)) {
-      until = Math.min(until, tides.untilEndNanos(now, pausedPeriod));
+      until = Math.min(until, tides.untilPauseNanos(now));
     }
-    for (Link link : paused) {
-      until = Math.min(until, link.untilResumeNanos(now));
+    for (Link link : timed) {
+      until = Math.min(until, link.path.untilNextNanos(now));
     }
     return until;
   }
@@ -351,10 +360,10 @@ public final class LinkScheduler implements Protocol, Links {
     long aheadMillis = 0;
     for (Link link : links.values()) {
       if (link.format == Format.BUNDLES
-          && link.delay.isMeasured()
+          && link.path.delay.isMeasured()
           && link.node.compareTo(lowest) < 0) {
         lowest = link.node;
-        aheadMillis = link.delay.peerClockAheadMillis();
+        aheadMillis = link.path.delay.peerClockAheadMillis();
       }
     }
     return aheadMillis;
@@ -384,11 +393,6 @@ public final class LinkScheduler implements Protocol, Links {
     @Override
     public void pingBeam(String node, long sequence) {
       transport.pingBeam(node, sequence);
-    }
-
-    @Override
-    public void paused(Link link) {
-      paused.add(link);
     }
   }
 }

@@ -1,8 +1,9 @@
 package dev.starling.core.link;
 
 /**
- * Separates the delay of the path itself from the time that bytes wait in its queues. The former is
- * the lowest recent delay, as in LEDBAT (RFC 6817).
+ * Separates the delay of the path itself from the time that bytes wait in its queues. A mark's
+ * <i>queue</i> is its delay above the lowest recent one, and describes the link to users. Its
+ * <i>wait</i> is that above the lowest one ever, and so includes the queue of a lasting download.
  *
  * <p>A one-way delay contains the unknown difference of two clocks, which cancels out. Unlike the
  * round trip, it does not contain the queue of the opposite direction.
@@ -15,13 +16,14 @@ final class PathDelay {
   private final Lowest thereMillis = new Lowest();
   private final Lowest backMillis = new Lowest();
   private long queueNanos;
-  private long recentQueueNanos;
+  private long recentWaitNanos;
   private long smoothedNanos;
   private long certainNanos;
   private int risenSamples;
 
-  /** The delay of the path that the pauses so far have confirmed. */
-  private long probedNanos;
+  private long leastBaseNanos = Long.MAX_VALUE;
+  private long leastThereMillis = Long.MAX_VALUE;
+  private long waitNanos;
 
   /** The lowest sample of the last two periods that had any; 0 before the first. */
   private static final class Lowest {
@@ -56,10 +58,15 @@ final class PathDelay {
     // The round trip bounds the error of clocks that drift, and of a peer that lies.
     double oneWayNanos = (there - thereMillis.get()) * 1e6;
     queueNanos = (long) Math.min(oneWayNanos, (double) roundTrip - baseNanos());
+    leastBaseNanos = Math.min(leastBaseNanos, baseNanos());
+    leastThereMillis = Math.min(leastThereMillis, there);
+    double lastingNanos =
+        Math.min(
+            (thereMillis.get() - leastThereMillis) * 1e6, (double) baseNanos() - leastBaseNanos);
+    waitNanos = Math.max(0, queueNanos + (long) lastingNanos - busyNanos);
     queueNanos = Math.max(0, queueNanos - busyNanos);
-    recentQueueNanos = Math.max(queueNanos, recentQueueNanos - (recentQueueNanos - queueNanos) / 8);
+    recentWaitNanos = Math.max(waitNanos, recentWaitNanos - (recentWaitNanos - waitNanos) / 4);
     smoothedNanos = smoothedNanos == 0 ? roundTrip : (3 * smoothedNanos + roundTrip) / 4;
-    probedNanos = isFirst ? baseNanos() : Math.min(probedNanos, baseNanos());
     long riseNanos = baseNanos() - certainNanos;
     risenSamples = riseNanos > Math.max(0, smoothedNanos - baseNanos()) ? risenSamples + 1 : 0;
     if (isFirst || riseNanos < 0 || risenSamples >= SAMPLES_OF_A_RISE) {
@@ -92,17 +99,14 @@ final class PathDelay {
     return certainNanos;
   }
 
-  /**
-   * Returns by how much the path seems longer than before. That may be a queue that has not
-   * drained.
-   */
-  long doubtedNanos() {
-    return Math.max(0, baseNanos() - probedNanos);
+  /** The last marks are too old to say anything about the next. */
+  void forgetWaits() {
+    recentWaitNanos = 0;
   }
 
-  /** A pause has allowed for {@link #doubtedNanos}. If the rise stays, it is more likely real. */
-  void probed() {
-    probedNanos += doubtedNanos() / 3;
+  /** Returns how much longer the last mark took to the peer than the fastest one. */
+  long waitNanos() {
+    return waitNanos;
   }
 
   /** Returns how long the last mark has waited on its way to the peer. */
@@ -111,8 +115,8 @@ final class PathDelay {
   }
 
   /** Returns about the longest time that the last marks have waited. */
-  long recentQueueNanos() {
-    return recentQueueNanos;
+  long recentWaitNanos() {
+    return recentWaitNanos;
   }
 
   /** Returns the mean of the last round trips, with their queues. */

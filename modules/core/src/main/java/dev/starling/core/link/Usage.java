@@ -10,6 +10,18 @@ final class Usage {
   /** A link counts as full in an interval in which it is so for this share of the time. */
   private static final double FULL_SHARE = 0.8;
 
+  /** More than the renewals and digests of an idle swarm need. */
+  private static final double IDLE_BYTES_PER_SECOND = 300;
+
+  /** A link counts as idle at most this long after its last data. */
+  private static final double LINGER_SECONDS = 6;
+
+  private long dataBytes;
+  private long dataNanos;
+
+  /** How long a link at the idle rate would still need for the data. */
+  private double dataSeconds;
+
   private long startNanos;
   private long confirmedBytes;
   private long queuedBytes;
@@ -27,6 +39,7 @@ final class Usage {
 
   Usage(long nowNanos) {
     this.startNanos = nowNanos;
+    this.dataNanos = nowNanos;
     this.changedNanos = nowNanos - OVERLOAD_NANOS;
   }
 
@@ -37,6 +50,20 @@ final class Usage {
       full = next;
       changedNanos = nowNanos;
     }
+  }
+
+  /** Takes the count of all bytes that were written so far, without signals. */
+  void wrote(long nowNanos, long allDataBytes) {
+    double leftSeconds = Math.max(0, dataSeconds - (nowNanos - dataNanos) / 1e9);
+    dataSeconds =
+        Math.min(leftSeconds + (allDataBytes - dataBytes) / IDLE_BYTES_PER_SECOND, LINGER_SECONDS);
+    dataBytes = allDataBytes;
+    dataNanos = nowNanos;
+  }
+
+  /** Returns whether the link has lately written enough to cause a queue. */
+  boolean carriesData() {
+    return dataSeconds > LINGER_SECONDS / 2;
   }
 
   private long fullNanos(long nowNanos) {
@@ -74,13 +101,17 @@ final class Usage {
     // A link that confirms nothing is silent, not slow.
     mostlyFull = fullNanos(nowNanos) >= FULL_SHARE * nanos && confirmedBytes > 0 && !interrupted;
     if (mostlyFull) {
-      // Without a queue, the window was the limit and not the path, as after an interruption.
-      if (flowing && 2 * queuedBytes >= confirmedBytes) {
+      // Without a queue of ours, the window was the limit and not the path.
+      boolean pathWasFull = 2 * queuedBytes >= confirmedBytes;
+      if (flowing && pathWasFull) {
         boolean similar = Math.abs(bytesPerSecond - capacityBytesPerSecond) < bytesPerSecond / 2;
         capacityBytesPerSecond =
             similar ? (3 * capacityBytesPerSecond + bytesPerSecond) / 4 : bytesPerSecond;
       }
-      overloadNanos = Math.min(overloadNanos + nanos, OVERLOAD_NANOS);
+      overloadNanos =
+          pathWasFull
+              ? Math.min(overloadNanos + nanos, OVERLOAD_NANOS)
+              : Math.max(overloadNanos - nanos, 0);
     } else {
       if (capacityBytesPerSecond > 0 && bytesPerSecond > 2 * capacityBytesPerSecond) {
         capacityBytesPerSecond = 0;

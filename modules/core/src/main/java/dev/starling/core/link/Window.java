@@ -1,121 +1,319 @@
 package dev.starling.core.link;
 
 /**
- * The number of bytes that may be under way: what the path holds, plus a short queue that keeps it
- * busy.
+ * The controller: decides from confirmed marks how many bytes may be under way. It limits only the
+ * delay that this link adds, and leaves fairness towards other programs to TCP.
  *
- * <p>Each round trip moves the window towards {@code window × (base + target) / (base + queue)},
- * which holds still when the queue is as long as the target (Wei et al., "FAST TCP", 2006). The
- * target falls with the square root of the rate (Kumar et al., "Swift", 2020). Connections that
- * share a radio see the same queue, so the faster one yields until their rates are equal.
+ * <p>Each mark proposes a window: the rate at which it saw bytes arrive, times the round trip
+ * without our own queue, plus the queue that we allow ourselves. The window is the largest recent
+ * proposal, so only a queue that stands can shrink it, and jitter or a lost packet cannot (Cardwell
+ * et al., "BBR", 2016; Arun and Balakrishnan, "Copa", 2018).
+ *
+ * <p>The allowed queue falls with the square root of the rate (Kumar et al., "Swift", 2020).
+ * Connections that share a radio see the same queue, so the faster one yields until their rates are
+ * equal.
  */
 final class Window {
-  /** Two packets, which any link can take. */
-  static final int INITIAL_BYTES = 3_000;
-
-  /** A smaller piece would consist mostly of headers. */
+  /** Less would consist mostly of headers. */
   static final int MIN_BYTES = 600;
-
-  /** Fits into one packet, also with TLS and in most tunnels. */
-  private static final int PACKET_BYTES = 1_360;
 
   static final int MAX_BYTES = 16 << 20;
 
   /** The least target. It covers the time for which a busy process does not run. */
   private static final double MIN_TARGET_SECONDS = 0.02;
 
-  /** Divided by the root of bytes per second, adds 0.18 s at 64 kbit/s, and 0.05 s at 1 Mbit/s. */
-  private static final double SLOW_TARGET = 16;
+  /** Up to this, the target is a whole round trip. Mobile networks change their rate that fast. */
+  private static final double REMOTE_TARGET_SECONDS = 0.055;
 
-  /** The window grows by at most this many bytes for each confirmed one. */
+  /** Divided by the root of bytes per second, adds 0.19 s at 64 kbit/s, and 0.05 s at 1 Mbit/s. */
+  private static final double SLOW_TARGET = 17;
+
+  private static final double TARGET_SHARE_OF_PATH = 0.125;
+
+  /**
+   * A queue may exceed its length by a target, and at least by this, without a change of the path.
+   */
+  private static final double MIN_SWING_SECONDS = 0.1;
+
+  /** Clocks are too coarse to believe a shorter round trip. */
+  private static final double MIN_ROUND_TRIP_SECONDS = 1e-4;
+
+  /** A mark proposes at most so many times the bytes that were under way with it. */
   private static final double MAX_GAIN = 8;
 
-  private double bytes = INITIAL_BYTES;
-  private double baseSeconds;
-  private long roundTripNanos;
+  /**
+   * Proposals are kept for so many steps. A step is a round trip, half of it on a narrow link, and
+   * at least the given time.
+   */
+  private static final int STEPS = 4;
 
-  /** The bytes that were confirmed since a mark last met a queue. */
-  private long calmBytes = INITIAL_BYTES;
+  private static final double MIN_STEP_SECONDS = 0.5;
 
-  /** Whether the last mark has met a queue far above the target, and when the first such did. */
-  private boolean isLong;
+  /** A window that holds nothing back keeps this much in each step in which the queue is long. */
+  private static final double KEPT_IF_NOT_FULL = 0.7;
 
-  private long longSinceNanos;
+  /** An unused window keeps this much in each call, down to its start, or twice that of TCP. */
+  private static final double KEPT_IF_UNUSED = 0.95;
+
+  /** An open window is so many times what the path holds: more than TCP's slow start needs. */
+  private static final double OPEN_GAIN = 2.9;
+
+  /** Our queue counts as empty below this share of its target. */
+  private static final double EMPTY_SHARE_OF_TARGET = 0.25;
+
+  /** The window opens after so many round trips in which it rose and still met an empty queue. */
+  private static final int ROUNDS_TO_OPEN = 2;
+
+  private static final double RISE = 1.08;
+
+  /** It stays open while each round trip raises the rate by this factor. */
+  private static final double GROWTH = 1.25;
+
+  /** It is also open while others cause a delay of so many targets, which we cannot shorten. */
+  private static final double TARGETS_TO_COMPETE = 2;
+
+  /** Then we may add so many times their delay, which leaves TCP enough to hold its share. */
+  private static final double COMPETING_GAIN = 2;
+
+  /** No queue of ours is meant to be longer, because pings and votes wait in it. */
+  private static final double MAX_ADDED_SECONDS = 1.5;
+
+  /** The most that growth may add to the queue. It doubles the window on a satellite link. */
+  private static final double OVERSHOOT_SECONDS = 0.6;
+
+  /** What the link did with its window while a mark was under way. */
+  enum Use {
+    /** The mark cannot show that the window is too large: the link was idle, or it is probing. */
+    NONE,
+    PART,
+    /** Something had to wait. */
+    FULL
+  }
+
+  /**
+   * A confirmed mark.
+   *
+   * @param bytes what was under way when it left
+   * @param writingNanos the time in which those were written
+   * @param ownNanos how long it has waited on its way to the peer, beyond the delay of others
+   * @param foreignNanos the usual delay by jitter and the queues of other programs
+   * @param alone whether no other link of the swarm is loaded nearby
+   */
+  record Sample(
+      long bytes,
+      long writingNanos,
+      long roundTripNanos,
+      long ownNanos,
+      long foreignNanos,
+      boolean alone,
+      Use use) {}
+
+  /** What the marks of one round trip have shown. */
+  private static final class Round {
+    final long startNanos;
+    final double windowBytes;
+    double bytesPerSecond;
+    double steadyBytes;
+    double openBytes;
+    double pathSeconds = Double.MAX_VALUE;
+    double leastOwnSeconds = Double.MAX_VALUE;
+
+    Round(long startNanos, double windowBytes) {
+      this.windowBytes = windowBytes;
+      this.startNanos = startNanos;
+    }
+  }
+
+  private final Capacity capacity;
+  private final double[] proposals = new double[STEPS];
+  private int step;
+  private long stepNanos;
+
+  private Round round;
+  private Round lastRound;
+  private int emptyRounds = ROUNDS_TO_OPEN;
+
+  /** The round trip without our own queue. */
+  private double pathSeconds = 0.1;
+
+  private double leastRoundTripSeconds = Double.MAX_VALUE;
+  private double foreignSeconds;
   private double targetSeconds = 0.1;
-  private int pieceBytes = PACKET_BYTES;
+  private double steadyBytes = Capacity.UNKNOWN_START_BYTES;
+
+  Window(long nowNanos, Capacity capacity) {
+    this.capacity = capacity;
+    this.stepNanos = nowNanos;
+    this.round = new Round(nowNanos, steadyBytes);
+    this.lastRound = round;
+    proposals[step] = steadyBytes;
+  }
 
   int bytes() {
-    return (int) bytes;
+    if (isGrowing() || competes()) {
+      double openBytes = Math.max(round.openBytes, lastRound.openBytes);
+      return (int) Math.min(Math.max(steadyBytes, openBytes), MAX_BYTES);
+    }
+    // The rate may have fallen. The proposals are kept, in case it returns.
+    boolean isLong = round.leastOwnSeconds > longestQueueNanos() / 1e9;
+    return (int)
+        Math.max(MIN_BYTES, isLong ? Math.min(steadyBytes, round.steadyBytes) : steadyBytes);
   }
 
-  /** Returns the usual distance between marks, and the most that one message may take at once. */
-  int pieceBytes() {
-    return pieceBytes;
+  /** Returns the rate for which the window is made. */
+  double bytesPerSecond() {
+    return steadyBytes / (pathSeconds + allowedSeconds());
   }
 
-  /** Returns the time that bytes should wait in the queues of a full path. */
+  /** Returns the highest rate that the last marks have seen. */
+  double deliveredBytesPerSecond() {
+    return Math.max(round.bytesPerSecond, lastRound.bytesPerSecond);
+  }
+
+  /** Returns the time that bytes should wait in the queues of a path that only we fill. */
   long targetNanos() {
     return (long) (targetSeconds * 1e9);
   }
 
-  /**
-   * Returns how long to wait after these bytes, so that a window is spread over the round trip.
-   * Sent at once, it would fill the queue and then leave the path idle.
-   */
-  long gapNanos(long writtenBytes) {
-    return calmBytes >= bytes / 2
-        ? 0
-        : (long) (0.75 * roundTripNanos * Math.min(writtenBytes / bytes, 1));
+  /** Returns how long our own queue can be on a path that has not changed. */
+  long longestQueueNanos() {
+    double usual = (competes() ? 1 + COMPETING_GAIN : 1) * allowedSeconds();
+    return (long) ((usual + Math.max(targetSeconds, MIN_SWING_SECONDS)) * 1e9);
+  }
+
+  /** Returns the round trip that is expected of a full link. */
+  long roundTripNanos() {
+    return (long) ((pathSeconds + targetSeconds) * 1e9);
+  }
+
+  /** Returns whether the path seems to have room for more. */
+  boolean isGrowing() {
+    return emptyRounds >= ROUNDS_TO_OPEN;
+  }
+
+  /** Returns whether most of the delay is not ours, so that TCP alone should find the rate. */
+  boolean competes() {
+    return foreignSeconds >= TARGETS_TO_COMPETE * targetSeconds;
+  }
+
+  /** We may add as much delay as others do. */
+  private double allowedSeconds() {
+    return Math.max(targetSeconds, Math.min(foreignSeconds, MAX_ADDED_SECONDS));
+  }
+
+  /** Returns the longest queue that an open window may build. */
+  private double overshootSeconds() {
+    double toCompete = Math.min(COMPETING_GAIN * foreignSeconds, MAX_ADDED_SECONDS);
+    return Math.max(isGrowing() ? OVERSHOOT_SECONDS : 0, toCompete);
+  }
+
+  void handleConfirmed(long nowNanos, Sample mark) {
+    double roundTrip = Math.max(mark.roundTripNanos() / 1e9, MIN_ROUND_TRIP_SECONDS);
+    double rate = mark.bytes() / Math.max(roundTrip, mark.writingNanos() / 1e9);
+    double own = mark.ownNanos() / 1e9;
+    double path = roundTrip - own;
+    foreignSeconds = mark.foreignNanos() / 1e9;
+    leastRoundTripSeconds = Math.min(leastRoundTripSeconds, roundTrip);
+    capacity.raiseTo(rate);
+    if (nowNanos - mark.roundTripNanos() - round.startNanos >= 0) {
+      beginRound(nowNanos);
+    }
+
+    double steady = path + allowedSeconds();
+    double open = Math.min(OPEN_GAIN * path, path + overshootSeconds());
+    round.bytesPerSecond = Math.max(round.bytesPerSecond, rate);
+    round.steadyBytes = Math.max(round.steadyBytes, rate * steady);
+    round.openBytes = Math.max(round.openBytes, rate * open);
+    round.pathSeconds = Math.min(round.pathSeconds, path);
+    round.leastOwnSeconds = Math.min(round.leastOwnSeconds, own);
+    pathSeconds = Math.min(round.pathSeconds, lastRound.pathSeconds);
+
+    if (mark.use() == Use.NONE || (mark.use() == Use.PART && own < allowedSeconds())) {
+      stepNanos = nowNanos;
+    } else {
+      stepIfDue(nowNanos, capacity.isWide() ? steady : steady / 2, mark.use());
+    }
+    double proposal = Math.min(rate * steady, MAX_GAIN * mark.bytes());
+    propose(Math.max(proposal, mark.alone() ? floorBytes() : 0));
+  }
+
+  /** Returns what would add no more than a target, even if all of it were in the queue. */
+  private double floorBytes() {
+    return Math.min(SLOW_TARGET * Math.sqrt(capacity.bytesPerSecond()), Capacity.TCP_START_BYTES);
+  }
+
+  private void stepIfDue(long nowNanos, double stepSeconds, Use use) {
+    if ((nowNanos - stepNanos) / 1e9 >= Math.max(MIN_STEP_SECONDS, stepSeconds)) {
+      double kept = use == Use.FULL ? 0 : KEPT_IF_NOT_FULL * proposals[step];
+      stepNanos = nowNanos;
+      step = (step + 1) % STEPS;
+      proposals[step] = kept;
+    }
+  }
+
+  private boolean wasEmpty() {
+    return round.leastOwnSeconds < EMPTY_SHARE_OF_TARGET * targetSeconds;
+  }
+
+  private void beginRound(long nowNanos) {
+    boolean hasRoom =
+        isGrowing()
+            ? wasEmpty() || round.bytesPerSecond > GROWTH * lastRound.bytesPerSecond
+            : wasEmpty() && steadyBytes > RISE * round.windowBytes;
+    emptyRounds = hasRoom ? Math.min(emptyRounds + 1, ROUNDS_TO_OPEN) : 0;
+    lastRound = round;
+    round = new Round(nowNanos, steadyBytes);
+  }
+
+  /** A new link has been found to carry at least about so much. */
+  void handleCapacity(double bytesPerSecond) {
+    capacity.set(Math.max(bytesPerSecond, deliveredBytesPerSecond()));
+    if (steadyBytes <= Capacity.UNKNOWN_START_BYTES) {
+      limit(capacity.startBytes());
+    }
+    propose(capacity.startBytes());
+  }
+
+  /** A long queue has turned out to be ours, so the proposals of better times are wrong. */
+  void handleOwnQueue() {
+    limit(Math.max(round.steadyBytes, lastRound.steadyBytes));
   }
 
   /**
-   * The peer has confirmed bytes.
+   * The window was not full for about a second, in which the path may have become slower. TCP
+   * starts slowly again after a pause, so the window has to be open for the next burst.
    *
-   * @param full whether the window has kept anything from being sent. Otherwise a short queue says
-   *     nothing about a larger window, which grows only as far as the traffic needs it
+   * @param idle false if the link carries data, and so may be a part of a queue
    */
-  void confirmed(
-      long nowNanos, long confirmedBytes, PathDelay delay, boolean full, double bytesPerSecond) {
-    baseSeconds = delay.baseNanos() / 1e9;
-    double queue = delay.queueNanos() / 1e9;
-    if (!isLong) {
-      longSinceNanos = nowNanos;
+  void handleUnused(long nowNanos, boolean idle) {
+    if (wasEmpty() || idle) {
+      propose(wasEmpty() ? bytes() : 0);
+      stepNanos = nowNanos;
+      emptyRounds = ROUNDS_TO_OPEN;
+      round = new Round(nowNanos, steadyBytes);
+      round.leastOwnSeconds = 0;
+      lastRound = round;
     }
-    isLong = queue >= 2 * targetSeconds;
-    if (isLong && nowNanos - longSinceNanos < delay.baseNanos() / 2) {
-      // A lost packet holds back the marks behind it, which then arrive together. A queue lasts.
-      return;
-    }
-    double gain = (targetSeconds - queue) / Math.max(baseSeconds + queue, 1e-4);
-    calmBytes = queue < targetSeconds / 3 ? calmBytes + confirmedBytes : 0;
-    if (calmBytes >= bytes / 2) {
-      gain = Math.max(gain / 2, 1); // The path is far from full.
-    } else if (queue < 2 * targetSeconds) {
-      gain *= 0.6; // The effect shows only after a round trip, so a full step would swing.
-    }
-    roundTripNanos = Math.min(delay.smoothedNanos(), delay.baseNanos() + 3 * targetNanos());
-    double next = bytes + confirmedBytes * Math.min(gain, MAX_GAIN);
-    resize(full ? next : Math.min(next, Math.max(bytes, neededFor(bytesPerSecond))));
+    limit(
+        Math.max(
+            capacity.startBytes() * (capacity.isWide() ? 2 : 1), KEPT_IF_UNUSED * steadyBytes));
   }
 
-  /** The window was not used for a while, in which the path may have become slower. */
-  void unused(double bytesPerSecond) {
-    resize(Math.min(bytes, Math.max(bytes / 2, neededFor(bytesPerSecond))));
+  private void limit(double bytes) {
+    for (int i = 0; i < STEPS; i++) {
+      proposals[i] = Math.min(proposals[i], bytes);
+    }
+    propose(0);
   }
 
-  private double neededFor(double bytesPerSecond) {
-    return Math.max(INITIAL_BYTES, 2 * bytesPerSecond * (baseSeconds + targetSeconds));
-  }
-
-  private void resize(double next) {
-    bytes = Math.max(MIN_BYTES, Math.min(next, MAX_BYTES));
-    double bytesPerSecond = bytes / (baseSeconds + targetSeconds);
-    targetSeconds =
-        Math.max(MIN_TARGET_SECONDS, baseSeconds / 8 + SLOW_TARGET / Math.sqrt(bytesPerSecond));
-    // A piece is written at once, so it must not fill the queue by itself.
-    double piece = Math.min(bytes / 2, 0.6 * targetSeconds * bytesPerSecond);
-    // TCP counts packets, and each has headers, so they should be full.
-    long packets = (long) (piece / PACKET_BYTES + 0.4);
-    pieceBytes = packets == 0 ? (int) Math.max(MIN_BYTES, piece) : (int) packets * PACKET_BYTES;
+  private void propose(double bytes) {
+    proposals[step] = Math.max(proposals[step], Math.min(bytes, MAX_BYTES));
+    steadyBytes = MIN_BYTES;
+    for (double proposal : proposals) {
+      steadyBytes = Math.max(steadyBytes, proposal);
+    }
+    double target = TARGET_SHARE_OF_PATH * pathSeconds + SLOW_TARGET / Math.sqrt(bytesPerSecond());
+    double remote = Math.min(leastRoundTripSeconds, REMOTE_TARGET_SECONDS);
+    targetSeconds = Math.max(Math.max(MIN_TARGET_SECONDS, remote), target);
   }
 }

@@ -42,6 +42,9 @@ public interface LinkWriter {
     return false;
   }
 
+  /** Lets the peer read what was written so far, without waiting for the bytes that follow. */
+  default void flush() {}
+
   /** Returns how many bytes were written so far, as they appear in the connection. */
   long writtenBytes();
 

@@ -85,7 +85,7 @@ public final class CommsChecker implements Observer {
 
   /** Sends a message and logs it. Must be called during an input. */
   public void send(Now now, String to, Priority priority, int bytes, int maxQueued) {
-    MessageLog.SentMessage sent = messageLog.add(self, to, priority, bytes);
+    MessageLog.SentMessage sent = messageLog.add(self, to, priority);
     int before = open.getOrDefault(to, 0);
     open.merge(to, 1, Integer::sum);
     sent.first =

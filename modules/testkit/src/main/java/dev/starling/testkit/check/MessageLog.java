@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** All messages that were sent in a world, with their outcomes. */
 public final class MessageLog {
   private static final Value NUMBER = Value.of("n");
-  private static final int PIECE_BYTES = 600;
-  private static final int HEADER_BYTES = 100;
 
   private final Duration deadline;
   private final List<SentMessage> messages = new ArrayList<>();
@@ -37,7 +35,6 @@ public final class MessageLog {
     final String to;
     final Priority priority;
     final long sentNanos;
-    final int bytes;
     @Nullable SendOutcome first;
     @Nullable SendOutcome last;
     boolean received;
@@ -47,18 +44,12 @@ public final class MessageLog {
     final Set<Long> receivers = new HashSet<>();
 
     SentMessage(
-        long number,
-        SimulatedProcess sender,
-        String to,
-        Priority priority,
-        long sentNanos,
-        int bytes) {
+        long number, SimulatedProcess sender, String to, Priority priority, long sentNanos) {
       this.number = number;
       this.sender = sender;
       this.to = to;
       this.priority = priority;
       this.sentNanos = sentNanos;
-      this.bytes = bytes;
     }
 
     @Override
@@ -100,9 +91,9 @@ public final class MessageLog {
     return checker;
   }
 
-  SentMessage add(SimulatedProcess sender, String to, Priority priority, int bytes) {
+  SentMessage add(SimulatedProcess sender, String to, Priority priority) {
     SentMessage sent =
-        new SentMessage(messages.size(), sender, to, priority, sender.world().nowNanos(), bytes);
+        new SentMessage(messages.size(), sender, to, priority, sender.world().nowNanos());
     messages.add(sent);
     return sent;
   }
@@ -158,27 +149,10 @@ public final class MessageLog {
       boolean expired = last.reason() == SendOutcome.Reason.EXPIRED;
       if (sent.priority == Priority.CRITICAL
           && expired
-          && sent.sentNanos + deadline.toNanos() - backlogNanos(world, sent)
-              > Math.max(sent.sentNanos, connectedNanos + graceNanos)) {
+          && sent.sentNanos + deadline.toNanos() > connectedNanos + graceNanos) {
         throw violation(world, sent + " although all links worked since " + connectedNanos / 1e9);
       }
     }
-  }
-
-  /**
-   * Returns how long a critical message and those before it may need. A delay that varies looks
-   * like a queue, and the link then carries only its smallest piece in each round trip.
-   */
-  private long backlogNanos(World world, SentMessage last) {
-    long bytes =
-        messages.subList(0, (int) last.number + 1).stream()
-            .filter(sent -> sent.sender.equals(last.sender) && sent.to.equals(last.to))
-            .filter(sent -> sent.priority == Priority.CRITICAL)
-            .filter(sent -> last.sentNanos - sent.sentNanos < deadline.toNanos())
-            .mapToLong(sent -> sent.bytes + HEADER_BYTES)
-            .sum();
-    // The mean delay is half of the most, in each direction.
-    return bytes / PIECE_BYTES * world.latency(last.sender.node(), last.to).toNanos();
   }
 
   static AssertionError violation(World world, String problem) {

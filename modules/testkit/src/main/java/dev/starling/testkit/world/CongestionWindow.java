@@ -43,7 +43,6 @@ final class CongestionWindow {
       return;
     }
     if (used < packets()) {
-      epochNanos = -1;
       return;
     }
     if (epochNanos < 0) {

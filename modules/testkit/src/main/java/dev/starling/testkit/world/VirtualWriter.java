@@ -60,7 +60,8 @@ final class VirtualWriter implements LinkWriter {
     return bundles == null || bundles.resume(lane, maxBytes);
   }
 
-  void flush() {
+  @Override
+  public void flush() {
     if (bundles != null) {
       bundles.flush();
     }

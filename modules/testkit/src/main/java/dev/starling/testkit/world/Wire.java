@@ -78,10 +78,6 @@ final class Wire {
     spreadNanos = nanos;
   }
 
-  long maxDelayNanos() {
-    return spreadNanos;
-  }
-
   void addLatency(long nanos) {
     leastNanos += nanos;
   }

@@ -495,11 +495,6 @@ public final class World {
     network.wire(b, a).setMaxDelay(most.toNanos());
   }
 
-  /** Returns the maximum random delay of frames between two hosts. */
-  public Duration latency(String a, String b) {
-    return Duration.ofNanos(network.wire(a, b).maxDelayNanos());
-  }
-
   /**
    * Delays everything that {@code from} sends to {@code to} on the current connection until the
    * duration is over.

@@ -37,6 +37,11 @@ final class LinkChecker {
   /** With fewer samples, one unlucky packet would decide. */
   private static final int LEAST_SAMPLES = 20;
 
+  /** With pacing, messages may take so many times as long, and this part of their bound longer. */
+  private static final double WORSE_THAN_UNPACED = 1.25;
+
+  private static final double CHANCE = 0.33;
+
   private record Disturbance(double from, double until) {}
 
   private record Sample(double began, double took, double bound, String what) {}
@@ -59,7 +64,7 @@ final class LinkChecker {
     }
 
     void arrived() {
-      if (arrived != Double.POSITIVE_INFINITY) {
+      if (arrived != Double.POSITIVE_INFINITY && criticals.contains(this)) {
         violated("critical twice", "%s arrived twice", this);
       }
       arrived = timeline.now();
@@ -68,6 +73,13 @@ final class LinkChecker {
 
     void ended(@Nullable SendOutcome last) {
       outcome = last;
+      // A publication for the subscriber of a process that has died is not for its successor.
+      if (last != null
+          && last.reason() == SendOutcome.Reason.NOT_TAKEN
+          && killedAt.containsKey(to)
+          && sent < endOfDisturbances(killedAt.get(to), 0)) {
+        criticals.remove(this);
+      }
     }
 
     @Override
@@ -79,9 +91,11 @@ final class LinkChecker {
   private final Timeline timeline;
   private final Paths paths;
   private final List<Critical> criticals = new ArrayList<>();
+  private final List<Sample> readings = new ArrayList<>();
   private final List<Disturbance> disturbances = new ArrayList<>();
   private final Map<String, List<Sample>> samples = new TreeMap<>();
   private final SortedMap<String, String> violations = new TreeMap<>();
+  private final Map<String, Double> killedAt = new TreeMap<>();
   private boolean relayed;
 
   LinkChecker(Timeline timeline, Paths paths) {
@@ -136,6 +150,47 @@ final class LinkChecker {
     return critical;
   }
 
+  /** What a killed process has not confirmed may be lost, or reach its successor again. */
+  void killed(String node) {
+    killedAt.put(node, timeline.now());
+    criticals.removeIf(critical -> critical.to.equals(node) && critical.outcome == null);
+  }
+
+  /** Returns what to run when a reading arrives, which is a message that fits its link. */
+  Runnable reading(String what) {
+    double sent = timeline.now();
+    int index = readings.size();
+    double bound = worstBound();
+    readings.add(new Sample(sent, Double.POSITIVE_INFINITY, bound, what));
+    return () -> readings.set(index, new Sample(sent, timeline.now() - sent, bound, what));
+  }
+
+  /**
+   * Compares the messages that fit their links with those of the same scenario without pacing. The
+   * runs lose different packets, and so may differ by what one loss costs.
+   */
+  void compareWith(LinkChecker unpaced) {
+    compare(
+        "critical", ninthDecile(criticalDelays()), unpaced.ninthDecile(unpaced.criticalDelays()));
+    compare("readings", ninthDecile(readings), unpaced.ninthDecile(unpaced.readings));
+  }
+
+  private void compare(String kind, @Nullable Sample paced, @Nullable Sample unpaced) {
+    if (paced != null && unpaced != null) {
+      double ratio = paced.took() / paced.bound();
+      double yardstick = unpaced.took() / unpaced.bound();
+      if (ratio > WORSE_THAN_UNPACED * yardstick + CHANCE) {
+        violated(kind + " worse than unpaced", "p90 is %s; without pacing %s", paced, unpaced);
+      }
+    }
+  }
+
+  private List<Sample> criticalDelays() {
+    return criticals.stream()
+        .map(c -> new Sample(c.sent, c.arrived - c.sent, c.bound, c.toString()))
+        .toList();
+  }
+
   boolean haveCriticalsEnded() {
     return criticals.stream().allMatch(critical -> critical.outcome != null);
   }
@@ -161,6 +216,7 @@ final class LinkChecker {
   /** Returns the first violation of each rule. */
   SortedMap<String, String> finish() {
     criticals.forEach(this::checkArrival);
+    checkNinthDecile("critical delay", criticalDelays());
     samples.forEach(this::checkNinthDecile);
     return violations;
   }
@@ -171,7 +227,6 @@ final class LinkChecker {
     double underWay = Math.max(critical.bound, Math.min(took, LATE_BOUNDS * critical.bound));
     double usable = endOfDisturbances(critical.sent, underWay);
     double due = usable + LATE_BOUNDS * critical.bound;
-    add("critical delay", new Sample(critical.sent, took, critical.bound, critical.toString()));
     if (usable > critical.sent && due > critical.sent + DEADLINE) {
       return;
     }
@@ -205,18 +260,21 @@ final class LinkChecker {
     return end;
   }
 
-  private void checkNinthDecile(String kind, List<Sample> all) {
+  /** Returns null if too few samples lie outside of disturbances. */
+  private @Nullable Sample ninthDecile(List<Sample> all) {
     List<Sample> calm =
         all.stream()
             .filter(s -> endOfDisturbances(s.began() - s.bound(), 2 * s.bound()) < s.began())
             .sorted(Comparator.comparingDouble(sample -> sample.took() / sample.bound()))
             .toList();
-    if (calm.size() >= LEAST_SAMPLES) {
-      Sample decile = calm.get((calm.size() - 1) * 9 / 10);
+    return calm.size() < LEAST_SAMPLES ? null : calm.get((calm.size() - 1) * 9 / 10);
+  }
+
+  private void checkNinthDecile(String kind, List<Sample> all) {
+    Sample decile = ninthDecile(all);
+    if (decile != null) {
       String figure =
-          format(
-              "p90 of %d is %.2f s, bound %.2f s (%s)",
-              calm.size(), decile.took(), decile.bound(), decile.what());
+          format("p90 is %.2f s, bound %.2f s (%s)", decile.took(), decile.bound(), decile.what());
       timeline.log(kind + ": " + figure);
       if (decile.took() > decile.bound()) {
         violated(kind, "%s", figure);

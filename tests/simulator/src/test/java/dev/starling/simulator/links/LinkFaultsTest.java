@@ -46,8 +46,8 @@ class LinkFaultsTest {
 
   @Test
   void sameSeedGivesSameRun() {
-    RandomLinks first = new RandomLinks(2, false);
-    RandomLinks second = new RandomLinks(2, false);
+    RandomLinks first = new RandomLinks(2, true, false);
+    RandomLinks second = new RandomLinks(2, true, false);
 
     assertEquals(first.run(), second.run());
     assertEquals(first.fingerprint(), second.fingerprint());
@@ -55,7 +55,7 @@ class LinkFaultsTest {
 
   private static Map<String, String> run(long seed, boolean printed) {
     try {
-      return new RandomLinks(seed, printed).run();
+      return new RandomLinks(seed, seed % 2 == 0, printed).run();
     } catch (AssertionError | RuntimeException e) {
       if (printed) {
         throw e;

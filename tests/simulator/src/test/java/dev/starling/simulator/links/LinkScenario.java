@@ -47,9 +47,13 @@ final class LinkScenario {
       checker.violated("start", "no commander, or missing links: %s", swarm.missingLinks());
     }
     commander = commanderAt(nodes.get(0)).map(Commander::node).orElse("");
-    // Some losses in a row stop TCP for longer than a lease.
-    commanderMayChange = 8 * paths.worst(paths::stall) > LinkChecker.SUSPECT_AFTER;
+    expectLosses();
     return new Traffic(swarm, timeline, paths, checker, new SplittableRandom(seed));
+  }
+
+  /** Some losses in a row stop TCP for longer than a lease. */
+  void expectLosses() {
+    commanderMayChange = 8 * paths.worst(paths::stall) > LinkChecker.SUSPECT_AFTER;
   }
 
   private Optional<Commander> commanderAt(String node) {
@@ -115,6 +119,27 @@ final class LinkScenario {
     others.forEach(other -> swarm.heal(node, other));
   }
 
+  /** Lets a link lose all packets for a while. */
+  void fade(Paths.Hop hop, double seconds) {
+    timeline.log("--- " + hop.name + " fades for " + seconds + " s");
+    hop.fade(seconds);
+    checker.disturb(1.4 * seconds + timeToReconnect());
+    commanderMayChange = true;
+    timeline.advance(seconds);
+  }
+
+  /** Kills a node that sends nothing of its own, and starts it again without its data. */
+  void restart(String node, Traffic traffic) {
+    timeline.log("--- restart " + node);
+    swarm.kill(node);
+    checker.killed(node);
+    swarm.start(node);
+    traffic.listen(node);
+    // A voter without its disk waits for a lease before it votes.
+    checker.disturb(2 * LinkChecker.SUSPECT_AFTER + timeToReconnect());
+    commanderMayChange = true;
+  }
+
   private double timeToReconnect() {
     return LinkChecker.SUSPECT_AFTER
         + paths.worst(
@@ -122,6 +147,13 @@ final class LinkScenario {
                 ROUND_TRIPS_TO_CONNECT * paths.roundTrip(a, b)
                     + 4_000 / paths.share(a, b)
                     + 2 * paths.stall(a, b));
+  }
+
+  /** Ends the traffic of a run that is only a yardstick, and lets its messages arrive. */
+  LinkChecker finishAsYardstick() {
+    timeline.stopActions();
+    timeline.advance(checker.worstBound());
+    return checker;
   }
 
   /** Ends the traffic, and returns the first violation of each rule. */

@@ -34,6 +34,7 @@ final class Paths {
     private final VirtualLink link;
     private final BiPredicate<String, String> carries;
     private Shape shape;
+    private Trouble trouble = Trouble.NONE;
 
     private Hop(
         String name,
@@ -59,18 +60,34 @@ final class Paths {
           .roundTrip(Duration.ofNanos((long) (next.roundTrip() * 1e9)))
           .loss(next.loss())
           .buffer(next.bufferBytes());
+      trouble.applyTo(link, shape);
+    }
+
+    void set(Trouble next) {
+      trouble = next;
+      set(shape);
+    }
+
+    void fade(double seconds) {
+      link.fade(Timeline.duration(seconds));
+    }
+
+    /** Returns the bytes per second that each flow can count on. */
+    private double share() {
+      return trouble.share() * shape.bitsPerSecond() / 8.0 / flows;
     }
 
     @Override
     public String toString() {
       return String.format(
           Locale.ROOT,
-          "%s: %,d kbit/s, %.0f ms, %.1f %% loss, buffer %,d",
+          "%s: %,d kbit/s, %.0f ms, %.1f %% loss, buffer %,d, %s",
           name,
           shape.bitsPerSecond() / 1_000,
           shape.roundTrip() * 1e3,
           shape.loss() * 100,
-          shape.bufferBytes());
+          shape.bufferBytes(),
+          trouble);
     }
   }
 
@@ -115,11 +132,14 @@ final class Paths {
   }
 
   double roundTrip(String from, String to) {
-    return LEAST_ROUND_TRIP + on(from, to).stream().mapToDouble(hop -> hop.shape.roundTrip()).sum();
+    return LEAST_ROUND_TRIP
+        + on(from, to).stream()
+            .mapToDouble(hop -> hop.shape.roundTrip() + hop.trouble.delay(hop.shape, hop.flows))
+            .sum();
   }
 
   double loss(String from, String to) {
-    return on(from, to).stream().mapToDouble(hop -> hop.shape.loss()).sum();
+    return on(from, to).stream().mapToDouble(hop -> hop.shape.loss() + hop.trouble.loss()).sum();
   }
 
   /** Returns the bytes per second of the slowest link of a path. */
@@ -137,7 +157,7 @@ final class Paths {
   double share(String from, String to) {
     double share = PACKET_BYTES / (roundTrip(from, to) * Math.sqrt(loss(from, to)));
     for (Hop hop : on(from, to)) {
-      share = Math.min(share, hop.shape.bitsPerSecond() / 8.0 / hop.flows);
+      share = Math.min(share, hop.share());
     }
     return Math.min(share, 1e9);
   }
@@ -149,7 +169,7 @@ final class Paths {
   double limit(String from, String to, double bytes) {
     double seconds = roundTrip(from, to);
     for (Hop hop : on(from, to)) {
-      seconds += (bytes + PACKET_BYTES) * hop.flows * 8 / hop.shape.bitsPerSecond();
+      seconds += (bytes + PACKET_BYTES) / hop.share();
     }
     return seconds;
   }

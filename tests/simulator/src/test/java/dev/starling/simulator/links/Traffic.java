@@ -42,6 +42,7 @@ final class Traffic {
   private final SplittableRandom random;
   private final List<String> nodes;
   private final List<Consumer<String>> arrivals = new ArrayList<>();
+  private final List<String> publishers = new ArrayList<>();
   private int units;
   private int entries;
   private double filledAt = Double.NEGATIVE_INFINITY;
@@ -61,9 +62,20 @@ final class Traffic {
     this.checker = checker;
     this.random = random;
     this.nodes = List.copyOf(swarm.nodes());
-    for (String node : nodes) {
-      swarm.node(node).comms().onMessage(message -> arrived(node, message.body().as(Note.class)));
-    }
+    nodes.forEach(this::listen);
+  }
+
+  /** Lets the current process of a node receive messages. */
+  void listen(String node) {
+    swarm.node(node).comms().onMessage(message -> arrived(node, message.body().as(Note.class)));
+    publishers.forEach(publisher -> subscribe(node, publisher));
+  }
+
+  private void subscribe(String node, String publisher) {
+    swarm
+        .node(node)
+        .topic(publisher, Note.class)
+        .subscribe(note -> arrived(node, note), missed -> {});
   }
 
   private void arrived(String node, Note note) {
@@ -101,14 +113,23 @@ final class Traffic {
         });
   }
 
+  /** Sends a message of high priority in each period. */
+  void readings(String from, String to, int bytes, double period) {
+    timeline.log(
+        "readings from " + from + " to " + to + ": " + bytes + " bytes each " + period + " s");
+    timeline.every(
+        period,
+        () -> {
+          Runnable arrival = checker.reading(from + " to " + to);
+          Value note = Value.from(note(bytes, node -> arrival.run()));
+          await(swarm.node(from).comms().send(to, note, Priority.HIGH).completion());
+        });
+  }
+
   /** Subscribes all other nodes to the topic of a node, and waits until it knows of them. */
   Topic<Note> topicOf(String publisher) {
-    for (String node : othersThan(publisher)) {
-      swarm
-          .node(node)
-          .topic(publisher, Note.class)
-          .subscribe(note -> arrived(node, note), missed -> {});
-    }
+    publishers.add(publisher);
+    othersThan(publisher).forEach(node -> subscribe(node, publisher));
     Topic<Note> topic = swarm.node(publisher).topic(publisher, Note.class);
     timeline.advanceUntil(() -> topic.subscribers().size() == nodes.size() - 1, 30);
     return topic;

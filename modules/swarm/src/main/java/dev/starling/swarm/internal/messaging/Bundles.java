@@ -167,6 +167,13 @@ public final class Bundles {
       return !prepare() || writer.resume(lane, maxBytes);
     }
 
+    @Override
+    public void flush() {
+      if (!ended) {
+        writer.flush();
+      }
+    }
+
     /** Returns false if the connection has ended. */
     private boolean prepare() {
       if (!isOpen && !ended) {

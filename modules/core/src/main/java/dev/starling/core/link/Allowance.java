@@ -1,0 +1,21 @@
+package dev.starling.core.link;
+
+/**
+ * Lets urgent messages pass a window that is full or paused, as long as they are few. So they do
+ * not suffer while the link finds out that a delay is not its own. A flood uses the allowance up,
+ * and gets it back when it has ended.
+ */
+final class Allowance {
+  /** Longer than the gaps of a flood that waits for answers. */
+  private static final long RESTORED_NANOS = 2_000_000_000;
+
+  private boolean usedUp;
+  private long waitedNanos;
+
+  /** Returns whether a message may leave for which the window has no room. */
+  boolean permits(long nowNanos, long underWayBytes, int allowedBytes) {
+    usedUp = underWayBytes >= allowedBytes || (usedUp && nowNanos - waitedNanos < RESTORED_NANOS);
+    waitedNanos = nowNanos;
+    return !usedUp;
+  }
+}

@@ -1,0 +1,47 @@
+package dev.starling.core.link;
+
+/**
+ * What a link is believed to carry if others leave it to us. A long delay does not lower it, unless
+ * probes show that our own traffic is the cause.
+ */
+final class Capacity {
+  /** The ten packets with which TCP starts. */
+  static final int TCP_START_BYTES = 14_600;
+
+  /** Two packets, which any link can take. */
+  static final int UNKNOWN_START_BYTES = 3_000;
+
+  private static final int LEAST_START_BYTES = 1_500;
+
+  /** A narrow link starts with what it carries in this time. */
+  private static final double START_SECONDS = 0.35;
+
+  private double bytesPerSecond = UNKNOWN_START_BYTES / START_SECONDS;
+
+  double bytesPerSecond() {
+    return bytesPerSecond;
+  }
+
+  void set(double measured) {
+    bytesPerSecond = measured;
+  }
+
+  void raiseTo(double delivered) {
+    bytesPerSecond = Math.max(bytesPerSecond, delivered);
+  }
+
+  /** Returns what the link can take at once, whatever its delays are. */
+  int startBytes() {
+    double bytes = Math.min(START_SECONDS * bytesPerSecond, TCP_START_BYTES);
+    return (int) Math.max(LEAST_START_BYTES, bytes);
+  }
+
+  /** Returns whether the link can start as TCP does. */
+  boolean isWide() {
+    return startBytes() == TCP_START_BYTES;
+  }
+
+  long nanosFor(long bytes) {
+    return (long) (1e9 * bytes / bytesPerSecond);
+  }
+}

@@ -1,0 +1,254 @@
+package dev.starling.core.link;
+
+import dev.starling.core.api.LinkTraffic;
+import dev.starling.core.message.LinkMessage.Load;
+import dev.starling.core.port.Now;
+import java.util.OptionalLong;
+
+/**
+ * What a {@link Link} knows about the way to its peer. It passes each confirmed mark to the parts
+ * that measure, and their results to the {@link Window}.
+ */
+final class Path {
+  /** While it matters, a mark follows the last one after this time, with other traffic. */
+  static final long MARK_AGAIN_NANOS = 2_000_000_000;
+
+  /** No queue that the window allows, and no single lost packet, delays a mark by so much more. */
+  private static final long INTERRUPTION_NANOS = 1_000_000_000;
+
+  /** Compression pays off from this round trip on, up to that rate. */
+  private static final long SLOW_NANOS = 10_000_000;
+
+  private static final double SLOW_BYTES_PER_SECOND = 500_000;
+
+  /** Traffic below this share of the capacity is unlikely to be the cause of a delay. */
+  private static final double LIGHT_SHARE = 0.4;
+
+  /** In case the capacity has fallen, no more than so many seconds of it are under way. */
+  private static final double LIGHT_SECONDS = 2.5;
+
+  /** Room for a delay that is still growing. */
+  private static final double LIGHT_GAIN = 2;
+
+  final PathDelay delay = new PathDelay();
+  final Capacity capacity = new Capacity();
+  final Window window;
+  final Pacer pacer;
+  final Usage usage;
+
+  private final String node;
+  private final Flight flight;
+  private final Link.Shared shared;
+  private final Prober prober;
+  private final PacketPair pair;
+  private long confirmedNanos;
+
+  Path(Now now, String node, Flight flight, Link.Shared shared) {
+    this.node = node;
+    this.flight = flight;
+    this.shared = shared;
+    this.window = new Window(now.nanos(), capacity);
+    this.pacer = new Pacer(window);
+    this.prober = new Prober(now.nanos(), window, capacity, delay, flight);
+    this.pair = new PacketPair(now.nanos());
+    this.usage = new Usage(now.nanos());
+    this.confirmedNanos = now.nanos();
+  }
+
+  /** Returns whether the link has to wait, although its window may have room. */
+  boolean holdsBack() {
+    return pacer.holdsBack() || prober.holdsBack();
+  }
+
+  /** Returns what may be under way of traffic that needs only a small part of the link. */
+  int lightBytes(Now now) {
+    double rate = Math.max(usage.bytesPerSecond(), window.deliveredBytesPerSecond());
+    if (rate >= LIGHT_SHARE * capacity.bytesPerSecond()) {
+      return capacity.startBytes();
+    }
+    double roundTrip = Math.max(delay.smoothedNanos(), delay.baseNanos() + overdueNanos(now)) / 1e9;
+    double mostSeconds = LIGHT_SECONDS + LIGHT_GAIN * prober.varyingNanos() / 1e9;
+    double most = Math.max(rate * mostSeconds, isAlone(now) ? Capacity.TCP_START_BYTES : 0);
+    double bytes = Math.min(LIGHT_GAIN * rate * roundTrip, Math.min(most, Window.MAX_BYTES));
+    return (int) Math.max(capacity.startBytes(), bytes);
+  }
+
+  /** Returns when the link needs an input; {@link Long#MAX_VALUE} if it has no timer. */
+  long untilNextNanos(Now now) {
+    long nanos = Math.min(pacer.untilNextNanos(now.nanos()), pair.untilNextNanos(now.nanos()));
+    return Math.min(nanos, prober.untilNextNanos(now.nanos()));
+  }
+
+  /**
+   * Runs the timers. Returns whether the link has to send a mark now.
+   *
+   * @param idle whether nothing waits for the link
+   */
+  boolean advance(Now now, boolean idle) {
+    pacer.advance(now.nanos());
+    boolean held = prober.holdsBack();
+    boolean probes = prober.advance(now.nanos());
+    if (probes && held) {
+      // The mark travels alone, and so do those of links whose pause ends a little later.
+      long nanos = Math.min(prober.drainNanos(), window.targetNanos()) / 4;
+      pacer.holdUntil(now.nanos() + Math.max(Prober.MIN_PAUSE_NANOS, nanos));
+    }
+    boolean quiet = !pair.isDone() && idle && flight.oldest() == null && mayProbe();
+    return pair.advance(now.nanos(), quiet, flight.last().number() + 1) || probes;
+  }
+
+  /** Returns how long the queue of the path needs to drain; 0 if there is none. */
+  long drainNanos(Now now) {
+    return isDelayFresh(now) ? prober.drainNanos() : 0;
+  }
+
+  /**
+   * Measures the path once its queue is empty. A link that is part of the queue sends nothing that
+   * can wait until then.
+   *
+   * @param ofFullLinksNanos the longest pause of the full links, whose queue this one may share. It
+   *     takes that pause, unless its own queue is clearly another one
+   */
+  void letDrain(Now now, long ofFullLinksNanos) {
+    long nanos = drainNanos(now);
+    if (nanos == 0 || !mayProbe()) {
+      return;
+    }
+    if (!isPartOfQueue()) {
+      prober.watch(now.nanos(), ofFullLinksNanos == 0 ? nanos : ofFullLinksNanos);
+    } else if (shared.tides().isMajor() || !prober.isSettled(isAlone(now))) {
+      long pauseNanos = nanos < ofFullLinksNanos / 3 ? nanos : ofFullLinksNanos;
+      prober.pause(now.nanos(), pauseNanos, usage.isMostlyFull(), isAlone(now));
+    }
+  }
+
+  private boolean isAlone(Now now) {
+    return shared.tides().isAlone(now, node);
+  }
+
+  private boolean mayProbe() {
+    return shared.pacing() && delay.isMeasured() && shared.busyNanos(node) == 0;
+  }
+
+  /**
+   * Links that are not full can fill a shared radio together. On a LAN, a delay is a busy process.
+   */
+  boolean isPartOfQueue() {
+    return usage.isMostlyFull()
+        || (delay.baseNanos() >= SLOW_NANOS
+            && usage.carriesData()
+            && delay.smoothedNanos() - delay.baseNanos() >= window.targetNanos() / 3);
+  }
+
+  /**
+   * Returns what the last mark tells the peer. If both kinds of load hold, the marks take turns.
+   */
+  Load load(Now now) {
+    boolean beside = shared.tides().isLoadedBeside(now, node);
+    if (isQueueing(now) && !(beside && flight.last().number() % 2 == 0)) {
+      return Load.HERE;
+    }
+    return beside ? Load.NEARBY : Load.NONE;
+  }
+
+  /** Returns whether the traffic of this link has lately waited in the path. */
+  private boolean isQueueing(Now now) {
+    return isDelayFresh(now)
+        && Math.max(delay.queueNanos(), prober.ownNanos()) >= Tides.QUEUE_NANOS
+        && (usage.carriesData() || usage.wasFullSince(flight.confirmed().sentNanos()));
+  }
+
+  private boolean isDelayFresh(Now now) {
+    return now.nanos() - confirmedNanos < 2 * MARK_AGAIN_NANOS;
+  }
+
+  /** Returns whether bytes cost more than the processor time to compress them. */
+  boolean isSlow() {
+    double rate = Math.max(usage.bytesPerSecond(), usage.capacityBytesPerSecond());
+    return delay.baseNanos() >= SLOW_NANOS && rate < SLOW_BYTES_PER_SECOND;
+  }
+
+  /** See {@link Link#handleReceipt}. */
+  void handleReceipt(Now now, long number, long aheadMillis) {
+    noteInterruption(now);
+    Flight.Mark before = flight.confirmed();
+    Flight.Mark mark = flight.confirm(number);
+    if (mark == null) {
+      return;
+    }
+    if (mark.sentNanos() - confirmedNanos > Tides.PERIOD_MILLIS * 1_000_000) {
+      delay.forgetWaits();
+    }
+    confirmedNanos = now.nanos();
+    long roundTripNanos = now.nanos() - mark.sentNanos();
+    long period = shared.tides().period(now);
+    long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
+    delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
+    steer(now, mark, roundTripNanos);
+    long arrivalNanos = now.nanos() + aheadMillis * 1_000_000;
+    double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
+    if (bytesPerSecond > 0) {
+      window.handleCapacity(bytesPerSecond);
+    }
+    usage.confirmed(mark.bytes() - before.bytes(), 2 * prober.ownNanos() >= window.targetNanos());
+    if (isQueueing(now)) {
+      shared.tides().handleQueueing(now, node);
+    }
+  }
+
+  private void steer(Now now, Flight.Mark mark, long roundTripNanos) {
+    boolean full = usage.wasFullSince(mark.sentNanos());
+    boolean idle = !full && !usage.carriesData();
+    prober.handleConfirmed(now.nanos(), mark);
+    if (!idle && mayProbe() && isAlone(now)) {
+      prober.beginIfSudden(now.nanos(), mark);
+    }
+    Window.Use use = full ? Window.Use.FULL : Window.Use.PART;
+    window.handleConfirmed(
+        now.nanos(),
+        new Window.Sample(
+            mark.underWayBytes(),
+            mark.writingNanos(),
+            roundTripNanos,
+            prober.ownNanos(),
+            prober.varyingNanos(),
+            isAlone(now),
+            idle || prober.isInDoubt() ? Window.Use.NONE : use));
+  }
+
+  /** Ends the interval of measurement if that is due, and returns whether it was. */
+  boolean measure(Now now) {
+    noteInterruption(now);
+    if (!usage.isOver(now.nanos(), delay.baseNanos() + window.targetNanos())) {
+      return false;
+    }
+    if (!usage.next(now.nanos(), overdueNanos(now) < 3 * window.targetNanos())) {
+      window.handleUnused(now.nanos(), !usage.carriesData());
+    }
+    return true;
+  }
+
+  private void noteInterruption(Now now) {
+    long nanos = INTERRUPTION_NANOS + 4 * window.targetNanos();
+    if (now.nanos() - confirmedNanos > nanos && overdueNanos(now) - prober.foreignNanos() > nanos) {
+      prober.handleInterruption();
+      usage.interrupted();
+    }
+  }
+
+  /** Returns by how much the oldest mark has exceeded the round trip. */
+  private long overdueNanos(Now now) {
+    Flight.Mark oldest = flight.oldest();
+    return oldest == null ? 0 : now.nanos() - oldest.sentNanos() - delay.baseNanos();
+  }
+
+  LinkTraffic traffic(Now now) {
+    double rate = usage.capacityBytesPerSecond();
+    return new LinkTraffic(
+        node,
+        Math.round(8 * usage.bytesPerSecond()),
+        rate == 0 ? OptionalLong.empty() : OptionalLong.of(Math.round(8 * rate)),
+        Math.max(isDelayFresh(now) ? delay.queueNanos() : 0, overdueNanos(now)),
+        usage.isOverloaded());
+  }
+}

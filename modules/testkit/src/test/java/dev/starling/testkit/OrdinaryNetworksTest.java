@@ -1,0 +1,185 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Value;
+import dev.starling.testkit.world.BareSocket;
+import dev.starling.testkit.world.Bottlenecks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two nodes beside a bare socket on a copy of their link, whose delay is not of their making. */
+@Tag("slow")
+class OrdinaryNetworksTest {
+  private static final int BLOCK_BYTES = 8_000;
+
+  private final VirtualSwarm swarm = new VirtualSwarm(7, true);
+  private final Random random = new Random(7);
+  private final VirtualLink link;
+  private final VirtualLink copy;
+  private final BareSocket bare;
+  private final List<Long> tookMillis = new ArrayList<>();
+  private final List<Long> bareMillis = new ArrayList<>();
+  private long floodBytes;
+  private int waitingBlocks;
+
+  @SuppressWarnings("ArrayRecordComponent") // Notes are not compared.
+  record Note(long sentMillis, byte[] noise) {}
+
+  OrdinaryNetworksTest() {
+    swarm.add("a", "b");
+    Bottlenecks all = swarm.world().bottlenecks();
+    link = swarm.link("a", "b");
+    copy = new VirtualLink(all.link("x", "y"), all.link("y", "x"));
+    bare = copy.connect();
+  }
+
+  private void shape(Consumer<VirtualLink> change) {
+    change.accept(link);
+    change.accept(copy);
+  }
+
+  private void start(int kbit, int roundTripMillis, int bufferBytes) {
+    shape(
+        each -> each.rate(kbit * 1_000L).roundTrip(ofMillis(roundTripMillis)).buffer(bufferBytes));
+    swarm.start("a", "b");
+    swarm.advance(ofSeconds(15));
+    swarm.node("b").comms().onMessage(message -> arrived(message.body().as(Note.class)));
+  }
+
+  private void arrived(Note note) {
+    if (note.noise().length == BLOCK_BYTES) {
+      floodBytes += BLOCK_BYTES;
+    } else {
+      tookMillis.add(millis() - note.sentMillis());
+    }
+  }
+
+  private long millis() {
+    return swarm.elapsed().toMillis();
+  }
+
+  private CompletionStage<?> send(Priority priority, int bytes) {
+    byte[] noise = new byte[bytes];
+    random.nextBytes(noise);
+    Value note = Value.from(new Note(millis(), noise));
+    return swarm.node("a").comms().send("b", note, priority).completion();
+  }
+
+  private static long p90(List<Long> values) {
+    return values.stream().sorted().toList().get((values.size() - 1) * 9 / 10);
+  }
+
+  private void assertAsFastAsTcp(Priority priority, int count, int bytes, int apartMillis) {
+    for (int i = 0; i < count; i++) {
+      long sent = millis();
+      send(priority, bytes);
+      bare.send(bytes, () -> bareMillis.add(millis() - sent));
+      swarm.advance(ofMillis(apartMillis));
+    }
+    assertEquals(List.of(), swarm.node("a").problems());
+    swarm.advance(ofSeconds(10));
+
+    assertEquals(count, tookMillis.size());
+    assertTrue(
+        p90(tookMillis) <= 1.25 * p90(bareMillis),
+        p90(tookMillis) + " ms, and on TCP " + p90(bareMillis));
+  }
+
+  /** Floods the link, with two critical messages a second. Returns the bytes that have arrived. */
+  private long flood(int seconds) {
+    floodBytes = 0;
+    tookMillis.clear();
+    for (int tick = 0; tick < seconds * 100; tick++) {
+      for (int blocks = 32 - waitingBlocks; blocks > 0; blocks--) {
+        waitingBlocks++;
+        send(Priority.HIGH, BLOCK_BYTES).thenRun(() -> waitingBlocks--);
+      }
+      if (tick % 47 == 0) {
+        send(Priority.CRITICAL, 32);
+      }
+      swarm.advance(ofMillis(10));
+    }
+    return floodBytes;
+  }
+
+  private void assertShareOfTcp(double least, int seconds) {
+    bare.flood();
+    double share = (double) flood(seconds) / bare.arrivedBytes();
+    assertTrue(share >= least, "bulk data reach " + share + " of TCP");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CRITICAL", "HIGH"})
+  void aDownloadDoesNotStarveMessages(Priority priority) {
+    start(1_000, 80, 125_000);
+    shape(each -> each.otherTraffic(1));
+    assertAsFastAsTcp(priority, 300, 1_000, 200);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CRITICAL", "HIGH"})
+  void aSecondOfJitterDoesNotStarveMessages(Priority priority) {
+    start(1_000, 80, 125_000);
+    shape(each -> each.jitter(ofMillis(0), ofSeconds(1)));
+    assertAsFastAsTcp(priority, 90, 3_750, 1_000);
+  }
+
+  @Test
+  void bulkDataFillBusyWiFi() {
+    start(10_000, 4, 250_000);
+    shape(each -> each.jitter(ofMillis(5), ofMillis(100)));
+    assertShareOfTcp(0.7, 40);
+    assertTrue(p90(tookMillis) < 400, tookMillis.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {12_000, 60_000, 1_000_000})
+  void aBurstAfterAPauseIsAsFastAsTcp(int bytes) {
+    start(50_000, 80, 1_000_000);
+    assertAsFastAsTcp(Priority.HIGH, 6, bytes, 7_300);
+  }
+
+  @ParameterizedTest(name = "to {0} ms")
+  @CsvSource({"140", "600"})
+  void aRouteThatGrewWhileTheLinkWasIdleIsNoQueue(int roundTripMillis) {
+    start(4_000, 20, 500_000);
+    shape(each -> each.roundTrip(ofMillis(roundTripMillis)));
+    swarm.advance(ofSeconds(120));
+    assertShareOfTcp(0.75, 40);
+  }
+
+  @Test
+  void bulkDataCompeteWithADownloadAndTheQueueEndsWithIt() {
+    start(1_000, 80, 125_000);
+    shape(each -> each.otherTraffic(1));
+    assertShareOfTcp(0.5, 90);
+    link.otherTraffic(0);
+    var unused = flood(36);
+
+    assertTrue(flood(20) > 0.85 * 20 * 125_000);
+    assertTrue(p90(tookMillis) < 150, tookMillis.toString());
+  }
+
+  @Test
+  void withoutPacingALinkCarriesAsMuchAsTcpAndFillsItsBuffer() {
+    swarm.setPacing(false);
+    start(1_000, 80, 125_000);
+    assertShareOfTcp(0.95, 30);
+    // The buffer holds a second. All beyond it and the socket waits in the node, and is overtaken.
+    assertEquals(1_700, (double) p90(tookMillis), 700);
+  }
+}
