@@ -5,6 +5,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.Now;
+import java.util.List;
 
 /** Pings for the {@link NodeMonitor}, and passes on what it finds. */
 final class MonitorEffects extends NodeEffects implements NodeMonitor.Effects {
@@ -55,6 +56,12 @@ final class MonitorEffects extends NodeEffects implements NodeMonitor.Effects {
   @Override
   public long patienceNanos() {
     return core.punctuality.patienceNanos();
+  }
+
+  @Override
+  public boolean votesWith(String node) {
+    List<String> voters = core.topology().voterNames();
+    return core.topology().votes() && (voters.isEmpty() || voters.contains(node));
   }
 
   /** In an overloaded large swarm, pings would be most of the work. */

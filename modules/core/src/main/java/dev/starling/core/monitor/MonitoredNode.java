@@ -66,6 +66,9 @@ final class MonitoredNode {
   /** When its last answer arrived; valid if {@link #proven}. */
   private long answeredNanos;
 
+  private long pingedNanos;
+  private long leastRttNanos = Long.MAX_VALUE;
+
   /** Whether another member asked for a probe because the node is silent. Reset when it answers. */
   boolean alerted;
 
@@ -181,6 +184,7 @@ final class MonitoredNode {
   void pinged(long sequence, long nowNanos) {
     extraPings = Math.max(0, extraPings - 1);
     pings.sent(sequence, nowNanos);
+    pingedNanos = nowNanos;
     hasPinged = false;
     if (awaitedSinceNanos == null) {
       awaitedSinceNanos = nowNanos;
@@ -198,6 +202,7 @@ final class MonitoredNode {
     // Answers that a stall has held back arrive much closer together than their pings were sent.
     boolean inBurst = proven && nowNanos - answeredNanos < (nowNanos - rtt - provenNanos) / 4;
     answeredNanos = nowNanos;
+    leastRttNanos = Math.min(leastRttNanos, rtt);
     if (!proven || nowNanos - rtt - provenNanos > 0) {
       provenNanos = nowNanos - rtt;
       proven = true;
@@ -224,6 +229,15 @@ final class MonitoredNode {
   /** Returns the median of the last {@code most} round-trip times; -1 if there is none. */
   long medianNanos(int most) {
     return rtts.medianNanos(most);
+  }
+
+  /** Returns the shortest round trip that this process of the node has ever had. */
+  long leastRttNanos() {
+    return leastRttNanos;
+  }
+
+  long sincePingNanos(long nowNanos) {
+    return nowNanos - pingedNanos;
   }
 
   double loss(long nowNanos) {

@@ -85,6 +85,11 @@ public final class NodeMonitor implements Timed {
       return 0;
     }
 
+    /** Returns whether both this node and that one may be voters. */
+    default boolean votesWith(String node) {
+      return false;
+    }
+
     /** Returns whether a ping must be answered before the next one is sent. */
     default boolean sparesPings() {
       return false;
@@ -285,7 +290,8 @@ public final class NodeMonitor implements Timed {
       return;
     }
     member.hasPinged = true;
-    if (schedule.isPingNearlyDue(now, member)) {
+    if (schedule.isPingNearlyDue(now, member)
+        && !schedule.skipsPing(now, member, effects::votesWith)) {
       subtractOwnDelay(now);
       ping(now, member);
     }
@@ -354,7 +360,8 @@ public final class NodeMonitor implements Timed {
       if (!member.connected || !schedule.isPingDue(now, member)) {
         continue;
       }
-      if (member.awaitedSinceNanos != null && effects.sparesPings()) {
+      if ((member.awaitedSinceNanos != null && effects.sparesPings())
+          || schedule.skipsPing(now, member, effects::votesWith)) {
         member.nextPingNanos = schedule.nextPingNanos(now.nanos(), member, members);
         schedule.touch(member);
       } else {

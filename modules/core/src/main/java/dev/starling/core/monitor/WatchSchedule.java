@@ -4,6 +4,7 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides which members are watched, which means pinged in every interval, and when each member has
@@ -26,6 +27,12 @@ final class WatchSchedule {
 
   /** From this round-trip time on, a link may be slow enough for the packets of pings to count. */
   private static final long FAR_NANOS = 10_000_000;
+
+  /** A link that has ever answered faster has room for pings, whoever fills its queue. */
+  private static final long NARROW_NANOS = 300_000_000;
+
+  /** From this round-trip time on, the packets on such a link wait for each other. */
+  private static final long JAM_NANOS = 800_000_000;
 
   private final String self;
   private final Deadlines deadlines;
@@ -153,6 +160,20 @@ final class WatchSchedule {
   boolean isPingNearlyDue(Now now, MonitoredNode member) {
     return member.nextPingNanos - now.nanos() <= deadlines.intervalNanos / 2 + slackNanos
         && follows(member);
+  }
+
+  /**
+   * Returns whether to leave out this ping, as every second one on a narrow link that is jammed. In
+   * a queue, each ping, answer and acknowledgement takes its own packet, and on a half-duplex radio
+   * these alone keep the queue from draining.
+   */
+  boolean skipsPing(Now now, MonitoredNode member, Predicate<String> votesWith) {
+    long intervalNanos = deadlines.intervalNanos;
+    return member.leastRttNanos() >= NARROW_NANOS
+        && member.medianNanos(1) >= Math.max(JAM_NANOS, intervalNanos / 2)
+        && member.sincePingNanos(now.nanos()) < 3 * intervalNanos / 2
+        && 4 * intervalNanos <= deadlines.suspectAfterNanos // The gap must not look like silence.
+        && !votesWith.test(member.node);
   }
 
   boolean isPingDue(Now now, MonitoredNode member) {

@@ -46,7 +46,7 @@ final class PeerTable implements TcpConnection.Table {
 
   private static final String NO_ROOM = "this node has reached its connection limit";
   private static final long FAR_NANOS = 150_000_000;
-  private static final long FAR_LOOKUP_SECONDS = 30;
+  private static final long FAR_LOOKUP_SECONDS = 90;
 
   private final DistSettings settings;
   private final LogLimiter log;

@@ -36,7 +36,7 @@ class ResumeTest {
   private static final String A = "a@" + HOST;
   private static final String B = "b@" + HOST;
   private static final Duration AT_ONCE = Duration.ZERO;
-  private static final UnaryOperator<DistEndpointBuilder> USUAL = options -> options;
+  private static final UnaryOperator<DistEndpointBuilder> USUAL = UnaryOperator.identity();
   private static final int ROUNDS = Boolean.getBoolean("starling.long") ? 120 : 12;
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();

@@ -64,7 +64,10 @@ public final class MeshCompletion {
   private final Consumer<String> mentioned;
   private final RandomGenerator random = new SplittableRandom();
   private final Set<String> newNeighbors = new LinkedHashSet<>();
-  private int ticks;
+
+  /** Begins anywhere, so that the two ends of a slow link do not query each other at once. */
+  private int ticks = random.nextInt(IDLE_TICKS_IF_SLOW);
+
   private volatile boolean alsoIfHidden;
 
   /**
