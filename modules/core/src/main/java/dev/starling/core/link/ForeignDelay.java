@@ -24,9 +24,15 @@ final class ForeignDelay {
   private long middleNanos;
   private long oldestNanos;
   private long leastSinceNanos;
+  private boolean isNewestCertain;
 
-  /** Takes the wait of a mark that had nothing of ours ahead. */
-  void handleProbe(long waitNanos) {
+  /**
+   * Takes the wait of a mark that had nothing of ours ahead.
+   *
+   * @param certain false if only the length of a pause says so. Then it does not count alone
+   */
+  void handleProbe(long waitNanos, boolean certain) {
+    isNewestCertain = certain;
     boolean ended = waitNanos < SHARE_OF_AN_END * medianNanos();
     oldestNanos = ended ? waitNanos : middleNanos;
     middleNanos = newestNanos;
@@ -53,7 +59,7 @@ final class ForeignDelay {
    * @param doubtNanos by how much packets that TCP repeats may have delayed a single probe
    */
   long nanos(long targetNanos, long doubtNanos) {
-    boolean risen = newestNanos - doubtNanos > TARGETS_OF_A_RISE * targetNanos;
+    boolean risen = isNewestCertain && newestNanos - doubtNanos > TARGETS_OF_A_RISE * targetNanos;
     long confirmedNanos =
         Math.max(
             medianNanos(), risen ? Math.min(newestNanos, (long) (TRUST * leastSinceNanos)) : 0);
@@ -69,8 +75,9 @@ final class ForeignDelay {
     return spreadNanos > TARGETS_OF_NOISE * targetNanos;
   }
 
+  /** Returns what the last probe has found; 0 if it was not certain. */
   long newestNanos() {
-    return newestNanos;
+    return isNewestCertain ? newestNanos : 0;
   }
 
   /**

@@ -66,11 +66,15 @@ final class Path {
     if (rate >= LIGHT_SHARE * capacity.bytesPerSecond()) {
       return capacity.startBytes();
     }
-    double roundTrip = Math.max(delay.smoothedNanos(), delay.baseNanos() + overdueNanos(now)) / 1e9;
+    double oldest = (delay.baseNanos() + overdueNanos(now)) / 1e9;
+    double roundTrip = Math.max(delay.smoothedNanos() / 1e9, oldest);
     double mostSeconds = LIGHT_SECONDS + LIGHT_GAIN * prober.varyingNanos() / 1e9;
     double most = Math.max(rate * mostSeconds, isAlone(now) ? Capacity.TCP_START_BYTES : 0);
     double bytes = Math.min(LIGHT_GAIN * rate * roundTrip, Math.min(most, Window.MAX_BYTES));
-    return (int) Math.max(capacity.startBytes(), bytes);
+    // A stream that has just begun has no rate yet.
+    double begun = oldest < LIGHT_SECONDS ? LIGHT_SHARE * capacity.bytesPerSecond() * oldest : 0;
+    int start = capacity.startBytes();
+    return (int) Math.max(start + Math.min(begun, capacity.isWide() ? LIGHT_GAIN * start : 0), bytes);
   }
 
   /** Returns when the link needs an input; {@link Long#MAX_VALUE} if it has no timer. */

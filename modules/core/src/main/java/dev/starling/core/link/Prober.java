@@ -26,6 +26,9 @@ final class Prober {
   /** After so long without a probe, any queue that stands is a reason for one. */
   private static final long OUTDATED_NANOS = 40_000_000_000L;
 
+  /** More than a satellite takes. Such a round trip may consist of the greetings of a new link. */
+  private static final long DOUBTED_BASE_NANOS = 800_000_000;
+
   /** A wait of so many times that of the marks beside it comes from a lost packet or a fade. */
   private static final int OUTLIER = 2;
 
@@ -136,7 +139,8 @@ final class Prober {
    */
   void beginIfSudden(long nowNanos, Flight.Mark mark) {
     boolean stands = isLong && mark.sentNanos() - longSinceNanos >= delay.baseNanos() / 2;
-    if (stands && probe == null && nowNanos - probedNanos >= AGAIN_NANOS) {
+    boolean doubted = nowNanos - probedNanos >= OUTDATED_NANOS && delay.baseNanos() > DOUBTED_BASE_NANOS;
+    if ((stands || doubted) && probe == null && nowNanos - probedNanos >= AGAIN_NANOS) {
       begin(Probe.Kind.SUDDEN, nowNanos);
     }
   }
@@ -183,7 +187,7 @@ final class Prober {
     long waitNanos = Math.min(delay.waitNanos(), OUTLIER * ended.leastWaitNanos());
     long nanos = Math.max(0, waitNanos - capacity.nanosFor(ended.aheadBytes(mark)));
     if (ended.kind() != Probe.Kind.PARTIAL) {
-      foreign.handleProbe(nanos);
+      foreign.handleProbe(nanos, ended.isThorough());
     }
     long halfTargetNanos = window.targetNanos() / 2;
     long noneNanos = Math.max(halfTargetNanos, (long) (LEFT_OF_OWN_QUEUE * ended.leastWaitNanos()));
@@ -196,7 +200,7 @@ final class Prober {
     }
     boolean filled = own && ended.waitBeforeNanos() > halfTargetNanos;
     if (filled && wasFilled) {
-      capacity.set(window.bytesPerSecond());
+      capacity.set(Math.min(capacity.bytesPerSecond(), window.bytesPerSecond()));
     }
     wasFilled = filled;
   }

@@ -150,14 +150,14 @@ final class Window {
   }
 
   int bytes() {
-    if (isGrowing() || competes()) {
-      double openBytes = Math.max(round.openBytes, lastRound.openBytes);
-      return (int) Math.min(Math.max(steadyBytes, openBytes), MAX_BYTES);
+    double bytes = steadyBytes;
+    if (!isGrowing() && round.leastOwnSeconds > longestQueueNanos() / 1e9) {
+      // The rate may have fallen. The proposals are kept, in case it returns.
+      bytes = Math.min(bytes, round.steadyBytes);
+    } else if (isGrowing() || competes()) {
+      bytes = Math.max(bytes, Math.max(round.openBytes, lastRound.openBytes));
     }
-    // The rate may have fallen. The proposals are kept, in case it returns.
-    boolean isLong = round.leastOwnSeconds > longestQueueNanos() / 1e9;
-    return (int)
-        Math.max(MIN_BYTES, isLong ? Math.min(steadyBytes, round.steadyBytes) : steadyBytes);
+    return (int) Math.max(MIN_BYTES, Math.min(bytes, MAX_BYTES));
   }
 
   /** Returns the rate for which the window is made. */

@@ -24,7 +24,7 @@ class ForeignDelayTest {
     ForeignDelay delay = new ForeignDelay();
     for (String wait : waits.split(" ", -1)) {
       if (wait.startsWith("p")) {
-        delay.handleProbe(Long.parseLong(wait.substring(1)));
+        delay.handleProbe(Long.parseLong(wait.substring(1)), true);
       } else {
         delay.handleMark(Long.parseLong(wait), 1_000);
       }
