@@ -1,5 +1,7 @@
 package dev.starling.core.link;
 
+import java.util.function.IntSupplier;
+
 /**
  * What a link is believed to carry if others leave it to us. A long delay does not lower it, unless
  * probes show that our own traffic is the cause.
@@ -16,7 +18,17 @@ final class Capacity {
   /** A narrow link starts with what it carries in this time. */
   private static final double START_SECONDS = 0.35;
 
+  private final IntSupplier links;
   private double bytesPerSecond = UNKNOWN_START_BYTES / START_SECONDS;
+
+  /**
+   * Starts with a cautious guess.
+   *
+   * @param links how many links the node has. They may share a radio, and all start at once
+   */
+  Capacity(IntSupplier links) {
+    this.links = links;
+  }
 
   double bytesPerSecond() {
     return bytesPerSecond;
@@ -30,15 +42,21 @@ final class Capacity {
     bytesPerSecond = Math.max(bytesPerSecond, delivered);
   }
 
+  void lowerTo(double filled) {
+    bytesPerSecond = Math.min(bytesPerSecond, filled);
+  }
+
   /** Returns what the link can take at once, whatever its delays are. */
   int startBytes() {
-    double bytes = Math.min(START_SECONDS * bytesPerSecond, TCP_START_BYTES);
+    double all = START_SECONDS * bytesPerSecond;
+    double part = Math.max(all / Math.max(links.getAsInt(), 1), Math.min(all, UNKNOWN_START_BYTES));
+    double bytes = Math.min(part, TCP_START_BYTES);
     return (int) Math.max(LEAST_START_BYTES, bytes);
   }
 
-  /** Returns whether the link can start as TCP does. */
+  /** Returns whether a link that is alone can start as TCP does. */
   boolean isWide() {
-    return startBytes() == TCP_START_BYTES;
+    return START_SECONDS * bytesPerSecond >= TCP_START_BYTES;
   }
 
   long nanosFor(long bytes) {

@@ -80,14 +80,9 @@ final class ForeignDelay {
     return isNewestCertain ? newestNanos : 0;
   }
 
-  /**
-   * Returns whether no mark since the last probe was much faster than that.
-   *
-   * @param twice whether the probe before has to agree, too
-   */
-  boolean isSteady(boolean twice) {
-    long leastNanos = twice ? Math.min(leastSinceNanos, middleNanos) : leastSinceNanos;
-    return leastNanos > SHARE_IF_STEADY * Math.max(newestNanos, medianNanos());
+  /** Returns whether no mark since the last probe was much faster than that. */
+  boolean isSteady() {
+    return leastSinceNanos > SHARE_IF_STEADY * Math.max(newestNanos, medianNanos());
   }
 
   private long medianNanos() {

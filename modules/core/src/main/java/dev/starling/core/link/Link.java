@@ -61,6 +61,8 @@ final class Link {
 
     boolean pacing();
 
+    int links();
+
     Tides tides();
 
     long busyNanos(String node);
@@ -133,7 +135,7 @@ final class Link {
     if (takeRoom()) {
       return lanes.turns.next();
     }
-    return lanes.turns.contains(Lane.HIGH)
+    return shared.pacing() && lanes.turns.contains(Lane.HIGH)
             && highAllowance.permits(now.nanos(), underWayBytes(), path.lightBytes(now))
         ? Lane.HIGH
         : null;

@@ -244,6 +244,14 @@ public final class LinkScheduler implements Protocol, Links {
         : pingNanos;
   }
 
+  /** Takes a typical round trip of recent pings, which shows when an idle link has changed. */
+  public void handlePings(Now now, String node, long pingNanos) {
+    Link link = links.get(node);
+    if (link != null && !tides.isLoaded(now)) {
+      link.path.handleIdleRoundTrip(now, pingNanos);
+    }
+  }
+
   /** Returns the round trip of a link without any queue; 0 if it is not known. */
   public long baseNanos(String node) {
     Link link = links.get(node);
@@ -322,7 +330,7 @@ public final class LinkScheduler implements Protocol, Links {
     if (tides.takePause(now)) {
       long longestNanos =
           links.values().stream()
-              .filter(link -> link.path.isPartOfQueue())
+              .filter(link -> link.path.isPartOfQueue(now))
               .mapToLong(link -> link.path.drainNanos(now))
               .max()
               .orElse(0);
@@ -378,6 +386,11 @@ public final class LinkScheduler implements Protocol, Links {
     @Override
     public boolean pacing() {
       return pacing;
+    }
+
+    @Override
+    public int links() {
+      return links.size();
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.starling.core.link;
 import java.util.Arrays;
 
 /**
- * Measures roughly what a new link can carry, because the ten packets with which TCP starts would
+ * Measures roughly what a link can carry, because the ten packets with which TCP starts would
  * block a narrow radio for seconds. Two marks leave just far enough apart to get a packet each, and
  * a narrow link moves them further apart.
  */
@@ -24,6 +24,14 @@ final class PacketPair {
   /** So short a round trip proves a wide link by itself. */
   private static final long LOCAL_NANOS = 8_000_000;
 
+  /** A round trip that has changed by this time and factor may be that of another network. */
+  private static final long CHANGE_NANOS = 15_000_000;
+
+  private static final double CHANGE = 1.3;
+
+  /** Jitter makes the link measure again no more often than this. */
+  private static final long AGAIN_NANOS = 10_000_000_000L;
+
   private enum Phase {
     WAITING,
     FIRST_SENT,
@@ -37,6 +45,10 @@ final class PacketPair {
   private Phase phase = Phase.WAITING;
   private long dueNanos;
   private long secondMark;
+
+  /** The round trip of pings on the link that was measured; 0 if it is not known yet. */
+  private long measuredNanos;
+
   private long lastArrivalNanos;
 
   PacketPair(long nowNanos) {
@@ -63,6 +75,20 @@ final class PacketPair {
     return false;
   }
 
+  /** Takes the round trip of an idle link, and begins again if that has changed. */
+  void handleRoundTrip(long nowNanos, long nanos) {
+    long lessNanos = Math.min(nanos, measuredNanos);
+    if (!isDone() || measuredNanos == 0) {
+      measuredNanos = nanos;
+    } else if (Math.max(nanos, measuredNanos) > CHANGE * lessNanos + CHANGE_NANOS
+        && nowNanos - dueNanos >= AGAIN_NANOS) {
+      phase = Phase.WAITING;
+      Arrays.fill(rates, 0);
+      pairs = 0;
+      attempts = 0;
+    }
+  }
+
   boolean isDone() {
     return phase == Phase.DONE;
   }
@@ -74,7 +100,7 @@ final class PacketPair {
   /**
    * Takes each confirmed mark.
    *
-   * @return the bytes per second of the link, once; otherwise 0
+   * @return the bytes per second of the link if a measurement ends; otherwise 0
    */
   double handleConfirmed(long number, long arrivalNanos, long roundTripNanos) {
     long gapNanos = arrivalNanos - lastArrivalNanos;

@@ -31,7 +31,7 @@ final class Path {
   private static final double LIGHT_GAIN = 2;
 
   final PathDelay delay = new PathDelay();
-  final Capacity capacity = new Capacity();
+  final Capacity capacity;
   final Window window;
   final Pacer pacer;
   final Usage usage;
@@ -47,6 +47,7 @@ final class Path {
     this.node = node;
     this.flight = flight;
     this.shared = shared;
+    this.capacity = new Capacity(shared::links);
     this.window = new Window(now.nanos(), capacity);
     this.pacer = new Pacer(window);
     this.prober = new Prober(now.nanos(), window, capacity, delay, flight);
@@ -118,12 +119,16 @@ final class Path {
     if (nanos == 0 || !mayProbe()) {
       return;
     }
-    if (!isPartOfQueue()) {
+    if (!isPartOfQueue(now)) {
       prober.watch(now.nanos(), ofFullLinksNanos == 0 ? nanos : ofFullLinksNanos);
-    } else if (shared.tides().isMajor() || !prober.isSettled(isAlone(now))) {
+    } else if (shared.tides().isMajor() || !prober.isSettled()) {
       long pauseNanos = nanos < ofFullLinksNanos / 3 ? nanos : ofFullLinksNanos;
-      prober.pause(now.nanos(), pauseNanos, usage.isMostlyFull(), isAlone(now));
+      prober.pause(now.nanos(), pauseNanos, usage.isBacklogged(now.nanos()));
     }
+  }
+
+  void handleIdleRoundTrip(Now now, long nanos) {
+    pair.handleRoundTrip(now.nanos(), nanos);
   }
 
   private boolean isAlone(Now now) {
@@ -137,8 +142,8 @@ final class Path {
   /**
    * Links that are not full can fill a shared radio together. On a LAN, a delay is a busy process.
    */
-  boolean isPartOfQueue() {
-    return usage.isMostlyFull()
+  boolean isPartOfQueue(Now now) {
+    return usage.isBacklogged(now.nanos())
         || (delay.baseNanos() >= SLOW_NANOS
             && usage.carriesData()
             && delay.smoothedNanos() - delay.baseNanos() >= window.targetNanos() / 3);
@@ -203,7 +208,7 @@ final class Path {
   private void steer(Now now, Flight.Mark mark, long roundTripNanos) {
     boolean full = usage.wasFullSince(mark.sentNanos());
     boolean idle = !full && !usage.carriesData();
-    prober.handleConfirmed(now.nanos(), mark);
+    prober.handleConfirmed(now.nanos(), mark, isAlone(now));
     if (!idle && mayProbe() && isAlone(now)) {
       prober.beginIfSudden(now.nanos(), mark);
     }

@@ -38,6 +38,12 @@ final class Prober {
   /** What TCP may send again without need, when a queue surprises it. */
   private static final int REPEATED_BYTES = 3_000;
 
+  /**
+   * Links that share a radio and take each other's queue for a foreign one would lengthen it in
+   * turn. So beside other loaded links, only this much counts beyond the lowest recent delay.
+   */
+  private static final long SHARED_NANOS = 100_000_000;
+
   private final Window window;
   private final Capacity capacity;
   private final PathDelay delay;
@@ -45,6 +51,9 @@ final class Prober {
   private final ForeignDelay foreign = new ForeignDelay();
   private @Nullable Probe probe;
   private long probedNanos;
+
+  /** Whether no other link of the swarm was loaded nearby when the last mark was confirmed. */
+  private boolean alone;
 
   /** Whether the last mark has met a longer queue than expected, and when the first such did. */
   private boolean isLong;
@@ -67,12 +76,13 @@ final class Prober {
 
   /** Returns the part of a wait that this link does not cause. */
   long foreignNanos() {
-    return foreign.nanos(window.targetNanos(), capacity.nanosFor(REPEATED_BYTES));
+    long nanos = foreign.nanos(window.targetNanos(), capacity.nanosFor(REPEATED_BYTES));
+    return alone ? nanos : Math.min(nanos, delay.waitNanos() - delay.queueNanos() + SHARED_NANOS);
   }
 
   /** Same as {@link #foreignNanos}, but 0 for a route that has only become longer. */
   long varyingNanos() {
-    return foreign.varies(window.targetNanos()) ? foreignNanos() : 0;
+    return foreign.varies(window.targetNanos()) ? Math.min(foreignNanos(), alone ? Long.MAX_VALUE : SHARED_NANOS) : 0;
   }
 
   /** Returns how long the last mark has waited in a queue of ours. */
@@ -102,10 +112,10 @@ final class Prober {
    * Returns whether a probe would only cost time: the path is empty anyway, or probes keep finding
    * a long delay of others.
    */
-  boolean isSettled(boolean alone) {
+  boolean isSettled() {
     return foreignNanos() < window.targetNanos()
         ? window.isGrowing() && capacity.isWide() && delay.waitNanos() < window.roundTripNanos()
-        : window.competes() && foreign.isSteady(!alone);
+        : window.competes() && alone && foreign.isSteady();
   }
 
   /** Measures the path after other links have paused for so long. */
@@ -116,7 +126,7 @@ final class Prober {
   }
 
   /** Takes part in the pause of all links that cause a queue. */
-  void pause(long nowNanos, long pauseNanos, boolean full, boolean alone) {
+  void pause(long nowNanos, long pauseNanos, boolean full) {
     if (probe != null) {
       if (!alone && probe.kind() == Probe.Kind.SUDDEN) {
         begin(Probe.Kind.LONG, nowNanos + pauseNanos);
@@ -167,7 +177,8 @@ final class Prober {
   }
 
   /** A mark was confirmed, and the {@link PathDelay} has its times. */
-  void handleConfirmed(long nowNanos, Flight.Mark mark) {
+  void handleConfirmed(long nowNanos, Flight.Mark mark, boolean isAlone) {
+    alone = isAlone;
     if (probe != null && probe.endsWith(mark.number())) {
       finish(probe, mark);
       probe = null;
@@ -187,7 +198,7 @@ final class Prober {
     long waitNanos = Math.min(delay.waitNanos(), OUTLIER * ended.leastWaitNanos());
     long nanos = Math.max(0, waitNanos - capacity.nanosFor(ended.aheadBytes(mark)));
     if (ended.kind() != Probe.Kind.PARTIAL) {
-      foreign.handleProbe(nanos, ended.isThorough());
+      foreign.handleProbe(nanos, alone && ended.isThorough());
     }
     long halfTargetNanos = window.targetNanos() / 2;
     long noneNanos = Math.max(halfTargetNanos, (long) (LEFT_OF_OWN_QUEUE * ended.leastWaitNanos()));
@@ -200,7 +211,7 @@ final class Prober {
     }
     boolean filled = own && ended.waitBeforeNanos() > halfTargetNanos;
     if (filled && wasFilled) {
-      capacity.set(Math.min(capacity.bytesPerSecond(), window.bytesPerSecond()));
+      capacity.lowerTo(window.bytesPerSecond());
     }
     wasFilled = filled;
   }

@@ -137,9 +137,9 @@ final class Usage {
     return capacityBytesPerSecond;
   }
 
-  /** Returns whether the link was full for most of the last interval. */
-  boolean isMostlyFull() {
-    return mostlyFull;
+  /** Returns whether the link was full for most of the last interval, or has been for as long. */
+  boolean isBacklogged(long nowNanos) {
+    return mostlyFull || (full && nowNanos - changedNanos >= MIN_INTERVAL_NANOS);
   }
 
   boolean isOverloaded() {

@@ -202,7 +202,11 @@ final class Window {
   }
 
   /** Returns the longest queue that an open window may build. */
-  private double overshootSeconds() {
+  private double overshootSeconds(double own, double path) {
+    if (own + foreignSeconds < EMPTY_SHARE_OF_TARGET * targetSeconds && isGrowing()) {
+      // The way there is empty, however long the receipts wait on their way back.
+      return Math.max(OVERSHOOT_SECONDS, path - leastRoundTripSeconds);
+    }
     double toCompete = Math.min(COMPETING_GAIN * foreignSeconds, MAX_ADDED_SECONDS);
     return Math.max(isGrowing() ? OVERSHOOT_SECONDS : 0, toCompete);
   }
@@ -220,7 +224,7 @@ final class Window {
     }
 
     double steady = path + allowedSeconds();
-    double open = Math.min(OPEN_GAIN * path, path + overshootSeconds());
+    double open = Math.min(OPEN_GAIN * path, path + overshootSeconds(own, path));
     round.bytesPerSecond = Math.max(round.bytesPerSecond, rate);
     round.steadyBytes = Math.max(round.steadyBytes, rate * steady);
     round.openBytes = Math.max(round.openBytes, rate * open);
@@ -265,10 +269,10 @@ final class Window {
     round = new Round(nowNanos, steadyBytes);
   }
 
-  /** A new link has been found to carry at least about so much. */
+  /** The link has been found to carry at least about so much. */
   void handleCapacity(double bytesPerSecond) {
     capacity.set(Math.max(bytesPerSecond, deliveredBytesPerSecond()));
-    if (steadyBytes <= Capacity.UNKNOWN_START_BYTES) {
+    if (!capacity.isWide()) {
       limit(capacity.startBytes());
     }
     propose(capacity.startBytes());

@@ -7,7 +7,7 @@
  * waits in the node can still be reordered, merged or dropped.
  *
  * <p>Invariant: the messages of one {@linkplain dev.starling.core.message.Lane lane} are written in
- * order, and while the window has room, nothing waits. Nothing is written twice; that is left to
+ * order, and nothing waits for longer than a full window, the gap after a piece, or a probe. Nothing is written twice; that is left to
  * TCP.
  */
 @NullMarked

@@ -59,6 +59,7 @@ public final class LinkSampler implements Timed {
 
   private void sample(Now now, String node) {
     long rttNanos = members.medianNanos(node, RTTS_PER_SAMPLE);
+    links.handlePings(now, node, rttNanos);
     comms.handleSample(
         now, node, links.unloadedNanos(now, node, rttNanos), members.loss(now, node));
   }

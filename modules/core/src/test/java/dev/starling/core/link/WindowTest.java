@@ -13,7 +13,7 @@ class WindowTest {
   private static final long MILLI = 1_000_000;
   private static final int MOBILE = 125_000;
 
-  private final Capacity capacity = new Capacity();
+  private final Capacity capacity = new Capacity(() -> 1);
   private final Window window = new Window(0, capacity);
   private long nowNanos;
 
