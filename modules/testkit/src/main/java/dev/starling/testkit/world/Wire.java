@@ -133,8 +133,12 @@ final class Wire {
       out.close();
       in.close();
     } else {
-      dial.answered = true;
-      send(arrival);
+      dial.answered = !cut && !back().cut;
+      send(
+          () -> {
+            dial.answered = true;
+            arrival.run();
+          });
     }
   }
 
