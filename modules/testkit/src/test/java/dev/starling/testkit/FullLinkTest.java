@@ -230,6 +230,27 @@ class FullLinkTest {
     assertEquals(Set.of(quality), seen);
   }
 
+  @ParameterizedTest(name = "towards the base: {0}")
+  @CsvSource({"true", "false"})
+  void transfersThatBeginTogetherDoNotCompeteForTheirRadio(boolean up) {
+    String[] nodes = {"a", "b", "c", "d", "e", "f", "g", "h", "i"};
+    swarm.add(nodes);
+    swarm.link("a").rate(256_000).roundTrip(ofMillis(60));
+    start(nodes);
+    run(
+        60,
+        tick -> {
+          String vehicle = nodes[1 + tick % 8];
+          send(up ? vehicle : "a", up ? "a" : vehicle, Priority.HIGH, tick < 8 ? 60_000 : 4_000);
+          if (tick % 13 == 0) {
+            send(up ? "b" : "a", up ? "a" : "b", Priority.CRITICAL, 8);
+          }
+        });
+
+    long p90 = percentile(up ? "a" : "b", Priority.CRITICAL, 90);
+    assertTrue(p90 < 900, p90 + " ms");
+  }
+
   @Test
   void aLinkThatBecomesWorseUnderLoadChangesItsClass() {
     VirtualLink link = startPair(RADIO, 100);

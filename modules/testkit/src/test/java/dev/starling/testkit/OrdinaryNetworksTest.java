@@ -1,6 +1,7 @@
 package dev.starling.testkit;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -158,7 +159,7 @@ class OrdinaryNetworksTest {
   void aRouteThatGrewWhileTheLinkWasIdleIsNoQueue(int roundTripMillis) {
     start(4_000, 20, 500_000);
     shape(each -> each.roundTrip(ofMillis(roundTripMillis)));
-    swarm.advance(ofSeconds(120));
+    swarm.advance(ofMinutes(2));
     assertShareOfTcp(0.75, 40);
   }
 
@@ -172,6 +173,29 @@ class OrdinaryNetworksTest {
 
     assertTrue(flood(20) > 0.85 * 20 * 125_000);
     assertTrue(p90(tookMillis) < 150, tookMillis.toString());
+  }
+
+  @Test
+  void aLinkThatBecameNarrowWhileIdleDoesNotStartLikeTcp() {
+    start(5_000, 200, 64_000);
+    link.rate(32_000);
+    swarm.advance(ofSeconds(20));
+    var unused = flood(15);
+
+    assertTrue(p90(tookMillis) < 1_200, tookMillis.toString());
+  }
+
+  @Test
+  void aDownloadInTheOtherDirectionDoesNotStarveMessages() {
+    start(64, 200, 24_000);
+    swarm.link("b", "a").otherTraffic(1);
+    swarm.advance(ofSeconds(20));
+    for (int i = 0; i < 400; i++) {
+      send(Priority.HIGH, 500);
+      swarm.advance(ofMillis(310));
+    }
+
+    assertTrue(p90(tookMillis) < 1_000, tookMillis.toString());
   }
 
   @Test

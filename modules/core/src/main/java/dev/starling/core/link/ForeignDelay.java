@@ -75,9 +75,8 @@ final class ForeignDelay {
     return spreadNanos > TARGETS_OF_NOISE * targetNanos;
   }
 
-  /** Returns what the last probe has found; 0 if it was not certain. */
   long newestNanos() {
-    return isNewestCertain ? newestNanos : 0;
+    return newestNanos;
   }
 
   /** Returns whether no mark since the last probe was much faster than that. */

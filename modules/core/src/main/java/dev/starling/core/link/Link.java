@@ -135,8 +135,10 @@ final class Link {
     if (takeRoom()) {
       return lanes.turns.next();
     }
-    return shared.pacing() && lanes.turns.contains(Lane.HIGH)
-            && highAllowance.permits(now.nanos(), underWayBytes(), path.lightBytes(now))
+    // Up to a piece of earlier bytes has long arrived, and only lacked a mark.
+    long bytes = underWayBytes() - path.pacer.pieceBytes();
+    boolean high = shared.pacing() && lanes.turns.contains(Lane.HIGH);
+    return high && highAllowance.permits(now.nanos(), bytes, path.lightBytes(now))
         ? Lane.HIGH
         : null;
   }
@@ -237,7 +239,7 @@ final class Link {
     path.usage.wrote(now.nanos(), lanes.dataBytes());
     path.usage.setFull(now.nanos(), full);
     boolean isOld = now.nanos() - flight.last().sentNanos() >= Path.MARK_AGAIN_NANOS;
-    boolean tellsLoad = format == Format.BUNDLES && shared.tides().isLoadedItself(now);
+    boolean tellsLoad = format == Format.BUNDLES && shared.tides().queues.isAtThisNode(now);
     if (isOld && (full || (wrote && tellsLoad && shared.busyNanos(node) == 0))) {
       mark(now);
     } else {
@@ -261,18 +263,15 @@ final class Link {
     switch (format) {
       case BEAM -> shared.pingBeam(node, number);
       case TERMS -> send(new SessionMessage.Ping(number));
-      case BUNDLES ->
-          send(new LinkMessage.Mark(number, shared.tides().millis(now), path.load(now)));
+      case BUNDLES -> send(path.mark(now, number));
     }
     writer.flush(); // Otherwise the mark would wait for the rest of its bundle.
   }
 
   /** The peer has sent a mark. */
   void handleMark(Now now, LinkMessage.Mark mark) {
-    Tides tides = shared.tides();
-    path.delay.sampleReturn(tides.period(now), tides.millis(now) - mark.atMillis());
-    tides.handleHeard(now, node, mark.load());
-    send(new LinkMessage.Receipt(mark.number(), tides.millis(now)));
+    path.handleMark(now, mark);
+    send(new LinkMessage.Receipt(mark.number(), shared.tides().millis(now)));
   }
 
   /**

@@ -3,9 +3,9 @@ package dev.starling.core.link;
 import java.util.Arrays;
 
 /**
- * Measures roughly what a link can carry, because the ten packets with which TCP starts would
- * block a narrow radio for seconds. Two marks leave just far enough apart to get a packet each, and
- * a narrow link moves them further apart.
+ * Measures roughly what a link can carry, because the ten packets with which TCP starts would block
+ * a narrow radio for seconds. Two marks leave just far enough apart to get a packet each, and a
+ * narrow link moves them further apart.
  */
 final class PacketPair {
   /** The packet of a mark or a receipt, with all headers. */
@@ -24,10 +24,12 @@ final class PacketPair {
   /** So short a round trip proves a wide link by itself. */
   private static final long LOCAL_NANOS = 8_000_000;
 
-  /** A round trip that has changed by this time and factor may be that of another network. */
-  private static final long CHANGE_NANOS = 15_000_000;
+  /** A round trip that has risen by this time and factor may be that of a narrower network. */
+  private static final long RISE_NANOS = 15_000_000;
 
-  private static final double CHANGE = 1.3;
+  private static final double RISE = 1.05;
+
+  private static final int FADING_PINGS = 100;
 
   /** Jitter makes the link measure again no more often than this. */
   private static final long AGAIN_NANOS = 10_000_000_000L;
@@ -46,8 +48,10 @@ final class PacketPair {
   private long dueNanos;
   private long secondMark;
 
-  /** The round trip of pings on the link that was measured; 0 if it is not known yet. */
-  private long measuredNanos;
+  /**
+   * About the longest recent round trip of the link that was measured; 0 if it is not known yet.
+   */
+  private long usualNanos;
 
   private long lastArrivalNanos;
 
@@ -75,13 +79,11 @@ final class PacketPair {
     return false;
   }
 
-  /** Takes the round trip of an idle link, and begins again if that has changed. */
-  void handleRoundTrip(long nowNanos, long nanos) {
-    long lessNanos = Math.min(nanos, measuredNanos);
-    if (!isDone() || measuredNanos == 0) {
-      measuredNanos = nanos;
-    } else if (Math.max(nanos, measuredNanos) > CHANGE * lessNanos + CHANGE_NANOS
-        && nowNanos - dueNanos >= AGAIN_NANOS) {
+  /** Takes the round trip of an idle link. A wide one is measured again if that has risen. */
+  void handleRoundTrip(long nowNanos, long nanos, boolean wide) {
+    if (!isDone() || usualNanos == 0 || nanos <= RISE * usualNanos + RISE_NANOS) {
+      usualNanos = Math.max(nanos, isDone() ? usualNanos - usualNanos / FADING_PINGS : 0);
+    } else if (wide && nowNanos - dueNanos >= AGAIN_NANOS) {
       phase = Phase.WAITING;
       Arrays.fill(rates, 0);
       pairs = 0;

@@ -2,6 +2,7 @@ package dev.starling.core.link;
 
 import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.message.LinkMessage.Load;
+import dev.starling.core.message.LinkMessage.Mark;
 import dev.starling.core.port.Now;
 import java.util.OptionalLong;
 
@@ -41,6 +42,8 @@ final class Path {
   private final Link.Shared shared;
   private final Prober prober;
   private final PacketPair pair;
+  private final Loads.Recent backlog = new Loads.Recent();
+  private final Loads.Recent backlogOfPeer = new Loads.Recent();
   private long confirmedNanos;
 
   Path(Now now, String node, Flight flight, Link.Shared shared) {
@@ -61,12 +64,20 @@ final class Path {
     return pacer.holdsBack() || prober.holdsBack();
   }
 
+  private double bytesPerSecond() {
+    return Math.max(usage.bytesPerSecond(), window.deliveredBytesPerSecond());
+  }
+
+  private boolean isLight() {
+    return bytesPerSecond() < LIGHT_SHARE * capacity.bytesPerSecond();
+  }
+
   /** Returns what may be under way of traffic that needs only a small part of the link. */
   int lightBytes(Now now) {
-    double rate = Math.max(usage.bytesPerSecond(), window.deliveredBytesPerSecond());
-    if (rate >= LIGHT_SHARE * capacity.bytesPerSecond()) {
+    if (!isLight()) {
       return capacity.startBytes();
     }
+    double rate = bytesPerSecond();
     double oldest = (delay.baseNanos() + overdueNanos(now)) / 1e9;
     double roundTrip = Math.max(delay.smoothedNanos() / 1e9, oldest);
     double mostSeconds = LIGHT_SECONDS + LIGHT_GAIN * prober.varyingNanos() / 1e9;
@@ -75,7 +86,8 @@ final class Path {
     // A stream that has just begun has no rate yet.
     double begun = oldest < LIGHT_SECONDS ? LIGHT_SHARE * capacity.bytesPerSecond() * oldest : 0;
     int start = capacity.startBytes();
-    return (int) Math.max(start + Math.min(begun, capacity.isWide() ? LIGHT_GAIN * start : 0), bytes);
+    return (int)
+        Math.max(start + Math.min(begun, capacity.isWide() ? LIGHT_GAIN * start : 0), bytes);
   }
 
   /** Returns when the link needs an input; {@link Long#MAX_VALUE} if it has no timer. */
@@ -121,18 +133,26 @@ final class Path {
     }
     if (!isPartOfQueue(now)) {
       prober.watch(now.nanos(), ofFullLinksNanos == 0 ? nanos : ofFullLinksNanos);
-    } else if (shared.tides().isMajor() || !prober.isSettled()) {
+    } else if (!prober.isSettled(now.nanos())) {
       long pauseNanos = nanos < ofFullLinksNanos / 3 ? nanos : ofFullLinksNanos;
       prober.pause(now.nanos(), pauseNanos, usage.isBacklogged(now.nanos()));
     }
   }
 
   void handleIdleRoundTrip(Now now, long nanos) {
-    pair.handleRoundTrip(now.nanos(), nanos);
+    pair.handleRoundTrip(now.nanos(), nanos, capacity.isWide());
   }
 
+  /**
+   * Returns whether no other link of the swarm, nor the opposite direction, keeps a queue full that
+   * this one may share. Light traffic of several links can do so together, unless this one has
+   * more.
+   */
   private boolean isAlone(Now now) {
-    return shared.tides().isAlone(now, node);
+    Tides tides = shared.tides();
+    return !backlogOfPeer.holds(now)
+        && !tides.backlogs.isElsewhere(now, node)
+        && (backlog.holds(now) || !tides.queues.isElsewhere(now, node));
   }
 
   private boolean mayProbe() {
@@ -149,15 +169,24 @@ final class Path {
             && delay.smoothedNanos() - delay.baseNanos() >= window.targetNanos() / 3);
   }
 
-  /**
-   * Returns what the last mark tells the peer. If both kinds of load hold, the marks take turns.
-   */
-  Load load(Now now) {
-    boolean beside = shared.tides().isLoadedBeside(now, node);
-    if (isQueueing(now) && !(beside && flight.last().number() % 2 == 0)) {
-      return Load.HERE;
+  Mark mark(Now now, long number) {
+    Tides tides = shared.tides();
+    return new Mark(
+        number,
+        tides.millis(now),
+        tides.queues.tell(now, node, isQueueing(now), number),
+        tides.backlogs.tell(now, node, usage.isBacklogged(now.nanos()), number));
+  }
+
+  /** The peer has sent a mark. */
+  void handleMark(Now now, Mark mark) {
+    Tides tides = shared.tides();
+    delay.sampleReturn(tides.period(now), tides.millis(now) - mark.atMillis());
+    tides.handleQueue(now, node, mark.load());
+    tides.backlogs.handle(now, node, mark.backlog());
+    if (mark.backlog() == Load.HERE) {
+      backlogOfPeer.note(now);
     }
-    return beside ? Load.NEARBY : Load.NONE;
   }
 
   /** Returns whether the traffic of this link has lately waited in the path. */
@@ -201,7 +230,11 @@ final class Path {
     }
     usage.confirmed(mark.bytes() - before.bytes(), 2 * prober.ownNanos() >= window.targetNanos());
     if (isQueueing(now)) {
-      shared.tides().handleQueueing(now, node);
+      shared.tides().handleQueue(now, node, Load.HERE);
+    }
+    if (usage.isBacklogged(now.nanos())) {
+      backlog.note(now);
+      shared.tides().backlogs.handle(now, node, Load.HERE);
     }
   }
 
@@ -210,7 +243,7 @@ final class Path {
     boolean idle = !full && !usage.carriesData();
     prober.handleConfirmed(now.nanos(), mark, isAlone(now));
     if (!idle && mayProbe() && isAlone(now)) {
-      prober.beginIfSudden(now.nanos(), mark);
+      prober.beginIfSudden(now.nanos(), mark, usage.isBacklogged(now.nanos()), isLight());
     }
     Window.Use use = full ? Window.Use.FULL : Window.Use.PART;
     window.handleConfirmed(

@@ -99,6 +99,11 @@ final class PathDelay {
     return certainNanos;
   }
 
+  /** Returns the lowest {@link #baseNanos} since the connection began; 0 before its first mark. */
+  long leastBaseNanos() {
+    return isMeasured() ? leastBaseNanos : 0;
+  }
+
   /** The last marks are too old to say anything about the next. */
   void forgetWaits() {
     recentWaitNanos = 0;

@@ -23,17 +23,31 @@ final class Prober {
   /** A link that is alone probes no sooner than this after its last probe. */
   private static final long AGAIN_NANOS = 2_000_000_000;
 
-  /** After so long without a probe, any queue that stands is a reason for one. */
+  /** A probe costs a round trip, so without a long queue, so many lie between two of them. */
+  private static final int AGAIN_ROUND_TRIPS = 12;
+
+  /** Beside a lasting delay of others, a link skips the pauses for this long after each probe. */
+  private static final long SETTLED_NANOS = 24_000_000_000L;
+
+  /** After so long without a probe, the path may be another one. */
   private static final long OUTDATED_NANOS = 40_000_000_000L;
 
-  /** More than a satellite takes. Such a round trip may consist of the greetings of a new link. */
-  private static final long DOUBTED_BASE_NANOS = 800_000_000;
+  /** More than a satellite takes. Such a link began behind its greetings, or behind a download. */
+  private static final long LONGEST_PATH_NANOS = 700_000_000;
 
   /** A wait of so many times that of the marks beside it comes from a lost packet or a fade. */
   private static final int OUTLIER = 2;
 
   /** A queue was ours if a probe finds less than this share of it. */
   private static final double LEFT_OF_OWN_QUEUE = 0.33;
+
+  /**
+   * So many of those in a row show that the capacity has fallen. Under jitter, fewer may be luck.
+   */
+  private static final int PROBES_OF_A_FALL = 3;
+
+  /** A queue of ours that is so long shows at once that the capacity has fallen. */
+  private static final long JAM_NANOS = 3_000_000_000L;
 
   /** What TCP may send again without need, when a queue surprises it. */
   private static final int REPEATED_BYTES = 3_000;
@@ -52,7 +66,7 @@ final class Prober {
   private @Nullable Probe probe;
   private long probedNanos;
 
-  /** Whether no other link of the swarm was loaded nearby when the last mark was confirmed. */
+  /** Whether no other link of the swarm filled a queue nearby when the last mark was confirmed. */
   private boolean alone;
 
   /** Whether the last mark has met a longer queue than expected, and when the first such did. */
@@ -63,8 +77,8 @@ final class Prober {
   /** Whether nothing got through for a while in that time, so that the rate is not known. */
   private boolean interrupted;
 
-  /** Whether the last probe has drained a queue of ours, and found no other. Once may be luck. */
-  private boolean wasFilled;
+  /** How many probes in a row have drained a queue of ours, and found no other. */
+  private int filledProbes;
 
   Prober(long nowNanos, Window window, Capacity capacity, PathDelay delay, Flight flight) {
     this.window = window;
@@ -82,7 +96,10 @@ final class Prober {
 
   /** Same as {@link #foreignNanos}, but 0 for a route that has only become longer. */
   long varyingNanos() {
-    return foreign.varies(window.targetNanos()) ? Math.min(foreignNanos(), alone ? Long.MAX_VALUE : SHARED_NANOS) : 0;
+    if (!foreign.varies(window.targetNanos())) {
+      return 0;
+    }
+    return alone ? foreignNanos() : Math.min(foreignNanos(), SHARED_NANOS);
   }
 
   /** Returns how long the last mark has waited in a queue of ours. */
@@ -92,9 +109,8 @@ final class Prober {
 
   /** Returns whether the window should wait for the result of a probe before it shrinks. */
   boolean isInDoubt() {
-    boolean unconfirmed = foreign.newestNanos() - foreignNanos() > window.targetNanos();
     return (probe != null && probe.isThorough())
-        || (unconfirmed && window.bytes() <= capacity.startBytes());
+        || (isUnconfirmed() && window.bytes() <= capacity.startBytes());
   }
 
   boolean holdsBack() {
@@ -112,10 +128,13 @@ final class Prober {
    * Returns whether a probe would only cost time: the path is empty anyway, or probes keep finding
    * a long delay of others.
    */
-  boolean isSettled() {
+  boolean isSettled(long nowNanos) {
     return foreignNanos() < window.targetNanos()
         ? window.isGrowing() && capacity.isWide() && delay.waitNanos() < window.roundTripNanos()
-        : window.competes() && alone && foreign.isSteady();
+        : window.competes()
+            && alone
+            && foreign.isSteady()
+            && nowNanos - probedNanos < SETTLED_NANOS;
   }
 
   /** Measures the path after other links have paused for so long. */
@@ -144,15 +163,39 @@ final class Prober {
   }
 
   /**
-   * Probes out of turn if a queue has stood for longer than a lost packet explains. Only for a link
-   * that is alone: otherwise it would take the queue of the others for a foreign one.
+   * Probes out of turn if a queue has stood for longer than a lost packet explains, or if the
+   * window may be too small for want of a probe. Only for a link that is alone: otherwise it would
+   * take the queue of the others for a foreign one.
+   *
+   * @param backlog whether more waits than the window allows
+   * @param light whether the link carries far less than its capacity
    */
-  void beginIfSudden(long nowNanos, Flight.Mark mark) {
+  void beginIfSudden(long nowNanos, Flight.Mark mark, boolean backlog, boolean light) {
+    if (probe != null || nowNanos - probedNanos < AGAIN_NANOS) {
+      return;
+    }
+    boolean outdated = nowNanos - probedNanos >= OUTDATED_NANOS;
     boolean stands = isLong && mark.sentNanos() - longSinceNanos >= delay.baseNanos() / 2;
-    boolean doubted = nowNanos - probedNanos >= OUTDATED_NANOS && delay.baseNanos() > DOUBTED_BASE_NANOS;
-    if ((stands || doubted) && probe == null && nowNanos - probedNanos >= AGAIN_NANOS) {
+    boolean yields =
+        backlog
+            && nowNanos - probedNanos >= AGAIN_ROUND_TRIPS * delay.baseNanos()
+            && ownNanos() > window.targetNanos()
+            && !window.isGrowing()
+            && !window.competes();
+    if (stands
+        || (outdated && neverSawEmptyPath())
+        || (yields && (outdated || light || isUnconfirmed()))) {
       begin(Probe.Kind.SUDDEN, nowNanos);
     }
+  }
+
+  private boolean neverSawEmptyPath() {
+    return delay.leastBaseNanos() > LONGEST_PATH_NANOS;
+  }
+
+  /** Returns whether the last probe has found a delay that the next has yet to confirm. */
+  private boolean isUnconfirmed() {
+    return alone && foreign.newestNanos() - foreignNanos() > window.targetNanos() / 2;
   }
 
   private void begin(Probe.Kind kind, long drainedNanos) {
@@ -188,9 +231,8 @@ final class Prober {
       probe.handleEarlierMark(delay.waitNanos());
     }
     foreign.handleMark(delay.waitNanos(), delay.recentWaitNanos());
-    boolean outdated = nowNanos - probedNanos >= OUTDATED_NANOS && !window.isGrowing();
     longSinceNanos = isLong ? longSinceNanos : nowNanos;
-    isLong = ownNanos() >= (outdated ? window.targetNanos() : window.longestQueueNanos());
+    isLong = ownNanos() >= window.longestQueueNanos();
     interrupted &= isLong || probe != null;
   }
 
@@ -198,7 +240,7 @@ final class Prober {
     long waitNanos = Math.min(delay.waitNanos(), OUTLIER * ended.leastWaitNanos());
     long nanos = Math.max(0, waitNanos - capacity.nanosFor(ended.aheadBytes(mark)));
     if (ended.kind() != Probe.Kind.PARTIAL) {
-      foreign.handleProbe(nanos, alone && ended.isThorough());
+      foreign.handleProbe(nanos, alone && ended.isThorough() && !interrupted);
     }
     long halfTargetNanos = window.targetNanos() / 2;
     long noneNanos = Math.max(halfTargetNanos, (long) (LEFT_OF_OWN_QUEUE * ended.leastWaitNanos()));
@@ -210,9 +252,10 @@ final class Prober {
       window.handleOwnQueue();
     }
     boolean filled = own && ended.waitBeforeNanos() > halfTargetNanos;
-    if (filled && wasFilled) {
+    boolean jammed = !interrupted && ended.waitBeforeNanos() > Math.max(JAM_NANOS, 3 * nanos);
+    filledProbes = filled ? filledProbes + 1 : 0;
+    if (filledProbes >= PROBES_OF_A_FALL || (jammed && !window.competes())) {
       capacity.lowerTo(window.bytesPerSecond());
     }
-    wasFilled = filled;
   }
 }

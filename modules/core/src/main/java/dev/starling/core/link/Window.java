@@ -73,7 +73,7 @@ final class Window {
   private static final double TARGETS_TO_COMPETE = 2;
 
   /** Then we may add so many times their delay, which leaves TCP enough to hold its share. */
-  private static final double COMPETING_GAIN = 2;
+  private static final double COMPETING_GAIN = 1.5;
 
   /** No queue of ours is meant to be longer, because pings and votes wait in it. */
   private static final double MAX_ADDED_SECONDS = 1.5;
@@ -97,7 +97,7 @@ final class Window {
    * @param writingNanos the time in which those were written
    * @param ownNanos how long it has waited on its way to the peer, beyond the delay of others
    * @param foreignNanos the usual delay by jitter and the queues of other programs
-   * @param alone whether no other link of the swarm is loaded nearby
+   * @param alone whether no other link of the swarm fills a queue nearby
    */
   record Sample(
       long bytes,
@@ -202,11 +202,7 @@ final class Window {
   }
 
   /** Returns the longest queue that an open window may build. */
-  private double overshootSeconds(double own, double path) {
-    if (own + foreignSeconds < EMPTY_SHARE_OF_TARGET * targetSeconds && isGrowing()) {
-      // The way there is empty, however long the receipts wait on their way back.
-      return Math.max(OVERSHOOT_SECONDS, path - leastRoundTripSeconds);
-    }
+  private double overshootSeconds() {
     double toCompete = Math.min(COMPETING_GAIN * foreignSeconds, MAX_ADDED_SECONDS);
     return Math.max(isGrowing() ? OVERSHOOT_SECONDS : 0, toCompete);
   }
@@ -224,7 +220,10 @@ final class Window {
     }
 
     double steady = path + allowedSeconds();
-    double open = Math.min(OPEN_GAIN * path, path + overshootSeconds(own, path));
+    // While the way there is empty, receipts that wait on their way back do not slow the growth.
+    boolean clear = mark.alone() && own + foreignSeconds < EMPTY_SHARE_OF_TARGET * targetSeconds;
+    double back = clear ? (OPEN_GAIN - 1) * (path - leastRoundTripSeconds) : 0;
+    double open = Math.min(OPEN_GAIN * path, path + Math.max(overshootSeconds(), back));
     round.bytesPerSecond = Math.max(round.bytesPerSecond, rate);
     round.steadyBytes = Math.max(round.steadyBytes, rate * steady);
     round.openBytes = Math.max(round.openBytes, rate * open);

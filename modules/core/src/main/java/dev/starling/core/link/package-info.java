@@ -7,8 +7,8 @@
  * waits in the node can still be reordered, merged or dropped.
  *
  * <p>Invariant: the messages of one {@linkplain dev.starling.core.message.Lane lane} are written in
- * order, and nothing waits for longer than a full window, the gap after a piece, or a probe. Nothing is written twice; that is left to
- * TCP.
+ * order, and nothing waits for longer than a full window, the gap after a piece, or a probe.
+ * Nothing is written twice; that is left to TCP.
  */
 @NullMarked
 package dev.starling.core.link;

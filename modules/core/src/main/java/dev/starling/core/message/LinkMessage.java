@@ -33,8 +33,10 @@ public sealed interface LinkMessage extends Message {
    * Marks a place in the stream of bytes, and asks for an immediate {@link Receipt}.
    *
    * @param atMillis when it was sent, on a clock of the sender that does not jump
+   * @param load where traffic waits in the path
+   * @param backlog where more waits to be sent than a window allows
    */
-  record Mark(long number, long atMillis, Load load) implements LinkMessage {
+  record Mark(long number, long atMillis, Load load, Load backlog) implements LinkMessage {
     @Override
     public void check(MessageCheck check) {
       check.count("seq", number);

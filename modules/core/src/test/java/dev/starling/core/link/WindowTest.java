@@ -53,9 +53,9 @@ class WindowTest {
     // Jitter, and a packet that is lost in every second round trip.
     "  125000,  80,    0, 90 40 0 70 95 20,         58",
     "  125000, 600,    0, 600 500 400 300 200 100 0 0 0 0 0 0 0 0, 123",
-    // As much as others add, twice that if it is a lot, and never more than 1.5 s.
+    // As much as others add, half as much again if it is a lot, and never more than 1.5 s.
     "  125000,  80,  100, 0,                       100",
-    "  125000,  80,  400, 0,                       800",
+    "  125000,  80,  400, 0,                       600",
     "  125000,  80, 3000, 0,                      1500"
   })
   void aFullLinkKeepsItsQueue(

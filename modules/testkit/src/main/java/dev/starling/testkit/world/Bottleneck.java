@@ -19,7 +19,7 @@ public final class Bottleneck {
   /** The jitter keeps each value for this long, whatever the traffic is. */
   private static final long JITTER_STEP_NANOS = 50_000_000;
 
-  private record Packet(Object direction, int bytes, Runnable sent) {}
+  private record Packet(Object direction, int bytes, long readyNanos, Runnable sent) {}
 
   private final EventQueue eventQueue;
   private final RandomGenerator random;
@@ -162,9 +162,9 @@ public final class Bottleneck {
   void carry(Wire wire, int bytes, Runnable passed) {
     Runnable sent = () -> leave(bytes, passed);
     if (medium == null) {
-      enqueue(new Packet(wire, bytes, sent));
+      enqueue(new Packet(wire, bytes, eventQueue.nowNanos(), sent));
     } else {
-      medium.enqueue(new Packet(this, bytes, sent));
+      medium.enqueue(new Packet(this, bytes, eventQueue.nowNanos(), sent));
     }
   }
 
@@ -190,7 +190,7 @@ public final class Bottleneck {
     idleSinceNanos =
         recording == null
             ? startNanos + nanosFor(packet.bytes())
-            : recording.pass(startNanos, packet.bytes());
+            : Math.max(startNanos, recording.pass(packet.readyNanos(), packet.bytes()));
     eventQueue.at(idleSinceNanos, this::firstSent);
   }
 

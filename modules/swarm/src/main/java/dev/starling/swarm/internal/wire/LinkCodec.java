@@ -18,8 +18,16 @@ final class LinkCodec {
                 out.put("seq", mark.number());
                 out.put("at", mark.atMillis());
                 out.put("load", LEVELS.indexOf(mark.load()));
+                if (mark.backlog() != mark.load()) {
+                  out.put("backlog", LEVELS.indexOf(mark.backlog()));
+                }
               },
-              in -> new Mark(in.integer("seq"), in.integer("at"), load(in.integer("load")))),
+              in ->
+                  new Mark(
+                      in.integer("seq"),
+                      in.integer("at"),
+                      load(in.integer("load")),
+                      load(in.integer(in.get("backlog") == null ? "load" : "backlog")))),
           MessageType.of(
               Receipt.class,
               "receipt",
