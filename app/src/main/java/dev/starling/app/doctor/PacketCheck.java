@@ -46,7 +46,7 @@ final class PacketCheck {
   /** A link on which an answer takes longer has no jumbo frames, and is spared the last size. */
   private static final long SLOW_MILLIS = 1_000;
 
-  private enum End {
+  enum End {
     PASSED,
     STALLED,
     DIAL_TIMED_OUT,
@@ -54,7 +54,7 @@ final class PacketCheck {
   }
 
   /** How one connection has fared, with the largest size that came back on it. */
-  private record Trial(End end, int bytes, String detail) {}
+  record Trial(End end, int bytes, String detail) {}
 
   private final Supplier<ErlNode> nodes;
   private final String peer;
@@ -72,13 +72,25 @@ final class PacketCheck {
   /** Takes a few round trips, or about half a minute if packets are dropped. */
   CheckResult run() throws InterruptedException {
     Trial first = trial();
-    Trial last = first.end() == End.PASSED ? first : trial();
+    return judge(peer, first, first.end() == End.PASSED ? first : trial());
+  }
+
+  static CheckResult judge(String peer, Trial first, Trial last) {
     boolean repeats = first.end() == last.end() && first.bytes() == last.bytes();
     if (last.end() == End.PASSED) {
       return result(true, "a message of %,d bytes passes in both directions", last.bytes());
     }
-    if (!repeats || last.end() == End.UNCLEAR) {
+    if (first.end() == End.UNCLEAR && last.end() == End.UNCLEAR) {
       return result(true, "not checked: %s", last.detail());
+    }
+    if (!repeats) {
+      return result(
+          false,
+          "two connections to %s have failed (first: %s; then: %s); the link keeps failing, or"
+              + " drops large packets: check it, and run the doctor again",
+          peer,
+          first.detail(),
+          last.detail());
     }
     if (last.end() == End.DIAL_TIMED_OUT) {
       return result(false, "a connection with packets of the usual size fails: %s", last.detail());
