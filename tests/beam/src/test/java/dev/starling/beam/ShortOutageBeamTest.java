@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,7 +18,11 @@ class ShortOutageBeamTest {
   private static final Duration SOON = Duration.ofSeconds(40);
 
   private static Swarm connect(Epmd epmd) {
-    Swarm jvm = Swarm.builder().name("jvm@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port()).start();
+    return connect(epmd, Swarm.builder());
+  }
+
+  private static Swarm connect(Epmd epmd, SwarmBuilder builder) {
+    Swarm jvm = builder.name("jvm@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port()).start();
     jvm.connect(ERLANG).toCompletableFuture().join();
     return jvm;
   }
@@ -52,6 +57,26 @@ class ShortOutageBeamTest {
 
       assertEquals(socket, erlang.eval("erlang:system_info(dist_ctrl)"));
       assertEquals(second - first, Long.parseLong(erlang.eval(nextPort)) - second);
+    }
+  }
+
+  @Test
+  void subscribersAreToldOfANodeThatNeverAnswersAgain() throws Exception {
+    try (Epmd epmd = Epmd.start();
+        Beam erlang = Beam.start(ERLANG, COOKIE, epmd.port());
+        Swarm jvm = connect(epmd, Swarm.builder().downAfter(Duration.ofSeconds(6)))) {
+      List<Long> counts = new CopyOnWriteArrayList<>();
+      jvm.beam()
+          .pubSub("Shop.PubSub")
+          .subscribe("orders", order -> {}, gap -> counts.add(gap.count()));
+      Await.until("it is a member", SOON, () -> !jvm.monitor().all().isEmpty());
+
+      erlang.stop();
+      try {
+        Await.until("a gap of unknown size is reported", SOON, () -> counts.contains(0L));
+      } finally {
+        erlang.resume();
+      }
     }
   }
 

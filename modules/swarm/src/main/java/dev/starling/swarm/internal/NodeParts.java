@@ -246,7 +246,8 @@ final class NodeParts {
         () -> loop.input((core, now) -> core.connectToAll()),
         mesh::completeIfHidden,
         executor,
-        receivers);
+        receivers,
+        beamViews.events);
   }
 
   private void emit(SwarmEvent event) {

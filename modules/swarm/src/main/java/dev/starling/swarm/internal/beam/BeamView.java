@@ -18,6 +18,7 @@ import dev.starling.swarm.Presence;
 import dev.starling.swarm.PubSub;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.beam.Receivers.Receiver;
+import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.events.ListenerExecutor;
 import dev.starling.swarm.internal.wire.OpaqueTerms;
 import dev.starling.swarm.internal.wire.ValueCodec;
@@ -41,6 +42,7 @@ public final class BeamView implements Beam {
   private final Runnable connectToBeams;
   private final ListenerExecutor executor;
   private final Receivers receivers;
+  private final EventHub events;
   private final Addresses addresses;
   private final Map<String, PubSub> pubSubs = new ConcurrentHashMap<>();
 
@@ -58,13 +60,15 @@ public final class BeamView implements Beam {
       Runnable connectToAll,
       Runnable connectToBeams,
       ListenerExecutor executor,
-      Receivers receivers) {
+      Receivers receivers,
+      EventHub events) {
     this.node = node;
     this.connect = connect;
     this.connectToAll = connectToAll;
     this.executor = executor;
     this.connectToBeams = connectToBeams;
     this.receivers = receivers;
+    this.events = events;
     this.addresses = new Addresses(node, connect, executor::executeInternal);
   }
 
@@ -245,7 +249,7 @@ public final class BeamView implements Beam {
     connectToBeams.run();
     return pubSubs.computeIfAbsent(
         name.startsWith("Elixir.") ? name : "Elixir." + name,
-        key -> new PhoenixPubSub(node, key, receivers, connectToAll));
+        key -> new PhoenixPubSub(node, key, receivers, events, connectToAll));
   }
 
   private ProcessGroups groups() {

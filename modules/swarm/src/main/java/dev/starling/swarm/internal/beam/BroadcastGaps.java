@@ -1,15 +1,20 @@
 package dev.starling.swarm.internal.beam;
 
+import dev.starling.core.api.DownReason;
+import dev.starling.core.api.SwarmEvent.NodeDown;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.connection.CloseReason;
 import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.NodeListener;
+import dev.starling.swarm.internal.events.EventHub;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Notices when broadcasts of other nodes may have been lost. A connection that is closed may belong
  * to a node that has exited, which loses nothing. So that gap is known only when the same process
- * connects again.
+ * connects again, or when the node is down because of its silence.
  */
 final class BroadcastGaps implements NodeListener {
   private static final int MAX_NODES = 4_096;
@@ -17,8 +22,30 @@ final class BroadcastGaps implements NodeListener {
   private final Runnable missed;
   private final Map<String, Long> disconnectedCreations = new BoundedMap<>(MAX_NODES, false);
 
-  BroadcastGaps(Runnable missed) {
+  private BroadcastGaps(Runnable missed) {
     this.missed = missed;
+  }
+
+  /** Calls {@code missed} on the event loop for each gap, as long as the node runs. */
+  static void watch(ErlNode node, EventHub events, Runnable missed) {
+    BroadcastGaps gaps = new BroadcastGaps(missed);
+    node.addListener(gaps);
+    var unused =
+        events.subscribe(
+            event -> event instanceof NodeDown down && down.reason() == DownReason.TIMEOUT,
+            event -> {
+              if (event instanceof NodeDown down) {
+                node.eventLoop().execute(() -> gaps.handleTimedOut(down.node(), node.nodes()));
+              }
+            });
+  }
+
+  /** The verdict can arrive before or after the end of the connection. */
+  private void handleTimedOut(String node, List<PeerInfo> connected) {
+    if (disconnectedCreations.containsKey(node)
+        || connected.stream().anyMatch(peer -> peer.visible() && peer.node().equals(node))) {
+      missed.run();
+    }
   }
 
   @Override

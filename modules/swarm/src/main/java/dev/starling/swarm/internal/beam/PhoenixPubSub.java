@@ -13,6 +13,7 @@ import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.PubSub;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.beam.Receivers.Receiver;
+import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.List;
 import java.util.Map;
@@ -51,14 +52,15 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
    * @param name the name of the module in Elixir, with the prefix {@code Elixir.}
    * @param connectToAll connects to all nodes that might broadcast
    */
-  PhoenixPubSub(ErlNode node, String name, Receivers receivers, Runnable connectToAll) {
+  PhoenixPubSub(
+      ErlNode node, String name, Receivers receivers, EventHub events, Runnable connectToAll) {
     this.node = node;
     this.groups = node.groups(MODULE);
     this.group = name + ".Adapter";
     this.receivers = receivers;
     this.connectToAll = connectToAll;
-    node.addListener(
-        new BroadcastGaps(() -> topics.values().forEach(all -> all.forEach(Receiver::handleLoss))));
+    BroadcastGaps.watch(
+        node, events, () -> topics.values().forEach(all -> all.forEach(Receiver::handleLoss)));
   }
 
   @Override
