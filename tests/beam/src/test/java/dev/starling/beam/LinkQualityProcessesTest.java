@@ -63,7 +63,7 @@ class LinkQualityProcessesTest {
 
   @Test
   void lostPingsLowerTheLinkQuality() throws Exception {
-    try (LinkedPair pair = new LinkedPair(FOR_LOSS, BUFFER_BYTES)) {
+    try (LinkedPair pair = new LinkedPair(FOR_LOSS, BUFFER_BYTES, ShapedLink::filterPings)) {
       pair.awaitQuality("excellent", SOON);
       // A loss above 5 % lowers the quality by one class, and above 20 % by two.
       pair.link.loseEachPing(8);

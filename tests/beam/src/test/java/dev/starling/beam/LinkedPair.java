@@ -4,6 +4,7 @@ import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Two processes whose connection goes through a {@link ShapedLink}. Process {@code a} has dialed
@@ -22,10 +23,19 @@ final class LinkedPair implements AutoCloseable {
   private OverlayProcess b;
 
   LinkedPair(OverlayProcess.Times times, int bufferBytes) throws IOException {
+    this(times, bufferBytes, unchanged -> {});
+  }
+
+  /**
+   * @param prepare sets up the link before the nodes connect
+   */
+  LinkedPair(OverlayProcess.Times times, int bufferBytes, Consumer<ShapedLink> prepare)
+      throws IOException {
     this.times = times;
     distPort = Ports.free();
     epmd = Epmd.start();
     link = new ShapedLink(distPort, bufferBytes);
+    prepare.accept(link);
     entry = EpmdEntry.register(epmd.port(), "b", link.port(), false);
     b = OverlayProcess.startAt(distPort, "b", times);
     a = OverlayProcess.start("a", epmd.port(), times);

@@ -37,6 +37,8 @@ final class ShapedLink implements AutoCloseable {
   /** Of the pings of the node that opened the connection, one of this many is lost; 0 for none. */
   private volatile int lostPingOf;
 
+  private volatile boolean filtersPings;
+
   private final AtomicInteger mostQueuedBytes = new AtomicInteger();
   private boolean down;
 
@@ -72,7 +74,15 @@ final class ShapedLink implements AutoCloseable {
     return mostQueuedBytes.get();
   }
 
+  /** Lets later connections lose pings. They cannot resume, because their bytes are changed. */
+  void filterPings() {
+    filtersPings = true;
+  }
+
   void loseEachPing(int number) {
+    if (!filtersPings) {
+      throw new IllegalStateException("call filterPings before the nodes connect");
+    }
     lostPingOf = number;
   }
 
@@ -161,7 +171,7 @@ final class ShapedLink implements AutoCloseable {
     Direction(Socket from, Socket to, boolean ofInitiator) {
       this.from = from;
       this.to = to;
-      this.lost = ofInitiator ? new LostPings() : null;
+      this.lost = ofInitiator && filtersPings ? new LostPings() : null;
     }
 
     void start(String name) {
