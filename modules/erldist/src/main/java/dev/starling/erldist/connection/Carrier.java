@@ -35,6 +35,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
 
   private long stalledUntilNanos = openedNanos;
   private boolean retriesOften;
+  private boolean silentSinceStall;
 
   Carrier(Channel channel, TcpConnection connection, boolean resumes) {
     this.channel = channel;
@@ -82,6 +83,15 @@ final class Carrier extends ChannelInboundHandlerAdapter {
         };
   }
 
+  void handleStalled() {
+    silentSinceStall = true;
+  }
+
+  /** Returns whether the socket is gone, or has brought nothing since it was found stalled. */
+  boolean hasFailed() {
+    return isAbandoned() || silentSinceStall;
+  }
+
   /**
    * Gives a stalled socket time to recover by itself. Called again and again while it is stalled.
    *
@@ -117,6 +127,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
     try {
       if (!isAbandoned()) {
         phase = Phase.CARRYING;
+        silentSinceStall = false;
         connection.handleRead(bytes);
       }
     } finally {

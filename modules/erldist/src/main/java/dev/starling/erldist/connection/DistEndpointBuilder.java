@@ -137,7 +137,8 @@ public final class DistEndpointBuilder {
    * Lets connections outlast outages of up to this length. If the peer has this option too, a
    * connection resumes on a new socket after a reset or {@link DistEndpoint#reconnect}, and loses
    * nothing. The socket to any other peer gets this long to recover before {@code reconnect}
-   * replaces it. Default: a connection ends with its socket.
+   * replaces it. The tick time still ends a silent connection. Default: a connection ends with its
+   * socket.
    */
   public DistEndpointBuilder resumeWithin(Duration value) {
     resumeWithin = check("resumeWithin", value);

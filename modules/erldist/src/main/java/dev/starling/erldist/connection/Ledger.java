@@ -114,6 +114,6 @@ final class Ledger {
 
   /** Frees all buffers. */
   void release() {
-    sent.discardBefore(sent.end());
+    sent.release();
   }
 }

@@ -294,8 +294,10 @@ final class PeerTable implements TcpConnection.Table {
     established(context, peer, resumption, false, took);
     // The resolver remembers the last address of each node. A node that has only dialed us is
     // looked up now: if its EPMD dies together with it, the refused port is the only proof that it
-    // is down.
-    if (resumption.agreement() == null && settings.resolver().guess(peer.node()) == null) {
+    // is down. A lookup that was put off has ended with the previous socket.
+    NodeResolver resolver = settings.resolver();
+    boolean isNew = resumption.agreement() == null;
+    if ((isNew ? resolver.guess(peer.node()) : resolver.lastKnown(peer.node())) == null) {
       lookUp(peer.node(), context.channel());
     }
   }

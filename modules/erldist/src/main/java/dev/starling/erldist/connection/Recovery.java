@@ -47,6 +47,7 @@ final class Recovery {
       return false;
     }
     String node = connection.peer().node();
+    carrier.handleStalled();
     stalls.handleStalled(node);
     if (!connection.isResumable()) {
       return !carrier.awaitRecovery(quiet, settings.resumeWithin());
@@ -79,7 +80,7 @@ final class Recovery {
           case TICK_TIMEOUT -> "nothing has arrived for the tick time";
           case UNREACHABLE -> "the network has failed";
           case RESET -> "it was reset";
-          case LOCAL -> isGivenUp(connection) ? "the peer does not answer" : null;
+          case LOCAL -> carrier.hasFailed() ? "the peer does not answer" : null;
           // The first is no failure, and the others have their own lines.
           case REMOTE_CLOSED, PROTOCOL_ERROR, OVERFLOW -> null;
         };
@@ -91,10 +92,5 @@ final class Recovery {
           mayBeExit ? Level.INFO : Level.WARNING,
           node + ": connection lost, because " + why + "; messages under way may be lost");
     }
-  }
-
-  private boolean isGivenUp(TcpConnection connection) {
-    long limitNanos = settings.resumeWithin().toNanos();
-    return limitNanos > 0 && connection.peer().visible() && connection.silentNanos() >= limitNanos;
   }
 }

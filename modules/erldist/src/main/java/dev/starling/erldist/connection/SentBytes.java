@@ -21,13 +21,13 @@ final class SentBytes {
   /** A buffer is not shared if it is so many times as large as its content. */
   private static final int MAX_WASTE = 8;
 
-  private final long maxBytes;
   private final MemoryBudget ofAll;
   private final Deque<ByteBuf> chunks = new ArrayDeque<>(4);
 
   /** The last chunk, if further bytes may be copied into it. */
   private @Nullable ByteBuf open;
 
+  private long maxBytes;
   private long reservedBytes;
   private long start;
   private long end;
@@ -86,6 +86,12 @@ final class SentBytes {
       chunks.element().skipBytes((int) (position - start));
       start = position;
     }
+  }
+
+  /** Frees all bytes, and keeps none that are added later. */
+  void release() {
+    maxBytes = 0;
+    discardBefore(end);
   }
 
   /** Returns all bytes that are kept. The caller has to release the buffers. */

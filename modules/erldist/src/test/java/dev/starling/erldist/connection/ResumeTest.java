@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
@@ -13,6 +14,8 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.erldist.tls.TlsFiles;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -207,6 +212,58 @@ class ResumeTest {
 
     pair.a.handler.awaitEvents("connected " + B, "closed " + B + " RESET");
     log.await(B + ": connection lost, because it was reset");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givingUpAStalledConnectionIsLogged(boolean isReset) throws IOException {
+    Linked pair = new Linked(USUAL);
+    if (isReset) {
+      pair.resetForGood();
+    } else {
+      pair.there.setDown(true);
+      pair.there.silence();
+      pair.a.endpoint.reconnect(B, AT_ONCE);
+    }
+    Await.until("it dials", () -> pair.there.sockets() > 1);
+    pair.send(10);
+
+    pair.a.endpoint.disconnect(B);
+
+    log.await(B + ": connection lost, because the peer does not answer");
+  }
+
+  @Test
+  void aPeerWithoutAKnownAddressIsLookedUpWhenItResumes() {
+    AtomicInteger lookups = new AtomicInteger();
+    NodeResolver unanswered =
+        node -> {
+          lookups.incrementAndGet();
+          return new CompletableFuture<>();
+        };
+    TestNode b =
+        open(
+            TestNode.startWithResolver(
+                B, unanswered, options -> options.resumeWithin(Duration.ofMinutes(5))));
+    TestNode a = node(A, USUAL);
+    Connection connection = a.connect(b);
+
+    assertSame(connection, Await.result(a.endpoint.reconnect(B, AT_ONCE)));
+
+    b.onLoop(() -> assertEquals(2, lookups.get()));
+  }
+
+  @Test
+  void aConnectionThatEndsWhileItWritesKeepsNoBytes() {
+    MemoryBudget ofAll = new MemoryBudget(10_000);
+    Ledger ledger = new Ledger(1, new SentBytes(10_000, ofAll));
+    ByteBuf late = Unpooled.wrappedBuffer(new byte[5_000]);
+
+    ledger.release();
+    ledger.keep(late).release();
+
+    assertEquals(0, late.refCnt());
+    assertTrue(ofAll.reserve(10_000));
   }
 
   @Test
