@@ -38,11 +38,11 @@ final class MessageOptions {
 
   @Option(
       names = "--pacing",
-      arity = "1",
-      paramLabel = "BOOLEAN",
+      fallbackValue = "true",
+      defaultValue = "true",
       description =
           "Send only as fast as each link delivers, so that urgent messages can overtake the rest."
-              + " With false, write as fast as TCP accepts the bytes (default: true).")
+              + " With --pacing=false, write as fast as TCP accepts the bytes (default: true).")
   private boolean pacing = true;
 
   void applyTo(SwarmBuilder builder) {
