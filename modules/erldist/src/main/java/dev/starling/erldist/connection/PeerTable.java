@@ -46,7 +46,7 @@ final class PeerTable implements TcpConnection.Table {
 
   private static final String NO_ROOM = "this node has reached its connection limit";
   private static final long FAR_NANOS = 150_000_000;
-  private static final long FAR_LOOKUP_SECONDS = 90;
+  private static final int FAR_LOOKUP_ROUND_TRIPS = 40;
 
   private final DistSettings settings;
   private final LogLimiter log;
@@ -304,14 +304,17 @@ final class PeerTable implements TcpConnection.Table {
 
   /** On a narrow link, a dozen packets for EPMD would jam the first messages of a connection. */
   private void lookUp(String node, Channel channel) {
-    if (SocketTransport.of(settings.eventLoop()).roundTripNanos(channel) < FAR_NANOS) {
+    long roundTripNanos = SocketTransport.of(settings.eventLoop()).roundTripNanos(channel);
+    if (roundTripNanos < FAR_NANOS) {
       settings.resolver().resolve(node);
     } else {
       Future<?> later =
           settings
               .eventLoop()
               .schedule(
-                  () -> settings.resolver().resolve(node), FAR_LOOKUP_SECONDS, TimeUnit.SECONDS);
+                  () -> settings.resolver().resolve(node),
+                  FAR_LOOKUP_ROUND_TRIPS * roundTripNanos,
+                  TimeUnit.NANOSECONDS);
       channel.closeFuture().addListener(ended -> later.cancel(false));
     }
   }
