@@ -54,7 +54,7 @@ final class Prober {
 
   /**
    * Links that share a radio and take each other's queue for a foreign one would lengthen it in
-   * turn. So beside other loaded links, only this much counts beyond the lowest recent delay.
+   * turn. So beside other full links, no longer a delay than this is a reason to compete.
    */
   private static final long SHARED_NANOS = 100_000_000;
 
@@ -90,8 +90,7 @@ final class Prober {
 
   /** Returns the part of a wait that this link does not cause. */
   long foreignNanos() {
-    long nanos = foreign.nanos(window.targetNanos(), capacity.nanosFor(REPEATED_BYTES));
-    return alone ? nanos : Math.min(nanos, delay.waitNanos() - delay.queueNanos() + SHARED_NANOS);
+    return foreign.nanos(window.targetNanos(), capacity.nanosFor(REPEATED_BYTES));
   }
 
   /** Same as {@link #foreignNanos}, but 0 for a route that has only become longer. */
