@@ -19,6 +19,7 @@ final class Capacity {
   private static final double START_SECONDS = 0.35;
 
   private final IntSupplier links;
+  private boolean local;
   private double bytesPerSecond = UNKNOWN_START_BYTES / START_SECONDS;
 
   /**
@@ -38,6 +39,18 @@ final class Capacity {
     bytesPerSecond = measured;
   }
 
+  /**
+   * On a local link, the window grows within milliseconds. A large start would gain nothing there,
+   * and block the radio of a vehicle that has just left its depot.
+   */
+  void setLocal(boolean next) {
+    local = next;
+  }
+
+  boolean isLocal() {
+    return local;
+  }
+
   void raiseTo(double delivered) {
     bytesPerSecond = Math.max(bytesPerSecond, delivered);
   }
@@ -50,7 +63,7 @@ final class Capacity {
   int startBytes() {
     double all = START_SECONDS * bytesPerSecond;
     double part = Math.max(all / Math.max(links.getAsInt(), 1), Math.min(all, UNKNOWN_START_BYTES));
-    double bytes = Math.min(part, TCP_START_BYTES);
+    double bytes = Math.min(part, local ? UNKNOWN_START_BYTES : TCP_START_BYTES);
     return (int) Math.max(LEAST_START_BYTES, bytes);
   }
 

@@ -22,7 +22,7 @@ final class PacketPair {
   private static final long MIN_WAIT_NANOS = 900_000_000;
 
   /** So short a round trip proves a wide link by itself. */
-  private static final long LOCAL_NANOS = 8_000_000;
+  static final long LOCAL_NANOS = 8_000_000;
 
   /** A round trip that has risen by this time and factor may be that of a narrower network. */
   private static final long RISE_NANOS = 15_000_000;

@@ -222,6 +222,7 @@ final class Path {
     long period = shared.tides().period(now);
     long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
     delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
+    capacity.setLocal(delay.baseNanos() + prober.foreignNanos() <= PacketPair.LOCAL_NANOS);
     steer(now, mark, roundTripNanos);
     long arrivalNanos = now.nanos() + aheadMillis * 1_000_000;
     double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
@@ -265,7 +266,7 @@ final class Path {
       return false;
     }
     if (!usage.next(now.nanos(), overdueNanos(now) < 3 * window.targetNanos())) {
-      window.handleUnused(now.nanos(), !usage.carriesData());
+      window.handleUnused(now.nanos(), usage.bytesPerSecond(), !usage.carriesData());
     }
     return true;
   }

@@ -242,7 +242,7 @@ final class Window {
 
   /** Returns what would add no more than a target, even if all of it were in the queue. */
   private double floorBytes() {
-    return Math.min(SLOW_TARGET * Math.sqrt(capacity.bytesPerSecond()), Capacity.TCP_START_BYTES);
+    return Math.min(SLOW_TARGET * Math.sqrt(capacity.bytesPerSecond()), capacity.startBytes());
   }
 
   private void stepIfDue(long nowNanos, double stepSeconds, Use use) {
@@ -288,7 +288,7 @@ final class Window {
    *
    * @param idle false if the link carries data, and so may be a part of a queue
    */
-  void handleUnused(long nowNanos, boolean idle) {
+  void handleUnused(long nowNanos, double bytesPerSecond, boolean idle) {
     if (wasEmpty() || idle) {
       propose(wasEmpty() ? bytes() : 0);
       stepNanos = nowNanos;
@@ -297,9 +297,15 @@ final class Window {
       round.leastOwnSeconds = 0;
       lastRound = round;
     }
-    limit(
-        Math.max(
-            capacity.startBytes() * (capacity.isWide() ? 2 : 1), KEPT_IF_UNUSED * steadyBytes));
+    if (capacity.isLocal()) {
+      // Twice what the traffic needs, so that pieces are large and marks are rare.
+      double needed = 2 * bytesPerSecond * (pathSeconds + targetSeconds);
+      limit(Math.max(capacity.startBytes(), steadyBytes / 2));
+      propose(wasEmpty() ? needed : 0);
+    } else {
+      int kept = capacity.startBytes() * (capacity.isWide() ? 2 : 1);
+      limit(Math.max(kept, KEPT_IF_UNUSED * steadyBytes));
+    }
   }
 
   private void limit(double bytes) {

@@ -100,7 +100,7 @@ class WindowTest {
   void anIdleLinkKeepsAPartOfItsWindowAndOpensItForTheNextBurst() {
     var unused = fill(6_000_000, 80, 0, 0);
     for (int second = 0; second < 600; second++) {
-      window.handleUnused(nowNanos, true);
+      window.handleUnused(nowNanos, 0, true);
     }
     assertEquals(29_200, window.bytes());
 

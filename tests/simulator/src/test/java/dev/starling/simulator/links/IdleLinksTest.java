@@ -47,7 +47,7 @@ class IdleLinksTest {
   }
 
   private void send(String to) {
-    Value body = Value.of("x".repeat(4_000));
+    Value body = Value.of("x".repeat(1_000));
     world
         .requireProcess(to.equals("a") ? "b" : "a")
         .input(
