@@ -15,7 +15,7 @@ final class Pacer {
   private static final double SHARE_OF_ROUND_TRIP = 0.75;
 
   /** Pieces that follow each other faster are spread well enough by their receipts. */
-  private static final long MIN_GAP_NANOS = 20_000_000;
+  private static final long MIN_GAP_NANOS = 10_000_000;
 
   private final Window window;
   private boolean holdsBack;

@@ -204,7 +204,10 @@ final class Window {
   /** Returns the longest queue that an open window may build. */
   private double overshootSeconds() {
     double toCompete = Math.min(COMPETING_GAIN * foreignSeconds, MAX_ADDED_SECONDS);
-    return Math.max(isGrowing() ? OVERSHOOT_SECONDS : 0, toCompete);
+    // On a half-duplex link, the rest of the round trip may be our own queue, on the way back.
+    double empty = leastRoundTripSeconds + allowedSeconds();
+    double toGrow = Math.min((OPEN_GAIN - 1) * empty, OVERSHOOT_SECONDS);
+    return Math.max(isGrowing() ? toGrow : 0, toCompete);
   }
 
   void handleConfirmed(long nowNanos, Sample mark) {
