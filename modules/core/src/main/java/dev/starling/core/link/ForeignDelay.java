@@ -79,9 +79,10 @@ final class ForeignDelay {
     return newestNanos;
   }
 
-  /** Returns whether no mark since the last probe was much faster than that. */
+  /** Returns whether two probes have found the delay, and no mark since was much faster. */
   boolean isSteady() {
-    return leastSinceNanos > SHARE_IF_STEADY * Math.max(newestNanos, medianNanos());
+    return Math.min(leastSinceNanos, middleNanos)
+        > SHARE_IF_STEADY * Math.max(newestNanos, medianNanos());
   }
 
   private long medianNanos() {

@@ -68,13 +68,15 @@ final class Path {
     return Math.max(usage.bytesPerSecond(), window.deliveredBytesPerSecond());
   }
 
-  private boolean isLight() {
-    return bytesPerSecond() < LIGHT_SHARE * capacity.bytesPerSecond();
+  /** While other links of the swarm are full, each may have only its part of the capacity. */
+  private boolean isLight(Now now) {
+    int parts = shared.tides().backlogs.isElsewhere(now, node) ? Math.max(2, shared.links()) : 1;
+    return parts * bytesPerSecond() < LIGHT_SHARE * capacity.bytesPerSecond();
   }
 
   /** Returns what may be under way of traffic that needs only a small part of the link. */
   int lightBytes(Now now) {
-    if (!isLight()) {
+    if (!isLight(now)) {
       return capacity.startBytes();
     }
     double rate = bytesPerSecond();
@@ -244,7 +246,7 @@ final class Path {
     boolean idle = !full && !usage.carriesData();
     prober.handleConfirmed(now.nanos(), mark, isAlone(now));
     if (!idle && mayProbe() && isAlone(now)) {
-      prober.beginIfSudden(now.nanos(), mark, usage.isBacklogged(now.nanos()), isLight());
+      prober.beginIfSudden(now.nanos(), mark, usage.isBacklogged(now.nanos()), isLight(now));
     }
     Window.Use use = full ? Window.Use.FULL : Window.Use.PART;
     window.handleConfirmed(

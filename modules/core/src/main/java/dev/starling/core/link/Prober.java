@@ -238,7 +238,7 @@ final class Prober {
   private void finish(Probe ended, Flight.Mark mark) {
     long waitNanos = Math.min(delay.waitNanos(), OUTLIER * ended.leastWaitNanos());
     long nanos = Math.max(0, waitNanos - capacity.nanosFor(ended.aheadBytes(mark)));
-    if (ended.kind() != Probe.Kind.PARTIAL) {
+    if (ended.kind() != Probe.Kind.PARTIAL || mark.underWayBytes() < Window.MIN_BYTES) {
       foreign.handleProbe(nanos, alone && ended.isThorough() && !interrupted);
     }
     long halfTargetNanos = window.targetNanos() / 2;

@@ -115,6 +115,7 @@ final class Window {
     double bytesPerSecond;
     double steadyBytes;
     double openBytes;
+    boolean carriedData;
     double pathSeconds = Double.MAX_VALUE;
     double leastOwnSeconds = Double.MAX_VALUE;
 
@@ -151,7 +152,7 @@ final class Window {
 
   int bytes() {
     double bytes = steadyBytes;
-    if (!isGrowing() && round.leastOwnSeconds > longestQueueNanos() / 1e9) {
+    if (!isGrowing() && round.carriedData && round.leastOwnSeconds > longestQueueNanos() / 1e9) {
       // The rate may have fallen. The proposals are kept, in case it returns.
       bytes = Math.min(bytes, round.steadyBytes);
     } else if (isGrowing() || competes()) {
@@ -234,7 +235,10 @@ final class Window {
     round.leastOwnSeconds = Math.min(round.leastOwnSeconds, own);
     pathSeconds = Math.min(round.pathSeconds, lastRound.pathSeconds);
 
-    if (mark.use() == Use.NONE || (mark.use() == Use.PART && own < allowedSeconds())) {
+    // So few bytes are not the cause of any wait.
+    boolean few = mark.bytes() < MIN_BYTES / 2;
+    round.carriedData |= !few;
+    if (few || mark.use() == Use.NONE || (mark.use() == Use.PART && own < allowedSeconds())) {
       stepNanos = nowNanos;
     } else {
       stepIfDue(nowNanos, capacity.isWide() ? steady : steady / 2, mark.use());

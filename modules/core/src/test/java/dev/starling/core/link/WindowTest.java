@@ -109,6 +109,17 @@ class WindowTest {
   }
 
   @Test
+  void lateMarksWithNextToNothingAheadLeaveTheWindowAlone() {
+    var unused = fill(MOBILE, 80, 0, 0);
+    int before = window.bytes();
+    var late = new Window.Sample(127, 0, 900 * MILLI, 600 * MILLI, 0, false, Window.Use.FULL);
+    for (int second = 1; second <= 20; second++) {
+      window.handleConfirmed(nowNanos + second * 1_000 * MILLI, late);
+    }
+    assertEquals(before, window.bytes());
+  }
+
+  @Test
   void theWindowHasBounds() {
     var unused = fill(Integer.MAX_VALUE, 600, 0, 0);
     assertEquals(Window.MAX_BYTES, window.bytes());
