@@ -218,6 +218,7 @@ class SwarmTest {
       Map<Value, Value> fields = assertInstanceOf(Value.Dictionary.class, node).entries();
       assertEquals(Value.atom("b@127.0.0.1"), fields.get(Value.atom("name")));
       assertEquals(Value.of(b.self().incarnation()), fields.get(Value.atom("incarnation")));
+      until(() -> !b.monitor().all().isEmpty()); // A call can be answered before that.
       Value nodes = await(a.call("b@127.0.0.1", "starling", "nodes", List.of(), CALL));
       assertEquals(1, assertInstanceOf(Value.Sequence.class, nodes).elements().size());
     }

@@ -235,13 +235,20 @@ class TagsTest {
   @Test
   void aFloodOfChangesIsCombined() {
     start("a", "b");
-    long before = swarm.world().messages();
-    for (int i = 0; i <= 1_000; i++) {
-      swarm.node("a").setTag("load", "" + i);
+    // Whether a ping or a mark falls into a single flood is chance.
+    int floods = 20;
+    long messages = 0;
+    for (int flood = 0; flood < floods; flood++) {
+      long before = swarm.world().messages();
+      for (int i = 0; i <= 1_000; i++) {
+        swarm.node("a").setTag("load", flood + "-" + i);
+      }
+      swarm.advance(ofMillis(100));
+      assertEquals(flood + "-1000", swarm.node("b").monitor().tags("a").get("load"));
+      messages += swarm.world().messages() - before;
+      swarm.advance(ofSeconds(10));
     }
-    swarm.advance(ofMillis(100));
-    assertEquals("1000", swarm.node("b").monitor().tags("a").get("load"));
-    assertTrue(swarm.world().messages() - before < 20);
+    assertTrue(messages < 20 * floods, messages + " messages");
   }
 
   @Test

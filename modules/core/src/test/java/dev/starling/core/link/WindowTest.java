@@ -114,7 +114,7 @@ class WindowTest {
     int before = window.bytes();
     var late = new Window.Sample(127, 0, 900 * MILLI, 600 * MILLI, 0, false, Window.Use.FULL);
     for (int second = 1; second <= 20; second++) {
-      window.handleConfirmed(nowNanos + second * 1_000 * MILLI, late);
+      window.handleConfirmed(nowNanos + second * 1_000L * MILLI, late);
     }
     assertEquals(before, window.bytes());
   }
