@@ -85,6 +85,11 @@ class OrdinaryNetworksTest {
   }
 
   private void assertAsFastAsTcp(Priority priority, int count, int bytes, int apartMillis) {
+    assertNearTcp(1.25, priority, count, bytes, apartMillis);
+  }
+
+  private void assertNearTcp(
+      double factor, Priority priority, int count, int bytes, int apartMillis) {
     for (int i = 0; i < count; i++) {
       long sent = millis();
       send(priority, bytes);
@@ -96,7 +101,7 @@ class OrdinaryNetworksTest {
 
     assertEquals(count, tookMillis.size());
     assertTrue(
-        p90(tookMillis) <= 1.25 * p90(bareMillis),
+        p90(tookMillis) <= factor * p90(bareMillis),
         p90(tookMillis) + " ms, and on TCP " + p90(bareMillis));
   }
 
@@ -137,6 +142,13 @@ class OrdinaryNetworksTest {
     start(1_000, 80, 125_000);
     shape(each -> each.jitter(ofMillis(0), ofSeconds(1)));
     assertAsFastAsTcp(priority, 90, 3_750, 1_000);
+  }
+
+  @Test
+  void aDownloadDoesNotStarveCriticalMessagesOnALinkThatSeemedNarrow() {
+    start(48, 80, 125_000);
+    shape(each -> each.rate(1_000_000).otherTraffic(1));
+    assertNearTcp(1.5, Priority.CRITICAL, 300, 1_000, 200);
   }
 
   @Test

@@ -151,7 +151,7 @@ final class Link {
     long bytes = criticalBytes - flight.confirmed().criticalBytes();
     return bytes < path.pacer.pieceBytes()
         || (bytes < path.capacity.startBytes() && lanes.turns.next() == Lane.CRITICAL)
-        || criticalAllowance.permits(now.nanos(), bytes, path.lightBytes(now));
+        || criticalAllowance.permits(now.nanos(), bytes, path.criticalBytes(now));
   }
 
   private long underWayBytes() {

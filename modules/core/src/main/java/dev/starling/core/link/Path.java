@@ -81,7 +81,7 @@ final class Path {
     }
     double rate = bytesPerSecond();
     double oldest = (delay.baseNanos() + overdueNanos(now)) / 1e9;
-    double roundTrip = Math.max(delay.smoothedNanos() / 1e9, oldest);
+    double roundTrip = roundTripSeconds(now);
     double mostSeconds = LIGHT_SECONDS + LIGHT_GAIN * prober.varyingNanos() / 1e9;
     double most = Math.max(rate * mostSeconds, isAlone(now) ? Capacity.TCP_START_BYTES : 0);
     double bytes = Math.min(LIGHT_GAIN * rate * roundTrip, Math.min(most, Window.MAX_BYTES));
@@ -90,6 +90,21 @@ final class Path {
     int start = capacity.startBytes();
     return (int)
         Math.max(start + Math.min(begun, capacity.isWide() ? LIGHT_GAIN * start : 0), bytes);
+  }
+
+  /**
+   * Same as {@link #lightBytes}, for critical messages. They do not depend on the capacity, which a
+   * busy machine may have measured too low.
+   */
+  int criticalBytes(Now now) {
+    double seconds = Math.min(LIGHT_GAIN * roundTripSeconds(now), LIGHT_SECONDS);
+    double bytes = isAlone(now) ? capacity.startBytes() + bytesPerSecond() * seconds : 0;
+    return (int) Math.max(lightBytes(now), Math.min(bytes, Capacity.TCP_START_BYTES));
+  }
+
+  /** Returns how long marks take at present, for whatever reason. */
+  private double roundTripSeconds(Now now) {
+    return Math.max(delay.smoothedNanos(), delay.baseNanos() + overdueNanos(now)) / 1e9;
   }
 
   /** Returns when the link needs an input; {@link Long#MAX_VALUE} if it has no timer. */
