@@ -248,7 +248,7 @@ class TagsTest {
       messages += swarm.world().messages() - before;
       swarm.advance(ofSeconds(10));
     }
-    assertTrue(messages < 20 * floods, messages + " messages");
+    assertTrue(messages < 20L * floods, messages + " messages");
   }
 
   @Test
