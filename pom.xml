@@ -63,6 +63,7 @@
     <caffeine.version>3.3.1</caffeine.version>
     <spring-framework.version>7.1.1</spring-framework.version>
     <spring-integration.version>7.2.1</spring-integration.version>
+    <spring-security.version>7.2.1</spring-security.version>
 
     <!-- The module lint runs Error Prone for most others. The rest set compiler.checks to errorprone.checks. -->
     <errorprone.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.starling -Xep:NullAway:ERROR</errorprone.checks>

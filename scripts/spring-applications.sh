@@ -34,14 +34,17 @@ released_starter() {
 }
 
 check_applications() {
-  local netty second last
+  local netty jackson second last
   netty="s:<properties>:&<netty.version>$(property netty.version)</netty.version>:"
   applications applications-4 "$netty"
-  applications applications-3 "$older;$netty"
+  # The dependencies that the guide names for Spring Boot 3.5.
+  jackson=$(sed -n '/JacksonCodec. needs/,/^## /{/^ *</p}' "$root/docs/guides/spring-boot.md" | tr -d '\n')
+  applications applications-3 "$older;$netty;s:<dependencies>:&$jackson:"
   second=$(released_starter 2)
   last=$(released_starter '$')
   for name in applications-4 applications-3; do
     say "checking $name"
+    check $name Codecs
     check $name SameAnswers
     check $name LostMajority
   done

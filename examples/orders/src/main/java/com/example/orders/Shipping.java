@@ -15,6 +15,7 @@ class Shipping {
     this.database = database;
   }
 
+  // Shorter than a failover, because the caller tries again. Otherwise, wait for 30s.
   @SwarmLock(value = "'order-' + #id", waitFor = "2s")
   @Transactional
   public void ship(long id) throws InterruptedException {

@@ -5,18 +5,26 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.AbstractCacheResolver;
@@ -30,11 +38,36 @@ final class CachePostProcessor
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
 
   private final ApplicationContext context;
-  private final EvictionTopic topic = new EvictionTopic();
-  private final MethodInterceptor interceptor = this::intercept;
+  private final EvictionTopic topic;
+  private final RunningCalls running = new RunningCalls();
+  private final Viewing interceptor = this::intercept;
+
+  private interface Viewing extends MethodInterceptor {}
+
+  /** Counts the calls of methods with cache annotations that have not returned. */
+  private static final class RunningCalls implements MethodInterceptor {
+    private final LongAdder count = new LongAdder();
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+      count.increment();
+      try {
+        return call.proceed();
+      } finally {
+        count.decrement();
+      }
+    }
+  }
 
   CachePostProcessor(ApplicationContext context) {
     this.context = context;
+    // The bean with the properties does not exist yet.
+    this.topic =
+        new EvictionTopic(
+            new HashSet<>(
+                Binder.get(context.getEnvironment())
+                    .bind(CacheProperties.EXEMPT, Bindable.setOf(String.class))
+                    .orElseGet(Set::of)));
   }
 
   @Override
@@ -44,8 +77,37 @@ final class CachePostProcessor
     } else if (bean instanceof Cache cache) {
       Cache view = topic.caches.view(cache);
       return bean.getClass().isInstance(view) ? view : bean;
+    } else if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+      watch(proxy);
     }
     return bean;
+  }
+
+  private void watch(Advised proxy) {
+    for (Advisor each : proxy.getAdvisors()) {
+      if (each instanceof PointcutAdvisor caching
+          && each.getAdvice() instanceof CacheAspectSupport) {
+        proxy.addAdvisor(
+            proxy.indexOf(each), new DefaultPointcutAdvisor(caching.getPointcut(), running));
+      }
+    }
+  }
+
+  /** Returns whether a bean has cache annotations whose evictions reach other instances. */
+  static boolean isWatched(Object bean) {
+    return Proxies.hasAdvice(bean, RunningCalls.class);
+  }
+
+  /** Returns whether a bean is a cache or a manager whose evictions reach other instances. */
+  static boolean isSharedCache(Object bean) {
+    return bean instanceof CacheView.Facade || Proxies.hasAdvice(bean, Viewing.class);
+  }
+
+  /** The node is about to leave, and Spring starts no further work. */
+  void finish() {
+    if (running.count.sum() == 0) {
+      topic.finish();
+    }
   }
 
   private CacheManager wrap(CacheManager manager) {

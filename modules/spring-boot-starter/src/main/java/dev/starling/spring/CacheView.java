@@ -42,12 +42,14 @@ final class CacheView implements Cache {
   final boolean fillsAfterCommit;
 
   private final LocalCaches caches;
+  private final LocalCaches.Known known;
   private final String name;
   private final long createdAt = EvictionTimes.now();
   private volatile @Nullable Miss miss;
 
-  CacheView(LocalCaches caches, Cache target, boolean fillsAfterCommit) {
+  CacheView(LocalCaches caches, LocalCaches.Known known, Cache target, boolean fillsAfterCommit) {
     this.caches = caches;
+    this.known = known;
     this.target = target;
     this.name = target.getName();
     this.fillsAfterCommit = fillsAfterCommit;
@@ -65,23 +67,31 @@ final class CacheView implements Cache {
 
   @Override
   public @Nullable ValueWrapper get(Object key) {
-    long since = EvictionTimes.now();
+    long since = beginRead(key);
     return looked(key, since, target.get(key));
   }
 
   @Override
   public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
-    long since = EvictionTimes.now();
+    long since = beginRead(key);
     return looked(key, since, target.get(key, type));
   }
 
   @Override
   public @Nullable CompletableFuture<?> retrieve(Object key) {
-    long since = EvictionTimes.now();
+    long since = beginRead(key);
     CompletableFuture<?> found = target.retrieve(key);
     // A future can still turn out to be a miss.
     miss = new Miss(key, readAt(since));
     return found;
+  }
+
+  /** Returns the present time, after the earlier evictions of the key have taken effect. */
+  private long beginRead(Object key) {
+    long now = EvictionTimes.now();
+    known.warnings().handleRead();
+    known.removals().settle(key);
+    return now;
   }
 
   private <T> @Nullable T looked(Object key, long since, @Nullable T found) {
@@ -96,7 +106,7 @@ final class CacheView implements Cache {
 
   @Override
   public <T> @Nullable T get(Object key, Callable<T> loader) {
-    long since = readAt(EvictionTimes.now());
+    long since = readAt(beginRead(key));
     AtomicBoolean loaded = new AtomicBoolean();
     T value =
         target.get(
@@ -113,7 +123,7 @@ final class CacheView implements Cache {
 
   @Override
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-    long since = readAt(EvictionTimes.now());
+    long since = readAt(beginRead(key));
     AtomicBoolean loaded = new AtomicBoolean();
     return target
         .retrieve(
@@ -140,6 +150,7 @@ final class CacheView implements Cache {
       caches.warnOfPutAfterMiss(name);
       update(key, value, missed.since());
     } else {
+      known.warnings().handleUpdate();
       update(key, value, readAt(bySpring ? createdAt : EvictionTimes.now()));
     }
   }
@@ -148,6 +159,7 @@ final class CacheView implements Cache {
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
     Miss missed = takeMiss(key, false);
     long since = missed == null ? readAt(EvictionTimes.now()) : missed.since();
+    known.removals().settle(key);
     ValueWrapper present = target.putIfAbsent(key, value);
     if (present == null) {
       filled(key, since);

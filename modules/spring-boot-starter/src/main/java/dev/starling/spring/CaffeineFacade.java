@@ -1,6 +1,7 @@
 package dev.starling.spring;
 
 import com.github.benmanes.caffeine.cache.AsyncCache;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -39,6 +40,10 @@ final class CaffeineFacade extends CaffeineCache implements CacheView.Facade {
       var store = caffeine.getNativeCache();
       return view -> new CaffeineFacade(view, store, nulls);
     }
+  }
+
+  static Map<Object, Object> storeOf(Cache cache) {
+    return ((CaffeineCache) cache).getNativeCache().asMap();
   }
 
   @Override

@@ -50,6 +50,11 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
   /** Whether the node belongs to a parent context, which has completed its list of jobs. */
   private final boolean isChild;
 
+  private final boolean hasDeputies;
+
+  /** Null if the application has said whether it wants deputies. */
+  private final @Nullable TwinJobs twins;
+
   private final JobNames names;
   private final TaskSchedulerRouter schedulers = new TaskSchedulerRouter();
   private final Map<String, Job> jobs = new ConcurrentHashMap<>();
@@ -68,7 +73,7 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
   /** Whether the last commander is of a release that does not claim its runs with locks. */
   private volatile boolean commanderLacksLocks;
 
-  CommanderJobs(Swarm swarm, ConfigurableApplicationContext context) {
+  CommanderJobs(Swarm swarm, ConfigurableApplicationContext context, @Nullable Boolean deputies) {
     if (swarm.topology() == null) {
       throw new IllegalStateException(
           "the bean Swarm is a mock, on which no job or listener can run; set starling.enabled=false in this test");
@@ -77,6 +82,8 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     this.board = swarm.topology() instanceof JobBoard own ? own : null;
     this.context = context;
     this.isChild = context.getBeanNamesForType(Swarm.class, true, false).length == 0;
+    this.hasDeputies = deputies == null || deputies;
+    this.twins = deputies == null ? new TwinJobs(swarm, jobs.values()) : null;
     this.names = new JobNames(context);
     schedulers.setBeanFactory(context.getBeanFactory());
   }
@@ -166,7 +173,8 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     boolean isOnly = job.declaredSchedules.get() == 1;
     String own = Job.lockName("cron:", isOnly ? job.name : job.name + "@" + method.name());
     String earlier = Job.lockName("cron:", method.name());
-    return meetsEarlierRelease() && !own.equals(earlier) ? List.of(own, earlier) : List.of(own);
+    boolean isShared = !hasDeputies || meetsEarlierRelease();
+    return isShared && !own.equals(earlier) ? List.of(own, earlier) : List.of(own);
   }
 
   private ScheduledJob schedule(Job job, ScheduledMethod method) {
@@ -189,7 +197,8 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     Token command = board == null ? commanderToken() : now.command();
     boolean isOther = command != null && !command.node().equals(swarm.self().name());
     return job.hasOtherDeputy
-        || (isOther && (board == null || now.has(job.name) || now.isCommanderSilent()));
+        || (isOther
+            && (board == null || !hasDeputies || now.has(job.name) || now.isCommanderSilent()));
   }
 
   private @Nullable Token commanderToken() {
@@ -216,11 +225,13 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     jobs.values().forEach(this::announce);
     swarm.topology().watchCommander(this::handleCommander);
     if (board != null) {
-      Deputy own = new Deputy(swarm, board, this, jobs.keySet());
-      deputy = own;
       board.setStarting(false);
       board.watchJobs(this::handleView);
-      own.add(jobs.values());
+      if (hasDeputies) {
+        Deputy own = new Deputy(swarm, board, this, jobs.keySet());
+        deputy = own;
+        own.add(jobs.values());
+      }
     }
   }
 
@@ -292,6 +303,13 @@ final class CommanderJobs implements CommanderOnlyPostProcessor.Guard, Deputy.Ho
     Deputy own = deputy;
     if (own != null) {
       own.wake();
+    }
+  }
+
+  @Override
+  public void handleRunning(List<String> running) {
+    if (twins != null) {
+      twins.check(running.stream().filter(names::isDerived).toList(), view);
     }
   }
 

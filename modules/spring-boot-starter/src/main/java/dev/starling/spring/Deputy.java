@@ -46,6 +46,9 @@ final class Deputy implements AutoCloseable {
     void catchUp(Job job);
 
     void forgetIfOthersRun(Job job);
+
+    /** These jobs have a term of the deputy now. */
+    void handleRunning(List<String> jobs);
   }
 
   private final Swarm swarm;
@@ -145,6 +148,8 @@ final class Deputy implements AutoCloseable {
       host.forgetIfOthersRun(post.job);
       report(post, obstacle(post, view));
     }
+    host.handleRunning(
+        posts.stream().filter(post -> post.term != null).map(post -> post.job.name).toList());
   }
 
   private boolean isWanted(Post post, JobView view) {

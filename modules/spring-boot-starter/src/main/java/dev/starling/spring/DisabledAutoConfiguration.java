@@ -38,12 +38,18 @@ class DisabledAutoConfiguration {
   }
 
   @Bean
+  NodeShutdown starlingNodeShutdown(ConfigurableApplicationContext context) {
+    return new NodeShutdown(context, null, WorkProperties.Shutdown.AFTER_TASKS);
+  }
+
+  @Bean
   SoloNode starlingSoloNode() {
     return new SoloNode();
   }
 
   @Bean(destroyMethod = "close")
   @Lazy
+  @Conditional(NodeEnabled.SoloBean.class)
   @ConditionalOnMissingBean
   Swarm swarm(SoloNode node, ConfigurableEnvironment environment) {
     return node.start(environment);

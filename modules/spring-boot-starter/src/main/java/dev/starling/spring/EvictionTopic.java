@@ -10,8 +10,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
@@ -22,11 +25,13 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  * reports the gaps of a subscriber that the publisher knows. But instances can serve before they
  * have met. So one that has evicted anything tells each subscriber that is new to it to clear. One
  * that is young or was alone also clears by itself when it finds another: a publisher may have left
- * meanwhile, or may take it for an earlier process with its name.
+ * meanwhile, or may take it for an earlier process with its name. One that leaves says if it has
+ * finished; otherwise see {@link Departures}.
  */
 final class EvictionTopic implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
   private static final int TOPIC_BYTES = 64;
+  private static final int MAX_WORKERS = 8;
   private static final long LOOK_MILLIS = 250;
   private static final long YOUTH_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -38,22 +43,33 @@ final class EvictionTopic implements AutoCloseable {
    */
   record Notice(String cache, List<String> key, List<String> newcomers) {}
 
+  /** Its sender evicts no more. Earlier releases ignore it, because no node has this name. */
+  private static final Notice FINISHED = new Notice("", List.of(), List.of("(finished)"));
+
   private record Open(
       Topic<Notice> topic, Subscription subscription, String self, long sinceNanos) {}
 
-  final LocalCaches caches = new LocalCaches(this::publish);
+  final LocalCaches caches;
 
   private final ScheduledExecutorService timer;
+  private final Departures departures = new Departures();
+  private final AtomicBoolean warnedOfLoss = new AtomicBoolean();
   private volatile @Nullable Open open;
   private volatile boolean hasEvicted;
 
   /** The other subscribers at the last look. Belongs to the timer. */
   private Set<String> known = Set.of();
 
-  EvictionTopic() {
+  EvictionTopic(Set<String> exempt) {
     CustomizableThreadFactory threads = new CustomizableThreadFactory("starling-caches-");
     threads.setDaemon(true);
     timer = Executors.newSingleThreadScheduledExecutor(threads);
+    // The queue has at most one task for each cache, and idle threads end by themselves.
+    ThreadPoolExecutor workers =
+        new ThreadPoolExecutor(
+            MAX_WORKERS, MAX_WORKERS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+    workers.allowCoreThreadTimeOut(true);
+    caches = new LocalCaches(this::publish, exempt, workers);
   }
 
   void open(Swarm swarm, String group) {
@@ -70,6 +86,8 @@ final class EvictionTopic implements AutoCloseable {
     if (!(event instanceof TopicEvent.Message<Notice> message)
         || message.value().newcomers().contains(self)) {
       caches.clear();
+    } else if (message.value().equals(FINISHED)) {
+      departures.handleFinished(message.from());
     } else if (!message.from().equals(self) && message.value().newcomers().isEmpty()) {
       caches.evict(message.value().cache(), message.value().key());
     }
@@ -81,7 +99,8 @@ final class EvictionTopic implements AutoCloseable {
       present.remove(opened.self());
       List<String> newcomers = present.stream().filter(node -> !known.contains(node)).toList();
       boolean isYoung = System.nanoTime() - opened.sinceNanos() < YOUTH_NANOS;
-      if (!newcomers.isEmpty() && (isYoung || known.isEmpty())) {
+      if (departures.update(present, System.nanoTime())
+          || (!newcomers.isEmpty() && (isYoung || known.isEmpty()))) {
         caches.clear();
       }
       if (!newcomers.isEmpty() && hasEvicted) {
@@ -100,10 +119,35 @@ final class EvictionTopic implements AutoCloseable {
       return; // All subscribers are still new.
     }
     try {
-      opened.topic().publish(new Notice(cache, key, List.of()));
+      send(opened, new Notice(cache, key, List.of()));
     } catch (TopicException e) {
       // The key has text that is not valid Unicode.
-      opened.topic().publish(new Notice(cache, List.of(), List.of()));
+      send(opened, new Notice(cache, List.of(), List.of()));
+    }
+  }
+
+  private void send(Open opened, Notice notice) {
+    var unused =
+        opened
+            .topic()
+            .publish(notice)
+            .whenComplete(
+                (receipt, failure) -> {
+                  if (failure != null && !warnedOfLoss.getAndSet(true)) {
+                    LOG.log(
+                        Level.WARNING,
+                        "an eviction from the cache {0} does not reach the other instances: {1}",
+                        notice.cache(),
+                        failure.getMessage());
+                  }
+                });
+  }
+
+  /** Tells the others that they can keep their caches when this instance leaves. */
+  void finish() {
+    Open opened = open;
+    if (opened != null) {
+      opened.topic().publish(FINISHED);
     }
   }
 

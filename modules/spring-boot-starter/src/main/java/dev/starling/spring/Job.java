@@ -6,6 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The calls of one {@link CommanderOnly} method, which run on one instance at a time. */
 final class Job {
+  static final String LOCK_PREFIX = "job:";
+
   private static final int MAX_NAME_CHARS = 80;
 
   /** The same on all instances that have the method. */
@@ -38,7 +40,7 @@ final class Job {
 
   /** Returns the name of the lock that a deputy holds. */
   String lock() {
-    return lockName("job:", name);
+    return lockName(LOCK_PREFIX, name);
   }
 
   /** Returns a name that is usable for a lock, also with a time after it. */

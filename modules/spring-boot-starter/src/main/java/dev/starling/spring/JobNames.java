@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -18,6 +19,7 @@ final class JobNames {
   private final String application;
   private final EmbeddedValueResolver placeholders;
   private final Map<Key, String> names = new ConcurrentHashMap<>();
+  private final Set<String> chosenNames = ConcurrentHashMap.newKeySet();
 
   JobNames(ConfigurableApplicationContext context) {
     application = context.getEnvironment().getProperty("spring.application.name", "").strip();
@@ -34,6 +36,7 @@ final class JobNames {
             AopUtils.getMostSpecificMethod(key.method, key.type), CommanderOnly.class);
     String chosen = settings == null ? "" : resolve(settings.name());
     if (!chosen.isEmpty()) {
+      chosenNames.add(chosen);
       return chosen;
     }
     // The names of generated classes differ between processes.
@@ -44,6 +47,11 @@ final class JobNames {
             application.isEmpty() ? owner.getPackageName() : application,
             ClassUtils.getShortName(owner),
             key.method.getName());
+  }
+
+  /** Returns whether a name was made of those of the application, the class and the method. */
+  boolean isDerived(String name) {
+    return !chosenNames.contains(name);
   }
 
   String resolve(String text) {

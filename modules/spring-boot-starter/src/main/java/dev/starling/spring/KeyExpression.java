@@ -1,9 +1,9 @@
 package dev.starling.spring;
 
 import java.lang.reflect.Method;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -27,6 +27,7 @@ import org.springframework.expression.spel.ast.Selection;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.util.ClassUtils;
 
 /**
  * The key of a {@link SwarmLock}. Spring would read an unknown variable as null, and join null or
@@ -39,11 +40,16 @@ final class KeyExpression {
   private final Method method;
   private final BeanFactory beans;
   private final Expression expression;
+  private final KeyOrder order;
+
+  /** The index of each parameter that the key uses, by its name in the key. */
+  private final Map<String, Integer> parameters = new HashMap<>();
 
   /** Throws an {@link IllegalArgumentException} if the text is no usable key of this method. */
   KeyExpression(String text, Method method, BeanFactory beans) {
     this.method = method;
     this.beans = beans;
+    this.order = new KeyOrder(ClassUtils.getQualifiedMethodName(method));
     if (text.isBlank()) {
       throw new IllegalArgumentException("its key is empty");
     }
@@ -84,16 +90,29 @@ final class KeyExpression {
 
   private void checkVariable(String name) {
     @Nullable String[] names = NAMES.getParameterNames(method);
-    Set<@Nullable String> known = new HashSet<>(List.of("this"));
     for (int i = 0; i < method.getParameterCount(); i++) {
-      known.addAll(List.of("p" + i, "a" + i));
-      known.add(names == null ? null : names[i]);
+      if (name.equals("p" + i)
+          || name.equals("a" + i)
+          || (names != null && name.equals(names[i]))) {
+        parameters.put(name, i);
+      }
     }
-    if (!known.contains(name)) {
+    if (!parameters.containsKey(name) && !name.equals("this")) {
       throw new IllegalArgumentException(
           "its key has #%s, which is no parameter%s"
               .formatted(name, names == null ? "; compile with -parameters, or write #p0" : ""));
     }
+  }
+
+  /** Returns whether a call gives this key the value that the key of its caller has. */
+  boolean isSameAs(KeyExpression caller, ThisFlow.Found call) {
+    return expression.getExpressionString().equals(caller.expression.getExpressionString())
+        && parameters.entrySet().stream()
+            .allMatch(
+                each ->
+                    call.passes(
+                        Objects.requireNonNull(caller.parameters.get(each.getKey())),
+                        each.getValue()));
   }
 
   /** Returns the name of the lock for a call; see {@link KeyNames#ofLock}. */
@@ -103,16 +122,20 @@ final class KeyExpression {
     if (expression instanceof SpelExpression parsed && parsed.getAST() instanceof OpPlus joined) {
       checkParts(joined, new ExpressionState(context));
     }
-    return KeyNames.ofLock(expression.getValue(context));
+    Object key = expression.getValue(context);
+    order.check(key);
+    return KeyNames.ofLock(key);
   }
 
-  private static void checkParts(SpelNode node, ExpressionState state) {
+  private void checkParts(SpelNode node, ExpressionState state) {
     if (node instanceof OpPlus) {
       for (int i = 0; i < node.getChildCount(); i++) {
         checkParts(node.getChild(i), state);
       }
     } else {
-      var unused = KeyNames.text(node.getValue(state));
+      Object part = node.getValue(state);
+      order.check(part);
+      var unused = KeyNames.text(part);
     }
   }
 }

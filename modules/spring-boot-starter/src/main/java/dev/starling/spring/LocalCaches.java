@@ -7,10 +7,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.support.NoOpCache;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.util.ClassUtils;
@@ -26,13 +28,19 @@ final class LocalCaches {
       HAS_SUPPORT && has("org.springframework.transaction.TransactionManager");
 
   /** Weak, because a manager can replace its caches. */
-  private record Known(WeakReference<Cache> cache, Function<CacheView, Cache> facade) {}
+  record Known(
+      WeakReference<Cache> cache,
+      Function<CacheView, Cache> facade,
+      Removals removals,
+      CacheWarnings warnings) {}
 
   final EvictionTimes times = new EvictionTimes();
   final CacheKeys keys = new CacheKeys();
   final ThreadMisses misses = new ThreadMisses();
 
   private final BiConsumer<String, List<String>> others;
+  private final Set<String> exempt;
+  private final Executor workers;
   private final Map<String, List<Known>> byName = new ConcurrentHashMap<>();
   private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
   private final Set<String> filledByPut = ConcurrentHashMap.newKeySet();
@@ -41,9 +49,18 @@ final class LocalCaches {
    * Creates the caches.
    *
    * @param others gets the name of a cache and the {@linkplain CacheKeys words} of an evicted key
+   * @param exempt the names of the caches that stay as they are
+   * @param workers remove what other instances have evicted
    */
-  LocalCaches(BiConsumer<String, List<String>> others) {
+  LocalCaches(BiConsumer<String, List<String>> others, Set<String> exempt, Executor workers) {
     this.others = others;
+    this.exempt = exempt;
+    this.workers = workers;
+  }
+
+  /** Creates caches from which the caller of {@link #evict} removes. */
+  LocalCaches(BiConsumer<String, List<String>> others) {
+    this(others, Set.of(), Runnable::run);
   }
 
   private static boolean has(String type) {
@@ -63,16 +80,18 @@ final class LocalCaches {
         fillsAfterCommit = true;
         target = decorator.getTargetCache();
       } else {
-        Function<CacheView, Cache> facade = facadeOf(target);
-        return facade == null ? cache : facade.apply(new CacheView(this, target, fillsAfterCommit));
+        Known known = exempt.contains(target.getName()) ? null : know(target);
+        return known == null
+            ? cache
+            : known.facade().apply(new CacheView(this, known, target, fillsAfterCommit));
       }
     }
   }
 
-  private @Nullable Function<CacheView, Cache> facadeOf(Cache target) {
+  private @Nullable Known know(Cache target) {
     for (Known known : byName.getOrDefault(target.getName(), List.of())) {
       if (known.cache().refersTo(target)) {
-        return known.facade();
+        return known;
       }
     }
     Function<CacheView, Cache> facade = MapFacade.maker(target);
@@ -80,10 +99,7 @@ final class LocalCaches {
       facade = CaffeineFacade.maker(target);
     }
     if (facade != null) {
-      List<Known> named =
-          byName.computeIfAbsent(target.getName(), any -> new CopyOnWriteArrayList<>());
-      named.removeIf(known -> known.cache().refersTo(null));
-      named.add(new Known(new WeakReference<>(target), facade));
+      return add(target, facade);
     } else if (!(target instanceof NoOpCache) && reported.add(target.getClass())) {
       LOG.log(
           Level.WARNING,
@@ -93,7 +109,29 @@ final class LocalCaches {
           target.getName(),
           target.getClass().getName());
     }
-    return facade;
+    return null;
+  }
+
+  private Known add(Cache target, Function<CacheView, Cache> facade) {
+    if (reported.add(target.getClass())) {
+      CacheWarnings.checkClass(target);
+    }
+    WeakReference<Cache> cache = new WeakReference<>(target);
+    Map<Object, Object> store =
+        target instanceof ConcurrentMapCache map
+            ? map.getNativeCache()
+            : CaffeineFacade.storeOf(target);
+    Known added =
+        new Known(
+            cache,
+            facade,
+            new Removals(cache, store, workers),
+            new CacheWarnings(target.getName()));
+    List<Known> named =
+        byName.computeIfAbsent(target.getName(), any -> new CopyOnWriteArrayList<>());
+    named.removeIf(known -> known.cache().refersTo(null));
+    named.add(added);
+    return added;
   }
 
   /** Instances that fill a cache with {@code put} evict each other's values again and again. */
@@ -116,13 +154,13 @@ final class LocalCaches {
   void evict(String cache, List<String> words) {
     Object key = keys.read(words);
     times.evict(cache, key);
-    byName.getOrDefault(cache, List.of()).forEach(known -> remove(known.cache().get(), key));
+    byName.getOrDefault(cache, List.of()).forEach(known -> known.removals().add(key));
   }
 
   /** Clears all caches on this instance only. */
   void clear() {
     times.evictAll();
-    byName.values().forEach(named -> named.forEach(known -> remove(known.cache().get(), null)));
+    byName.values().forEach(named -> named.forEach(known -> known.removals().add(null)));
   }
 
   static void remove(@Nullable Cache cache, @Nullable Object key) {

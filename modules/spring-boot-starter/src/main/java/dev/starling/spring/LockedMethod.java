@@ -59,19 +59,23 @@ record LockedMethod(String title, KeyExpression key, Duration waitFor) {
     CurrentLock.Held held = CurrentLock.enter(lease.name(), lease.token(), lease::isCurrent);
     Transaction ofCaller = null;
     Interrupter interrupter = new Interrupter();
+    Throwable failure = null;
     try {
       ofCaller = guardTransaction(held);
       if (!isNested(held)) {
         lease.onLost(why -> interrupter.interrupt());
       }
       return proceed(invocation, held);
+    } catch (Throwable t) {
+      failure = t;
+      throw t;
     } finally {
       interrupter.end();
       CurrentLock.leave(held);
       if (ofCaller == null) {
-        release(lock);
+        release(lock, failure);
       } else {
-        ofCaller.afterEnd(outcome -> release(lock));
+        ofCaller.afterEnd(outcome -> release(lock, null));
       }
     }
   }
@@ -139,11 +143,15 @@ record LockedMethod(String title, KeyExpression key, Duration waitFor) {
     }
   }
 
-  private static void release(Lock lock) {
+  /** Throws, or adds to the method's failure, if the next holder may lack the shared writes. */
+  private static void release(Lock lock, @Nullable Throwable failure) {
     try {
       lock.unlock();
     } catch (LockException e) {
-      // A loss matters only before the end of the method or the commit, and both have checked.
+      if (failure == null) {
+        throw e;
+      }
+      failure.addSuppressed(e);
     }
   }
 

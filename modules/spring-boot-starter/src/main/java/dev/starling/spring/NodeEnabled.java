@@ -9,15 +9,26 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 final class NodeEnabled implements Condition {
   @Override
   public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-    String value = context.getEnvironment().getProperty("starling.enabled", "true");
-    return !value.isEmpty()
-        && TypedValues.flag(value)
+    return flag(context, "starling.enabled", false);
+  }
+
+  private static boolean flag(ConditionContext context, String name, boolean ifEmpty) {
+    String value = context.getEnvironment().getProperty(name, "true");
+    return value.isEmpty()
+        ? ifEmpty
+        : TypedValues.flag(value)
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "starling.enabled: '"
-                            + value
-                            + "' is not usable; accepted: true or false"));
+                        name + ": '" + value + "' is not usable; accepted: true or false"));
+  }
+
+  /** Whether the {@link SoloNode} is a bean. */
+  static final class SoloBean implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return flag(context, "starling.solo-bean", true);
+    }
   }
 
   static final class Not implements Condition {

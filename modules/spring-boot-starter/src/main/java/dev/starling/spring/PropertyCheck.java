@@ -31,15 +31,22 @@ final class PropertyCheck {
           NodeProperties.class,
           TlsProperties.class,
           HttpProperties.class,
+          WorkProperties.class,
           CacheProperties.class);
 
   /** For a property, those of which one must be set, too. */
   private static final Map<String, List<String>> NEEDS =
       Map.of(
-          "starling.lease", List.of("starling.voters", "starling.leases", "starling.quorum-size"),
-          "starling.lease-name", List.of("starling.leases"),
-          "starling.cache.group", List.of(CacheProperties.SWITCH),
-          "starling.fsync", List.of("starling.data-directory"));
+          "starling.lease",
+          List.of("starling.voters", "starling.leases", "starling.quorum-size"),
+          "starling.lease-name",
+          List.of("starling.leases"),
+          "starling.cache.group",
+          List.of(CacheProperties.SWITCH),
+          CacheProperties.EXEMPT,
+          List.of(CacheProperties.SWITCH),
+          "starling.fsync",
+          List.of("starling.data-directory"));
 
   /** For a property, the one that is used in its place. */
   private static final Map<String, String> YIELDS_TO =

@@ -4,17 +4,33 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
-/** What the proxies of Spring cannot do. */
+/** What the proxies of Spring do, and cannot do. */
 final class Proxies {
   /** Spring calls methods with these annotations on the bean itself, not on its proxy. */
   private static final List<String> CALLBACKS =
       List.of("jakarta.annotation.PostConstruct", "jakarta.annotation.PreDestroy");
 
   private Proxies() {}
+
+  /** Returns whether a type is, extends or implements one of a library that may be absent. */
+  static boolean isA(@Nullable Class<?> type, String name) {
+    return type != null
+        && (type.getName().equals(name)
+            || isA(type.getSuperclass(), name)
+            || Stream.of(type.getInterfaces()).anyMatch(each -> isA(each, name)));
+  }
+
+  /** Returns whether a bean is a proxy with advice of this type. */
+  static boolean hasAdvice(Object bean, Class<?> type) {
+    return bean instanceof Advised proxy
+        && Stream.of(proxy.getAdvisors()).anyMatch(each -> type.isInstance(each.getAdvice()));
+  }
 
   /** Returns why the proxy of a bean does not see the calls of a method; null if it does. */
   static @Nullable String whyNotIntercepted(Class<?> type, Method method) {

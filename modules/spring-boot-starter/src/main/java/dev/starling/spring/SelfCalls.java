@@ -50,21 +50,32 @@ final class SelfCalls {
   private final Class<?> bean;
 
   /** The bean's class and its supertypes, by internal name. */
-  private final Map<String, Class<?>> types = new HashMap<>();
+  private final Map<String, Class<?>> types;
 
   /** By name and descriptor, also those of their bridges. */
-  private final Map<String, Method> wanted = new HashMap<>();
+  private final Map<String, Method> wanted;
 
   private final Set<String> visited = new HashSet<>();
   private final List<Call> found = new ArrayList<>();
 
   private SelfCalls(Class<?> bean, Set<Method> methods) {
     this.bean = bean;
+    this.types = typesOf(bean);
+    this.wanted = bySignature(bean, methods);
+  }
+
+  static Map<String, Class<?>> typesOf(Class<?> bean) {
+    Map<String, Class<?>> types = new HashMap<>();
     for (Class<?> type = bean; type != null && type != Object.class; type = type.getSuperclass()) {
       types.put(Type.getInternalName(type), type);
     }
     ClassUtils.getAllInterfacesForClassAsSet(bean)
         .forEach(type -> types.put(Type.getInternalName(type), type));
+    return types;
+  }
+
+  static Map<String, Method> bySignature(Class<?> bean, Set<Method> methods) {
+    Map<String, Method> wanted = new HashMap<>();
     ReflectionUtils.doWithMethods(
         bean,
         method -> {
@@ -73,6 +84,7 @@ final class SelfCalls {
             wanted.put(method.getName() + Type.getMethodDescriptor(method), target);
           }
         });
+    return wanted;
   }
 
   /** Returns the calls of these methods in the class, its supertypes and their inner classes. */

@@ -12,20 +12,43 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * The node of an application with {@code starling.enabled=false}. It starts only if a bean asks for
  * it, and meets no other: it has a random cookie, and is registered nowhere.
  */
-final class SoloNode {
+final class SoloNode implements DisposableBean {
   /** A node that cannot meet another need not wait for one before it commands. */
   static final Duration NO_GRACE = Duration.ofMillis(1);
 
   private final List<Runnable> waiting = new ArrayList<>();
-  private @Nullable Swarm swarm;
+  private volatile @Nullable Swarm swarm;
+
+  /** Returns the node that has the locks of an application, also if that is no bean. */
+  static Swarm nodeOf(ConfigurableApplicationContext context) {
+    ObjectProvider<Swarm> bean = context.getBeanProvider(Swarm.class);
+    SoloNode solo = context.getBeanProvider(SoloNode.class).getIfAvailable();
+    return solo == null
+        ? bean.getObject()
+        : bean.getIfAvailable(() -> solo.start(context.getEnvironment()));
+  }
+
+  @Override
+  public void destroy() {
+    Swarm started = swarm;
+    if (started != null) {
+      started.close();
+    }
+  }
 
   synchronized Swarm start(ConfigurableEnvironment environment) {
+    if (swarm != null) {
+      return swarm;
+    }
     SwarmBuilder builder =
         Swarm.builder()
             .name("solo@127.0.0.1")

@@ -22,7 +22,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
   SwarmProperties.class,
   NodeProperties.class,
   TlsProperties.class,
-  HttpProperties.class
+  HttpProperties.class,
+  WorkProperties.class
 })
 public class SwarmAutoConfiguration {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
@@ -79,13 +80,23 @@ public class SwarmAutoConfiguration {
 
   @Bean
   SwarmLifecycle swarmLifecycle(
-      Swarm swarm, ConfigurableApplicationContext context, CommanderJobs jobs) {
-    return new SwarmLifecycle(swarm, context, jobs);
+      Swarm swarm,
+      ConfigurableApplicationContext context,
+      CommanderJobs jobs,
+      NodeShutdown shutdown) {
+    return new SwarmLifecycle(swarm, context, jobs, shutdown);
   }
 
   @Bean
-  CommanderJobs commanderJobs(Swarm swarm, ConfigurableApplicationContext context) {
-    return new CommanderJobs(swarm, context);
+  NodeShutdown starlingNodeShutdown(
+      Swarm swarm, ConfigurableApplicationContext context, WorkProperties work) {
+    return new NodeShutdown(context, swarm, work.shutdown());
+  }
+
+  @Bean
+  CommanderJobs commanderJobs(
+      Swarm swarm, ConfigurableApplicationContext context, WorkProperties work) {
+    return new CommanderJobs(swarm, context, work.deputies());
   }
 
   @Bean

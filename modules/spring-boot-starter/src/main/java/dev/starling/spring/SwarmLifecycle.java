@@ -16,8 +16,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
- * Publishes the events of the swarm once all beans can receive them, and leaves the swarm while all
- * beans can still be used.
+ * Publishes the events of the swarm once all beans can receive them, and starts and stops the jobs.
  */
 final class SwarmLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
   /** Stops after the web server and the schedulers, whose last tasks may use the swarm. */
@@ -31,13 +30,19 @@ final class SwarmLifecycle implements SmartLifecycle, ApplicationListener<Contex
   private final Swarm swarm;
   private final ConfigurableApplicationContext context;
   private final CommanderJobs jobs;
+  private final NodeShutdown shutdown;
   private final CountDownLatch started = new CountDownLatch(1);
   private volatile boolean running;
 
-  SwarmLifecycle(Swarm swarm, ConfigurableApplicationContext context, CommanderJobs jobs) {
+  SwarmLifecycle(
+      Swarm swarm,
+      ConfigurableApplicationContext context,
+      CommanderJobs jobs,
+      NodeShutdown shutdown) {
     this.swarm = swarm;
     this.context = context;
     this.jobs = jobs;
+    this.shutdown = shutdown;
     // Events that happen before the start wait in the queue of this listener.
     swarm.subscribe(this::publish);
   }
@@ -103,7 +108,7 @@ final class SwarmLifecycle implements SmartLifecycle, ApplicationListener<Contex
     running = false;
     jobs.stop();
     if (context.isClosed()) {
-      swarm.close();
+      shutdown.handleStopped();
     }
   }
 

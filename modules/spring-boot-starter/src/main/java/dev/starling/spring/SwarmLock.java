@@ -11,15 +11,16 @@ import java.lang.annotation.Target;
  * Runs a method while its thread holds a named lock of the swarm.
  *
  * <pre>{@code
- * @SwarmLock(value = "'order-' + #id", waitFor = "5s")
+ * @SwarmLock(value = "'order-' + #id", waitFor = "30s")
  * @Transactional
  * void ship(long id) {
  *   orders.ship(id, CurrentLock.token().sortable());
  * }
  * }</pre>
  *
- * <p>The lock is taken before the transaction of the method begins, and released after its end. If
- * the caller has a transaction, the lock is held until that ends. It is reentrant.
+ * <p>The lock is taken after the checks of Spring Security and before the transaction of the method
+ * begins, and released after its end. If the caller has a transaction, the lock is held until that
+ * ends. It is reentrant.
  *
  * <p>The call throws a {@link LockException} if it does not get the lock in time. If the lock is
  * lost, the thread is interrupted, its transactions do not commit any more, and the call throws

@@ -1,7 +1,6 @@
 package dev.starling.spring;
 
 import dev.starling.swarm.Swarm;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -22,10 +21,9 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 class SwarmLockAutoConfiguration {
   @Bean
-  static SwarmLockPostProcessor swarmLockPostProcessor(
-      ConfigurableApplicationContext context, ObjectProvider<Swarm> swarm) {
+  static SwarmLockPostProcessor swarmLockPostProcessor(ConfigurableApplicationContext context) {
     return new SwarmLockPostProcessor(
-        context.getBeanFactory(), SingletonSupplier.<Swarm>of(swarm::getObject));
+        context.getBeanFactory(), SingletonSupplier.<Swarm>of(() -> SoloNode.nodeOf(context)));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -43,9 +41,13 @@ class SwarmLockAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @SuppressWarnings("rawtypes") // With Spring Boot 3, the interface has no type parameter.
-    LockRegistry swarmLockRegistry(ObjectProvider<Swarm> provider) {
-      SingletonSupplier<Swarm> swarm = SingletonSupplier.<Swarm>of(provider::getObject);
-      return key -> swarm.obtain().lock(KeyNames.ofLock(key)).asLock();
+    LockRegistry swarmLockRegistry(ConfigurableApplicationContext context) {
+      SingletonSupplier<Swarm> swarm = SingletonSupplier.<Swarm>of(() -> SoloNode.nodeOf(context));
+      KeyOrder order = new KeyOrder("LockRegistry.obtain");
+      return key -> {
+        order.check(key);
+        return RegistryLock.of(swarm.obtain(), KeyNames.ofLock(key));
+      };
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.spring;
 
 import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.Swarm;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -37,6 +39,7 @@ import org.springframework.util.ReflectionUtils;
 /** Wraps beans that have {@link SwarmLock} methods, and refuses those that it cannot guard. */
 final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
   private static final long serialVersionUID = 1L;
+  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
   private static final Duration LONGEST_WAIT = Duration.ofDays(366);
 
   /** Results whose work is done later, or by another thread. */
@@ -57,6 +60,8 @@ final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostP
           "ResponseBodyEmitter",
           "SseEmitter");
 
+  private interface Locking extends MethodInterceptor {}
+
   private final transient ConfigurableBeanFactory beans;
   private final transient Map<MethodClassKey, LockedMethod> methods = new ConcurrentHashMap<>();
   private final transient Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
@@ -68,7 +73,7 @@ final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostP
    */
   SwarmLockPostProcessor(ConfigurableBeanFactory beans, Supplier<Swarm> swarm) {
     this.beans = beans;
-    MethodInterceptor interceptor =
+    Locking interceptor =
         invocation -> {
           Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis()));
           return locked(type, invocation.getMethod()).call(swarm.get(), invocation);
@@ -92,6 +97,20 @@ final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostP
     return bean;
   }
 
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String beanName) {
+    Object wrapped = super.postProcessAfterInitialization(bean, beanName);
+    if (advisor != null && wrapped instanceof Advised proxy && proxy.indexOf(advisor) >= 0) {
+      SecurityOrder.apply(proxy, advisor, beanName);
+    }
+    return wrapped;
+  }
+
+  /** Returns whether a bean has locked methods. */
+  static boolean isLocked(Object bean) {
+    return Proxies.hasAdvice(bean, Locking.class);
+  }
+
   private void check(Class<?> type) {
     Map<Method, String> keys = new HashMap<>();
     for (Method method :
@@ -107,7 +126,7 @@ final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostP
       }
     }
     for (SelfCalls.Call call : SelfCalls.find(type, keys.keySet())) {
-      // A caller with the same key holds the lock already.
+      // A caller with the same key may hold the lock already.
       if (keys.keySet().stream()
           .noneMatch(
               each -> call.isFrom(each) && Objects.equals(keys.get(each), keys.get(call.to())))) {
@@ -119,6 +138,21 @@ final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostP
                 + " this bean as Spring injects it");
       }
     }
+    ThisFlow.find(type, keys.keySet()).stream()
+        .filter(call -> !holdsLock(type, call))
+        .map(
+            call ->
+                ("%s.%s has @SwarmLock, but %s calls it on this, which does not take its lock; move it"
+                        + " to another bean, or call it on this bean as Spring injects it")
+                    .formatted(type.getName(), call.to().getName(), call.from()))
+        .distinct()
+        .forEach(text -> LOG.log(Level.WARNING, text));
+  }
+
+  private boolean holdsLock(Class<?> type, ThisFlow.Found call) {
+    Method caller = call.locked();
+    return caller != null
+        && locked(type, call.to()).key().isSameAs(locked(type, caller).key(), call);
   }
 
   private LockedMethod locked(Class<?> type, Method called) {

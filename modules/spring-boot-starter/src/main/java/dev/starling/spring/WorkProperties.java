@@ -1,0 +1,23 @@
+package dev.starling.spring;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+
+/**
+ * The properties {@code starling.*} that say where and until when the application works.
+ *
+ * @param deputies Whether a job that the commander lacks runs on another instance. Default: it
+ *     does, with a warning if it may be another name for a job that runs already.
+ * @param shutdown When the node leaves while the application stops. Default: after-tasks.
+ * @param soloBean Whether there is a bean Swarm with starling.enabled=false. Default: true.
+ */
+@ConfigurationProperties("starling")
+record WorkProperties(
+    @Nullable Boolean deputies, @Nullable Shutdown shutdown, @Nullable Boolean soloBean) {
+  /** See {@link ShutdownOrder}. */
+  enum Shutdown {
+    BEFORE_TASKS,
+    AFTER_TASKS,
+    AFTER_BEANS
+  }
+}
