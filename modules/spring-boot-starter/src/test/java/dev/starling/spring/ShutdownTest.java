@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.swarm.Swarm;
+import jakarta.annotation.PreDestroy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -44,7 +45,7 @@ class ShutdownTest {
   }
 
   /** Ships a last order when it is destroyed. */
-  static class Flusher implements DisposableBean {
+  static class Flusher {
     final Orders orders;
     volatile boolean shipped;
 
@@ -52,8 +53,8 @@ class ShutdownTest {
       this.orders = orders;
     }
 
-    @Override
-    public void destroy() {
+    @PreDestroy
+    void flush() {
       orders.ship(() -> shipped = true);
     }
   }
