@@ -92,6 +92,11 @@ final class Carrier extends ChannelInboundHandlerAdapter {
     return isAbandoned() || silentSinceStall;
   }
 
+  /** Returns whether the socket has brought data, and has not been found stalled since. */
+  boolean isSound() {
+    return phase == Phase.CARRYING && !silentSinceStall;
+  }
+
   /**
    * Gives a stalled socket time to recover by itself. Called again and again while it is stalled.
    *

@@ -15,11 +15,15 @@ final class Interruption {
   /** Limits the rate of dials that fail at once, and of sockets that do. */
   static final long PAUSE_NANOS = 500_000_000;
 
+  /** A proxy in front of a dead process closes each socket, and a faulty path only some. */
+  private static final int HANDSHAKES_OF_A_REFUSAL = 3;
+
   private final TcpConnection connection;
   private final TcpConnection.Table table;
   private final EventLoop loop;
   private final CloseReason cause;
   private final Future<?> deadline;
+  private int brokenHandshakes;
 
   /**
    * @param cause how the socket has ended
@@ -58,12 +62,23 @@ final class Interruption {
     if (error == null || deadline.isDone()) {
       return;
     }
-    // A peer behind NAT may be about to resume, although its address refuses.
-    if (isRefusal(error.getCause()) && !table.hasHandshakeWith(connection.peer().node())) {
+    Throwable failure = error.getCause();
+    if (mayBeAnotherReset(failure) && ++brokenHandshakes < HANDSHAKES_OF_A_REFUSAL) {
+      dialAfter(0);
+    } else if (isRefusal(failure) && !table.hasHandshakeWith(connection.peer().node())) {
+      // With a handshake, a peer behind NAT may be about to resume, although its address refuses.
       connection.end(cause);
     } else {
       dialAfter(PAUSE_NANOS);
     }
+  }
+
+  private static boolean mayBeAnotherReset(@Nullable Throwable error) {
+    return error instanceof ConnectException failed
+        && switch (failed.failure()) {
+          case CLOSED, COOKIE_REJECTED, TLS -> isRefusal(error);
+          default -> false;
+        };
   }
 
   private static boolean isRefusal(@Nullable Throwable error) {

@@ -173,6 +173,9 @@ final class TcpConnection implements Connection, PacedConnection {
       end(reason);
       return;
     }
+    if (carrier.isSound() && !table.hasHandshakeWith(peer.node())) {
+      leftNanos = Math.min(leftNanos, promptDial().toNanos());
+    }
     carrier.abandon();
     long nowNanos = System.nanoTime();
     long waitNanos = Math.min(Math.max(0, nextDialNanos - nowNanos), Interruption.PAUSE_NANOS);
@@ -180,6 +183,14 @@ final class TcpConnection implements Connection, PacedConnection {
     interruption =
         new Interruption(this, table, settings.eventLoop(), reason, Duration.ofNanos(leftNanos));
     interruption.dialAfter(waitNanos);
+  }
+
+  /**
+   * Returns how long a dial may take on a path that works. If that does not mend a sudden reset,
+   * the peer has probably crashed, and its links and monitors must not wait any longer.
+   */
+  private Duration promptDial() {
+    return settings.connectTimeout().dividedBy(3).plus(peer.handshake().multipliedBy(4));
   }
 
   private void finishInterruption() {

@@ -40,6 +40,7 @@ class ResumeTest {
   private static final String HOST = "127.0.0.1";
   private static final String A = "a@" + HOST;
   private static final String B = "b@" + HOST;
+  private static final Duration LONG = Duration.ofMinutes(5);
   private static final Duration AT_ONCE = Duration.ZERO;
   private static final UnaryOperator<DistEndpointBuilder> USUAL = UnaryOperator.identity();
   private static final int ROUNDS = Boolean.getBoolean("starling.long") ? 120 : 12;
@@ -72,7 +73,7 @@ class ResumeTest {
         TestNode.startOn(
             transport,
             name,
-            builder -> options.apply(builder.resumeWithin(Duration.ofMinutes(5)))));
+            builder -> options.apply(builder.resumeWithin(LONG).connectTimeout(LONG))));
   }
 
   private UnaryOperator<DistEndpointBuilder> tls() throws IOException {
@@ -182,6 +183,30 @@ class ResumeTest {
     }
     assertTrue(pair.there.sockets() + pair.back.sockets() > ROUNDS);
     log.await("connection resumed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFurtherResetDuringTheHandshakeLosesNothing(boolean encrypted) throws IOException {
+    Linked pair = new Linked(encrypted ? tls() : USUAL);
+    pair.resetForGood();
+    Await.until("both dial", () -> pair.there.sockets() == 2 && pair.back.sockets() == 1);
+    pair.send(10);
+
+    for (FaultyPath path : List.of(pair.there, pair.back)) {
+      path.setDown(false);
+      path.reset();
+    }
+
+    pair.assertNothingIsLost();
+  }
+
+  @Test
+  void aSuddenResetWithoutAnAnswerDoesNotWaitForTheTimeLimit() throws IOException {
+    Linked pair = new Linked(options -> options.connectTimeout(Duration.ofSeconds(5)));
+    pair.resetForGood();
+
+    pair.a.handler.awaitEvents("connected " + B, "closed " + B + " UNREACHABLE");
   }
 
   @Test

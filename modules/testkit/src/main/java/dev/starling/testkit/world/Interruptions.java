@@ -5,6 +5,7 @@ import dev.starling.core.port.DialFailure;
 /** Dials for connections whose socket has failed, as {@code erldist} does without the core. */
 final class Interruptions {
   private static final long PAUSE_NANOS = 500_000_000;
+  private static final long PROMPT_DIAL_NANOS = 2_400_000_000L;
 
   private final World world;
   private final Network network;
@@ -46,8 +47,19 @@ final class Interruptions {
 
   private void interrupt(Use use) {
     if (!use.connection.isInterruptedAt(use.end)) {
+      if (!use.end.dials.containsKey(use.peer()) && !use.end.outOfReach.contains(use.peer())) {
+        after(PROMPT_DIAL_NANOS, use, () -> endUnlessAnswered(use));
+      }
       use.connection.interruptAt(use.end);
       keepDialing(use);
+    }
+  }
+
+  /** A reset without a stall before it gets only the time of one dial. */
+  private void endUnlessAnswered(Use use) {
+    VirtualDial dial = use.end.dials.get(use.peer());
+    if (dial == null || !dial.answered) {
+      Network.dropNow(use.connection, use.end);
     }
   }
 
