@@ -54,10 +54,14 @@ class OrdinaryNetworksTest {
   }
 
   private void start(int kbit, int roundTripMillis, int bufferBytes) {
+    connect(kbit, roundTripMillis, bufferBytes);
+    swarm.advance(ofSeconds(15));
+  }
+
+  private void connect(int kbit, int roundTripMillis, int bufferBytes) {
     shape(
         each -> each.rate(kbit * 1_000L).roundTrip(ofMillis(roundTripMillis)).buffer(bufferBytes));
     swarm.start("a", "b");
-    swarm.advance(ofSeconds(15));
     swarm.node("b").comms().onMessage(message -> arrived(message.body().as(Note.class)));
   }
 
@@ -144,11 +148,44 @@ class OrdinaryNetworksTest {
     assertAsFastAsTcp(priority, 90, 3_750, 1_000);
   }
 
-  @Test
-  void aDownloadDoesNotStarveCriticalMessagesOnALinkThatSeemedNarrow() {
+  @ParameterizedTest
+  @EnumSource(names = {"CRITICAL", "HIGH"})
+  void aDownloadDoesNotStarveMessagesOnALinkThatSeemedNarrow(Priority priority) {
     start(48, 80, 125_000);
     shape(each -> each.rate(1_000_000).otherTraffic(1));
-    assertNearTcp(1.5, Priority.CRITICAL, 300, 1_000, 200);
+    assertNearTcp(1.5, priority, 300, 1_000, 200);
+  }
+
+  @Test
+  void jitterDoesNotStarveALinkThatIsBusyFromItsStart() {
+    shape(each -> each.jitter(ofMillis(0), ofSeconds(1)));
+    connect(1_000, 80, 125_000);
+    for (int i = 0; i < 100 && floodBytes == 0; i++) {
+      if (waitingBlocks == 0) {
+        waitingBlocks++;
+        send(Priority.CRITICAL, BLOCK_BYTES).thenRun(() -> waitingBlocks--);
+      }
+      swarm.advance(ofMillis(200));
+    }
+    assertAsFastAsTcp(Priority.HIGH, 400, 1_000, 200);
+  }
+
+  @Test
+  void bulkDataFillAMobileLinkWithJitter() {
+    start(1_000, 80, 125_000);
+    shape(each -> each.jitter(ofMillis(5), ofMillis(100)));
+    assertShareOfTcp(0.85, 30);
+    assertTrue(p90(tookMillis) < 500, tookMillis.toString());
+  }
+
+  @Test
+  void withoutPacingAnOverloadIsListedToo() {
+    swarm.setPacing(false);
+    start(64, 200, 24_000);
+    var unused = flood(90);
+
+    String problems = swarm.node("a").problems().toString();
+    assertTrue(problems.contains("more is offered"), problems);
   }
 
   @Test

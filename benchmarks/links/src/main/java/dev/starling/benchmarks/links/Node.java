@@ -6,9 +6,13 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A process that obeys lines on its standard input, and prints lines of a word and a number. All
@@ -61,12 +65,16 @@ interface Node {
         };
     Node download = new TcpNode(host, TcpNode.DOWNLOAD_PORT);
     // Data that wait for the link must not hold up other commands.
-    Executor data = Executors.newSingleThreadExecutor();
+    BlockingQueue<Runnable> waitingData = new LinkedBlockingQueue<>();
+    Executor data = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, waitingData);
     Executor others = Executors.newSingleThreadExecutor();
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       List<String> words = List.of(line.split(" ", -1));
+      if (line.equals("close")) {
+        waitingData.clear(); // They would load the connection of the next row.
+      }
       if (line.equals("probe")) {
         say(line, 0);
       } else if (words.get(0).equals("download")) {

@@ -1,5 +1,7 @@
 package dev.starling.core.link;
 
+import java.util.function.IntSupplier;
+
 /**
  * Lets urgent messages pass a window that is full or paused, as long as they are few. So they do
  * not suffer while the link finds out that a delay is not its own. A flood uses the allowance up,
@@ -13,8 +15,10 @@ final class Allowance {
   private long waitedNanos;
 
   /** Returns whether a message may leave for which the window has no room. */
-  boolean permits(long nowNanos, long underWayBytes, int allowedBytes) {
-    usedUp = underWayBytes >= allowedBytes || (usedUp && nowNanos - waitedNanos < RESTORED_NANOS);
+  boolean permits(long nowNanos, long underWayBytes, IntSupplier allowedBytes) {
+    usedUp =
+        (usedUp && nowNanos - waitedNanos < RESTORED_NANOS)
+            || underWayBytes >= allowedBytes.getAsInt();
     waitedNanos = nowNanos;
     return !usedUp;
   }

@@ -138,7 +138,7 @@ final class Link {
     // Up to a piece of earlier bytes has long arrived, and only lacked a mark.
     long bytes = underWayBytes() - path.pacer.pieceBytes();
     boolean high = shared.pacing() && lanes.turns.contains(Lane.HIGH);
-    return high && highAllowance.permits(now.nanos(), bytes, path.lightBytes(now))
+    return high && highAllowance.permits(now.nanos(), bytes, () -> path.urgentBytes(now))
         ? Lane.HIGH
         : null;
   }
@@ -151,7 +151,7 @@ final class Link {
     long bytes = criticalBytes - flight.confirmed().criticalBytes();
     return bytes < path.pacer.pieceBytes()
         || (bytes < path.capacity.startBytes() && lanes.turns.next() == Lane.CRITICAL)
-        || criticalAllowance.permits(now.nanos(), bytes, path.criticalBytes(now));
+        || criticalAllowance.permits(now.nanos(), bytes, () -> path.urgentBytes(now));
   }
 
   private long underWayBytes() {
@@ -240,7 +240,9 @@ final class Link {
     path.usage.setFull(now.nanos(), full);
     boolean isOld = now.nanos() - flight.last().sentNanos() >= Path.MARK_AGAIN_NANOS;
     boolean tellsLoad = format == Format.BUNDLES && shared.tides().queues.isAtThisNode(now);
-    if (isOld && (full || (wrote && tellsLoad && shared.busyNanos(node) == 0))) {
+    // Calls can fill the socket, and only a receipt tells that it has drained.
+    boolean needsWaking = full && !shared.pacing() && flight.oldest() == null;
+    if (needsWaking || (isOld && (full || (wrote && tellsLoad && shared.busyNanos(node) == 0)))) {
       mark(now);
     } else {
       markIfDue(now);

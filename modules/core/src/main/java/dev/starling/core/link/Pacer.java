@@ -18,21 +18,28 @@ final class Pacer {
   private static final long MIN_GAP_NANOS = 10_000_000;
 
   private final Window window;
+  private int pieceBytes;
   private boolean holdsBack;
   private long endNanos;
 
   Pacer(Window window) {
     this.window = window;
+    handleWindowChanged();
   }
 
   /** Returns the usual distance between marks, and the most that one message may take at once. */
   int pieceBytes() {
+    return pieceBytes;
+  }
+
+  /** Computes the size of a piece, which is needed several times for each message. */
+  void handleWindowChanged() {
     double seconds =
         Math.min(PIECE_SHARE_OF_TARGET * window.targetNanos(), window.roundTripNanos() / 2.0) / 1e9;
     double bytes = seconds * window.bytesPerSecond();
     // TCP counts packets, and each has headers, so they should be full.
     int packets = (int) Math.round(bytes / PACKET_BYTES);
-    return packets == 0 ? (int) Math.max(Window.MIN_BYTES, bytes) : packets * PACKET_BYTES;
+    pieceBytes = packets == 0 ? (int) Math.max(Window.MIN_BYTES, bytes) : packets * PACKET_BYTES;
   }
 
   /** A full link has written a piece. */

@@ -40,6 +40,7 @@ final class Path {
   private final String node;
   private final Flight flight;
   private final Link.Shared shared;
+  private final Jitter jitter;
   private final Prober prober;
   private final PacketPair pair;
   private final Loads.Recent backlog = new Loads.Recent();
@@ -53,7 +54,8 @@ final class Path {
     this.capacity = new Capacity(shared::links);
     this.window = new Window(now.nanos(), capacity);
     this.pacer = new Pacer(window);
-    this.prober = new Prober(now.nanos(), window, capacity, delay, flight);
+    this.jitter = new Jitter(now.nanos());
+    this.prober = new Prober(now.nanos(), window, capacity, delay, jitter, flight);
     this.pair = new PacketPair(now.nanos());
     this.usage = new Usage(now.nanos());
     this.confirmedNanos = now.nanos();
@@ -75,7 +77,7 @@ final class Path {
   }
 
   /** Returns what may be under way of traffic that needs only a small part of the link. */
-  int lightBytes(Now now) {
+  private int lightBytes(Now now) {
     if (!isLight(now)) {
       return capacity.startBytes();
     }
@@ -93,10 +95,10 @@ final class Path {
   }
 
   /**
-   * Same as {@link #lightBytes}, for critical messages. They do not depend on the capacity, which a
-   * busy machine may have measured too low.
+   * Returns what urgent messages may have under way. A steady stream of them gets the start window
+   * of TCP whatever the capacity seems, since that may be unknown or measured too low.
    */
-  int criticalBytes(Now now) {
+  int urgentBytes(Now now) {
     double seconds = Math.min(LIGHT_GAIN * roundTripSeconds(now), LIGHT_SECONDS);
     double bytes = isAlone(now) ? capacity.startBytes() + bytesPerSecond() * seconds : 0;
     return (int) Math.max(lightBytes(now), Math.min(bytes, Capacity.TCP_START_BYTES));
@@ -127,7 +129,8 @@ final class Path {
       long nanos = Math.min(prober.drainNanos(), window.targetNanos()) / 4;
       pacer.holdUntil(now.nanos() + Math.max(Prober.MIN_PAUSE_NANOS, nanos));
     }
-    boolean quiet = !pair.isDone() && idle && flight.oldest() == null && mayProbe();
+    boolean drained = (probes && held) || (idle && flight.oldest() == null);
+    boolean quiet = !pair.isDone() && drained && mayProbe();
     return pair.advance(now.nanos(), quiet, flight.last().number() + 1) || probes;
   }
 
@@ -240,13 +243,16 @@ final class Path {
     long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
     delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
     capacity.setLocal(delay.baseNanos() + prober.foreignNanos() <= PacketPair.LOCAL_NANOS);
+    jitter.handleConfirmed(now.nanos(), before, mark, delay.waitNanos(), bytesPerSecond());
     steer(now, mark, roundTripNanos);
     long arrivalNanos = now.nanos() + aheadMillis * 1_000_000;
     double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
     if (bytesPerSecond > 0) {
       window.handleCapacity(bytesPerSecond);
     }
-    usage.confirmed(mark.bytes() - before.bytes(), 2 * prober.ownNanos() >= window.targetNanos());
+    pacer.handleWindowChanged();
+    boolean pathLimits = !shared.pacing() || 2 * prober.ownNanos() >= window.targetNanos();
+    usage.confirmed(mark.bytes() - before.bytes(), pathLimits);
     if (isQueueing(now)) {
       shared.tides().handleQueue(now, node, Load.HERE);
     }
@@ -259,9 +265,14 @@ final class Path {
   private void steer(Now now, Flight.Mark mark, long roundTripNanos) {
     boolean full = usage.wasFullSince(mark.sentNanos());
     boolean idle = !full && !usage.carriesData();
-    prober.handleConfirmed(now.nanos(), mark, isAlone(now));
-    if (!idle && mayProbe() && isAlone(now)) {
-      prober.beginIfSudden(now.nanos(), mark, usage.isBacklogged(now.nanos()), isLight(now));
+    boolean alone = isAlone(now);
+    prober.handleConfirmed(now.nanos(), mark, alone);
+    if (!idle && mayProbe() && alone) {
+      boolean backlogged = usage.isBacklogged(now.nanos());
+      prober.beginIfSudden(now.nanos(), mark, backlogged, isLight(now));
+      if (backlogged && !pair.isDone() && !capacity.isWide() && !window.isGrowing()) {
+        prober.beginOutOfTurn(now.nanos()); // A link that is never idle needs a pause for its pair.
+      }
     }
     Window.Use use = full ? Window.Use.FULL : Window.Use.PART;
     window.handleConfirmed(
@@ -272,24 +283,30 @@ final class Path {
             roundTripNanos,
             prober.ownNanos(),
             prober.varyingNanos(),
-            isAlone(now),
+            alone,
             idle || prober.isInDoubt() ? Window.Use.NONE : use));
   }
 
   /** Ends the interval of measurement if that is due, and returns whether it was. */
   boolean measure(Now now) {
     noteInterruption(now);
-    if (!usage.isOver(now.nanos(), delay.baseNanos() + window.targetNanos())) {
+    if (!usage.isOver(now.nanos(), delay.baseNanos() + usualQueueNanos())) {
       return false;
     }
-    if (!usage.next(now.nanos(), overdueNanos(now) < 3 * window.targetNanos())) {
+    if (!usage.next(now.nanos(), overdueNanos(now) < 3 * usualQueueNanos())) {
       window.handleUnused(now.nanos(), usage.bytesPerSecond(), !usage.carriesData());
+      pacer.handleWindowChanged();
     }
     return true;
   }
 
+  /** Without pacing, TCP fills the buffers of the path. */
+  private long usualQueueNanos() {
+    return Math.max(window.targetNanos(), shared.pacing() ? 0 : delay.recentWaitNanos() / 4);
+  }
+
   private void noteInterruption(Now now) {
-    long nanos = INTERRUPTION_NANOS + 4 * window.targetNanos();
+    long nanos = INTERRUPTION_NANOS + 4 * usualQueueNanos();
     if (now.nanos() - confirmedNanos > nanos && overdueNanos(now) - prober.foreignNanos() > nanos) {
       prober.handleInterruption();
       usage.interrupted();

@@ -61,6 +61,7 @@ final class Prober {
   private final Window window;
   private final Capacity capacity;
   private final PathDelay delay;
+  private final Jitter jitter;
   private final Flight flight;
   private final ForeignDelay foreign = new ForeignDelay();
   private @Nullable Probe probe;
@@ -80,23 +81,36 @@ final class Prober {
   /** How many probes in a row have drained a queue of ours, and found no other. */
   private int filledProbes;
 
-  Prober(long nowNanos, Window window, Capacity capacity, PathDelay delay, Flight flight) {
+  Prober(
+      long nowNanos,
+      Window window,
+      Capacity capacity,
+      PathDelay delay,
+      Jitter jitter,
+      Flight flight) {
     this.window = window;
     this.capacity = capacity;
     this.delay = delay;
+    this.jitter = jitter;
     this.flight = flight;
     this.probedNanos = nowNanos - OUTDATED_NANOS;
   }
 
   /** Returns the part of a wait that this link does not cause. */
   long foreignNanos() {
-    return foreign.nanos(window.targetNanos(), capacity.nanosFor(REPEATED_BYTES));
+    long probed = foreign.nanos(window.targetNanos(), capacity.nanosFor(REPEATED_BYTES));
+    return Math.max(probed, jitterNanos());
+  }
+
+  /** Links that take turns on a radio also get their pieces in bunches. */
+  private long jitterNanos() {
+    return alone ? jitter.nanos() : 0;
   }
 
   /** Same as {@link #foreignNanos}, but 0 for a route that has only become longer. */
   long varyingNanos() {
     if (!foreign.varies(window.targetNanos())) {
-      return 0;
+      return jitterNanos();
     }
     return alone ? foreignNanos() : Math.min(foreignNanos(), SHARED_NANOS);
   }
@@ -170,9 +184,6 @@ final class Prober {
    * @param light whether the link carries far less than its capacity
    */
   void beginIfSudden(long nowNanos, Flight.Mark mark, boolean backlog, boolean light) {
-    if (probe != null || nowNanos - probedNanos < AGAIN_NANOS) {
-      return;
-    }
     boolean outdated = nowNanos - probedNanos >= OUTDATED_NANOS;
     boolean stands = isLong && mark.sentNanos() - longSinceNanos >= delay.baseNanos() / 2;
     boolean yields =
@@ -184,6 +195,13 @@ final class Prober {
     if (stands
         || (outdated && neverSawEmptyPath())
         || (yields && (outdated || light || isUnconfirmed()))) {
+      beginOutOfTurn(nowNanos);
+    }
+  }
+
+  /** Probes now, unless the link has just done so. Only for a link that is alone. */
+  void beginOutOfTurn(long nowNanos) {
+    if (probe == null && nowNanos - probedNanos >= AGAIN_NANOS) {
       begin(Probe.Kind.SUDDEN, nowNanos);
     }
   }
