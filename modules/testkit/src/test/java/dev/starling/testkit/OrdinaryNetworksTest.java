@@ -171,6 +171,20 @@ class OrdinaryNetworksTest {
   }
 
   @Test
+  void criticalMessagesDoNotUseUpTheAllowanceOfHighOnes() {
+    start(48, 600, 125_000);
+    shape(each -> each.rate(1_000_000).jitter(ofMillis(0), ofMillis(500)));
+    for (int i = 0; i < 30; i++) {
+      send(i % 2 == 0 ? Priority.CRITICAL : Priority.HIGH, 1_000);
+      swarm.advance(ofMillis(150));
+    }
+    swarm.advance(ofSeconds(20));
+
+    assertEquals(30, tookMillis.size());
+    assertTrue(p90(tookMillis) < 1.25 * (300 + 500), tookMillis.toString());
+  }
+
+  @Test
   void bulkDataFillAMobileLinkWithJitter() {
     start(1_000, 80, 125_000);
     shape(each -> each.jitter(ofMillis(5), ofMillis(100)));

@@ -136,7 +136,7 @@ final class Link {
       return lanes.turns.next();
     }
     // Up to a piece of earlier bytes has long arrived, and only lacked a mark.
-    long bytes = underWayBytes() - path.pacer.pieceBytes();
+    long bytes = underWayBytes() - path.pacer.pieceBytes() - criticalUnderWayBytes();
     boolean high = shared.pacing() && lanes.turns.contains(Lane.HIGH);
     return high && highAllowance.permits(now.nanos(), bytes, () -> path.urgentBytes(now))
         ? Lane.HIGH
@@ -148,10 +148,14 @@ final class Link {
    * piece, a flood of them leaves other lanes their turns.
    */
   private boolean criticalMayPass(Now now) {
-    long bytes = criticalBytes - flight.confirmed().criticalBytes();
+    long bytes = criticalUnderWayBytes();
     return bytes < path.pacer.pieceBytes()
         || (bytes < path.capacity.startBytes() && lanes.turns.next() == Lane.CRITICAL)
         || criticalAllowance.permits(now.nanos(), bytes, () -> path.urgentBytes(now));
+  }
+
+  private long criticalUnderWayBytes() {
+    return criticalBytes - flight.confirmed().criticalBytes();
   }
 
   private long underWayBytes() {

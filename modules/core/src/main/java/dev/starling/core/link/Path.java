@@ -100,7 +100,11 @@ final class Path {
    */
   int urgentBytes(Now now) {
     double seconds = Math.min(LIGHT_GAIN * roundTripSeconds(now), LIGHT_SECONDS);
-    double bytes = isAlone(now) ? capacity.startBytes() + bytesPerSecond() * seconds : 0;
+    // On a long path, the first rates come too late. Until then, the link has its presumed one.
+    long unheardNanos = Math.min(delay.baseNanos() + overdueNanos(now), 2 * delay.baseNanos());
+    double presumed = flight.oldest() == null ? 0 : capacity.bytesPerSecond() * unheardNanos / 1e9;
+    double carried = Math.max(bytesPerSecond() * seconds, presumed);
+    double bytes = isAlone(now) ? capacity.startBytes() + carried : 0;
     return (int) Math.max(lightBytes(now), Math.min(bytes, Capacity.TCP_START_BYTES));
   }
 
