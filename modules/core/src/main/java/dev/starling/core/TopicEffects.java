@@ -17,6 +17,11 @@ final class TopicEffects extends NodeEffects implements TopicManager.Peers {
   }
 
   @Override
+  public long silentNanos(String node) {
+    return core.transport.silentNanos(node);
+  }
+
+  @Override
   public boolean hasJoined(Now now) {
     return core.overlay().hasMembers() && core.lifecycle().knowsSwarm();
   }

@@ -11,9 +11,9 @@ import java.util.TreeSet;
  * The result of {@link Topic#publish}.
  *
  * @param outcomes the outcome for each node that subscribed; empty if none did. {@link
- *     SendOutcome#QUEUED} if it was not final at the timeout. Only a critical message is ever
- *     {@link SendOutcome#DELIVERED}, which means that it has entered the queue of every subscriber
- *     on that node. Others are at best {@link SendOutcome#SENT}
+ *     SendOutcome#QUEUED} if it was not final at the timeout, or the node is silent. Only a
+ *     critical message is ever {@link SendOutcome#DELIVERED}, which means that it has entered the
+ *     queue of every subscriber on that node. Others are at best {@link SendOutcome#SENT}
  */
 public record Receipt(SortedMap<String, SendOutcome> outcomes) {
   /** Copies the outcomes. */

@@ -51,6 +51,9 @@ public interface Topic<T> {
    * has passed since the message was sent. Without it, a node that does not answer delays the
    * receipt of a critical message until {@link SwarmBuilder#criticalDeadline}. The message is not
    * withdrawn, and may still reach that node.
+   *
+   * <p>Unless the message is critical, this receipt does not wait for a node that has been silent
+   * for a second. Use this form if the caller waits for each receipt.
    */
   CompletionStage<Receipt> publish(T value, Priority priority, Duration timeout);
 

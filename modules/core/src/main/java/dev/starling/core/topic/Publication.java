@@ -4,10 +4,13 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.Completion;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Published values that travel together. Collects the outcomes of their copies. */
 public final class Publication {
@@ -28,6 +31,10 @@ public final class Publication {
   private int open = 1;
   private int openOnHealthyLinks = 1;
   private boolean reported;
+
+  /** The nodes whose copies are open, but do not delay the report. Null if there are none. */
+  private @Nullable Set<String> silent;
+
   private Runnable stopTimer = () -> {};
 
   /**
@@ -67,8 +74,25 @@ public final class Publication {
     openOnHealthyLinks += healthyLink ? 1 : 0;
     return outcome -> {
       outcomes.put(node, outcome);
+      if (silent != null) {
+        silent.remove(node);
+      }
       finishOne(healthyLink);
     };
+  }
+
+  /** Returns whether the publisher accepts outcomes that are not final, and asks for no proof. */
+  boolean skipsSilentNodes() {
+    return timeoutNanos != NO_TIMEOUT && priority != Priority.CRITICAL;
+  }
+
+  /** The copy for a node stays open, and may be reported as queued. */
+  void stopWaitingFor(String node) {
+    if (silent == null) {
+      silent = new HashSet<>();
+    }
+    silent.add(node);
+    reportUnlessWaiting();
   }
 
   void allCopiesMade() {
@@ -79,7 +103,12 @@ public final class Publication {
     if (healthyLink && --openOnHealthyLinks == 0) {
       left.run();
     }
-    if (--open == 0) {
+    open--;
+    reportUnlessWaiting();
+  }
+
+  private void reportUnlessWaiting() {
+    if (open == (silent == null ? 0 : silent.size())) {
       report();
     }
   }

@@ -34,6 +34,7 @@ final class Streams implements Timed {
 
   private final TopicChannel channel;
   private final Audience audience;
+  private final SilentReaders silent;
   private final LongSupplier random;
   private final Map<Key, Stream> streams = new LinkedHashMap<>();
 
@@ -104,9 +105,10 @@ final class Streams implements Timed {
     }
   }
 
-  Streams(TopicChannel channel, Audience audience, LongSupplier random) {
+  Streams(TopicChannel channel, Audience audience, SilentReaders silent, LongSupplier random) {
     this.channel = channel;
     this.audience = audience;
+    this.silent = silent;
     this.random = random;
   }
 
@@ -124,6 +126,9 @@ final class Streams implements Timed {
       if (reader.subscriber.live()) {
         String node = reader.subscriber.node();
         Completion last = message.copyFor(node, channel.isHealthy(node));
+        if (message.skipsSilentNodes()) {
+          last = silent.watch(now, node, message, last);
+        }
         reader.checks = 0;
         send(now, key, stream, reader, load, key.priority(), last);
       }

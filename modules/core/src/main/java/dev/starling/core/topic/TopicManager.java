@@ -52,6 +52,7 @@ public final class TopicManager implements Protocol {
   private final Peers peers;
   private final Audience audience;
   private final Streams streams;
+  private final SilentReaders silent;
   private final Confirmations confirmations;
   private final TopicChannel channel;
   private final Gaps gaps;
@@ -113,6 +114,11 @@ public final class TopicManager implements Protocol {
     /** Returns whether a node has the right to subscribe. */
     boolean maySubscribe(String node);
 
+    /** See {@link dev.starling.core.port.Transport#silentNanos}. */
+    default long silentNanos(String node) {
+      return Long.MAX_VALUE;
+    }
+
     /** Returns whether this node has members, and knows the subscriptions of all. */
     default boolean hasJoined(Now now) {
       return true;
@@ -129,7 +135,8 @@ public final class TopicManager implements Protocol {
     this.self = labels.snapshot().own().node();
     this.peers = peers;
     this.audience = new Audience(labels, peers::maySubscribe);
-    this.streams = new Streams(channel, audience, random);
+    this.silent = new SilentReaders(peers::silentNanos);
+    this.streams = new Streams(channel, audience, silent, random);
     this.channel = channel;
     this.gaps = new Gaps(members, peers::maySubscribe);
     this.meetings = new Meetings(audience);
@@ -346,6 +353,7 @@ public final class TopicManager implements Protocol {
     confirmations.advance(now);
     sendReleased(now); // An error may have interrupted it.
     streams.advance(now);
+    silent.advance(now);
     while (untilTimeoutNanos(now) <= 0) {
       timeouts.first().message().report();
     }
@@ -354,7 +362,7 @@ public final class TopicManager implements Protocol {
   @Override
   public long untilNextNanos(Now now) {
     long until = Math.min(confirmations.untilNextNanos(now), streams.untilNextNanos(now));
-    return Math.min(until, untilTimeoutNanos(now));
+    return Math.min(until, Math.min(silent.untilNextNanos(now), untilTimeoutNanos(now)));
   }
 
   private long untilTimeoutNanos(Now now) {

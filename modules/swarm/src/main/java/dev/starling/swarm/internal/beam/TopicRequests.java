@@ -30,6 +30,9 @@ record TopicRequests(Topics topics, Executor reads) {
 
   private static final Codec<Value> VALUES = Codec.of(Value.class);
 
+  /** The caller blocks, and only a receipt with a timeout does not wait for silent nodes. */
+  private static final Duration LONGEST_WAIT = Duration.ofDays(365);
+
   void addTo(Requests requests) {
     requests
         .command(Right.SEND, "publish", 2, args -> publish(args, Priority.HIGH))
@@ -51,13 +54,16 @@ record TopicRequests(Topics topics, Executor reads) {
   }
 
   private CompletionStage<Term> publish(RequestArguments args, Priority priority) {
-    return topic(args.name(0)).publish(args.value(1), priority).thenApply(TopicRequests::receipt);
+    return publish(args, priority, LONGEST_WAIT);
   }
 
   private CompletionStage<Term> publishWithin(RequestArguments args) {
-    Duration timeout = RequestArguments.duration(args.term(3));
+    return publish(args, args.constant(2, Priority.class), RequestArguments.duration(args.term(3)));
+  }
+
+  private CompletionStage<Term> publish(RequestArguments args, Priority priority, Duration wait) {
     return topic(args.name(0))
-        .publish(args.value(1), args.constant(2, Priority.class), timeout)
+        .publish(args.value(1), priority, wait)
         .thenApply(TopicRequests::receipt);
   }
 
