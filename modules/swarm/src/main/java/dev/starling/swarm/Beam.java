@@ -77,7 +77,7 @@ public interface Beam {
 
   /**
    * Joins a process group of {@code pg}. The handler receives each message that any node sends to
-   * the members.
+   * the members. Like a registered handler, it stays when a linked process crashes; that is logged.
    */
   Subscription join(String group, Consumer<? super Value> handler);
 

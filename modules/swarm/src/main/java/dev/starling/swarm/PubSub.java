@@ -32,7 +32,8 @@ public interface PubSub {
   /**
    * Sends an event like {@code Endpoint.broadcast} in Phoenix. The clients of channels with this
    * topic receive it, and LiveViews and other subscribers receive a {@code
-   * Phoenix.Socket.Broadcast}. A decimal arrives as text, such as {@code "12.50"}.
+   * Phoenix.Socket.Broadcast}. A decimal arrives as text, such as {@code "12.50"}, unless the
+   * system property {@code dev.starling.elixir.decimalStructs} is {@code true}.
    *
    * @throws IllegalArgumentException if {@code payload} has a part that Phoenix cannot encode as
    *     JSON, such as a tuple, bytes, or a struct other than a date, time or decimal

@@ -14,6 +14,7 @@ import dev.starling.swarm.SwarmBuilder;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +159,50 @@ class PubSubBeamTest {
       Value.Dictionary payload = Value.map(Map.of("all", new Value.Sequence(List.of(part))));
       assertThrows(IllegalArgumentException.class, () -> shop.broadcast("room:1", "x", payload));
     }
+  }
+
+  @Test
+  void propertiesGiveDecimalsAndTimesTheFormsOfTheSecondRelease() {
+    List<String> properties =
+        List.of("dev.starling.elixir.decimalStructs", "dev.starling.elixir.millisecondTimes");
+    properties.forEach(name -> System.setProperty(name, "true"));
+    try {
+      Instant time = Instant.ofEpochMilli(123);
+      Value all = Value.elixir(List.of(new BigDecimal("12.50"), time, time.plusNanos(1_000)));
+      jvm.beam().pubSub("Shop.PubSub").broadcast("room:1", "x", Value.map(Map.of("all", all)));
+    } finally {
+      properties.forEach(System::clearProperty);
+    }
+    assertEquals(
+        "[1250, ~U[1970-01-01 00:00:00.123Z], ~U[1970-01-01 00:00:00.123001Z]]",
+        elixir.eval(
+            """
+            [price | times] = receive do: ({_, _, event, _} -> event.payload["all"])
+            [price.coef | times]
+            """));
+  }
+
+  @Test
+  void handlersOutlastALinkedProcessThatCrashes() {
+    List<Value> received = new CopyOnWriteArrayList<>();
+    Consumer<Value> handler = received::add;
+    Subscription member = jvm.beam().join("linked", handler);
+    Subscription topic = jvm.beam().pubSub("Linked").subscribe("t", handler);
+    awaitMember(":pg", ":linked", jvm);
+    awaitMember("Phoenix.PubSub", "Linked.Adapter", jvm);
+    elixir.eval(
+        """
+        [member] = :pg.get_members(:linked)
+        [adapter] = :pg.get_members(Phoenix.PubSub, Linked.Adapter)
+        {_, crash} = spawn_monitor(fn -> Enum.each([member, adapter], &Process.link/1); exit(:oops) end)
+        receive do: ({:DOWN, ^crash, _, _, _} -> Node.ping(node(member)))
+        send(member, 1)
+        send(adapter, {:forward_to_local, "t", 2, Phoenix.PubSub})
+        """);
+    await(numbers(1, 2), received);
+    assertEquals(List.of("jvm@127.0.0.1"), jvm.beam().members("linked"));
+    member.close();
+    topic.close();
   }
 
   @Test

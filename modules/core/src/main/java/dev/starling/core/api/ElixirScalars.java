@@ -27,6 +27,9 @@ final class ElixirScalars {
   private static final Value MICROSECOND = Value.atom("microsecond");
   private static final int MAX_DIGITS = 6;
 
+  /** A system property, because values are converted without a node. */
+  private static final String MILLISECOND_TIMES = "dev.starling.elixir.millisecondTimes";
+
   private ElixirScalars() {}
 
   /**
@@ -162,9 +165,17 @@ final class ElixirScalars {
         "day", Value.of(date.getDayOfMonth()));
   }
 
+  /** Six digits are those of Elixir's clock, and of Ecto's types. */
+  private static int digits(int micros) {
+    if (micros == 0) {
+      return 0;
+    }
+    return micros % 1_000 == 0 && Boolean.getBoolean(MILLISECOND_TIMES) ? 3 : MAX_DIGITS;
+  }
+
   private static Map<String, Value> fields(LocalTime time) {
     int micros = time.getNano() / 1_000;
-    int digits = micros == 0 ? 0 : MAX_DIGITS; // Those of Elixir's clock, and of Ecto's types.
+    int digits = digits(micros);
     return Map.of(
         "calendar", ISO,
         "hour", Value.of(time.getHour()),

@@ -33,6 +33,9 @@ final class ChannelEvents {
   private static final Atom PAYLOAD = Atom.of("payload");
   private static final Atom DECIMAL = Atom.of("Elixir.Decimal");
 
+  /** The system property for programs whose subscribers expect a {@code Decimal}. */
+  private static final String DECIMAL_STRUCTS = "dev.starling.elixir.decimalStructs";
+
   /** The structs that Elixir's JSON libraries always encode, and the types that can check them. */
   private static final Map<Term, Class<?>> TIMES =
       Map.of(
@@ -102,7 +105,8 @@ final class ChannelEvents {
     }
     try {
       Object checked = ValueCodec.fromMessage(struct).as(type);
-      return checked instanceof BigDecimal ? BinaryTerm.utf8(checked.toString()) : struct;
+      boolean asText = checked instanceof BigDecimal && !Boolean.getBoolean(DECIMAL_STRUCTS);
+      return asText ? BinaryTerm.utf8(checked.toString()) : struct;
     } catch (ValueException e) {
       throw refusal(struct);
     }

@@ -8,6 +8,7 @@ import dev.starling.erldist.node.From;
 import dev.starling.erldist.node.GenServer;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.BeamServer;
@@ -27,6 +28,7 @@ final class JavaServer implements GenServer {
   private final String name;
   private final BeamServer server;
   private final Permissions permissions;
+  private final Receivers receivers;
   private final Receiver receiver;
   private final FailureLog failures;
 
@@ -37,6 +39,7 @@ final class JavaServer implements GenServer {
     this.name = name;
     this.server = server;
     this.permissions = receivers.permissions();
+    this.receivers = receivers;
     this.receiver = receivers.open(name, server::handleInfo, server::missed);
     this.failures = receivers.failures();
   }
@@ -114,7 +117,14 @@ final class JavaServer implements GenServer {
   }
 
   @Override
+  public void exitSignal(LocalProcess self, Pid from, Term reason) {
+    receivers.logSignal("the server " + name, from, reason, "ends");
+    GenServer.super.exitSignal(self, from, reason);
+  }
+
+  @Override
   public void terminated(LocalProcess self, Term reason) {
+    Receivers.logIfKilled("the server " + name, reason);
     receiver.afterwards(
         () -> {
           run(reason, server::terminated, this::log);

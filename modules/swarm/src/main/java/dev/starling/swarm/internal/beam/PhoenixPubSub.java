@@ -8,6 +8,7 @@ import dev.starling.erldist.node.ProcessGroups;
 import dev.starling.erldist.node.ProcessHandler;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.PubSub;
@@ -122,6 +123,16 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
           .getOrDefault(topic.utf8(), List.of())
           .forEach(to -> to.messageFrom(from, self, tuple.get(2)));
     }
+  }
+
+  @Override
+  public void exitSignal(LocalProcess self, Pid from, Term reason) {
+    receivers.logSignal(group, from, reason, "goes on");
+  }
+
+  @Override
+  public void terminated(LocalProcess self, Term reason) {
+    Receivers.logIfKilled(group, reason);
   }
 
   /** Not used, since {@link #messageFrom} handles all messages. */

@@ -8,8 +8,11 @@ import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.internal.Throttle;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.node.ProcessHandler;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TermMemory;
+import dev.starling.erldist.term.Terms;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.FailureLog;
 import dev.starling.swarm.internal.security.Permissions;
@@ -49,6 +52,7 @@ public final class Receivers {
   private final MemoryBudget common;
   private final LongAdder dropped = new LongAdder();
   private final Throttle warnings = new Throttle(1, Duration.ofSeconds(10), System::nanoTime);
+  private final Throttle signals = new Throttle(10, Duration.ofSeconds(10), System::nanoTime);
   private final FailureLog failures = new FailureLog(LOG, Level.WARNING, System::nanoTime);
   private final IdentityHashMap<Object, Shared> inboxes = new IdentityHashMap<>();
 
@@ -130,6 +134,26 @@ public final class Receivers {
     var unused = timer.schedule(check, STALL_SECONDS, TimeUnit.SECONDS);
   }
 
+  /** Logs an exit signal that a process of the program has got, unless it is the normal one. */
+  void logSignal(String name, Pid from, Term reason, String effect) {
+    if (!reason.equals(Atom.of("normal")) && signals.take()) {
+      LOG.log(
+          Level.WARNING,
+          "{0} got the exit signal {1} from a process on {2}, and {3}",
+          name,
+          Terms.toErlang(reason, 200),
+          from.node().name(),
+          effect);
+    }
+  }
+
+  /** Logs the end of a process of the program, if another one has killed it. */
+  static void logIfKilled(String name, Term reason) {
+    if (reason.equals(Atom.of("killed"))) {
+      LOG.log(Level.WARNING, "another process has killed {0}; it gets no more messages", name);
+    }
+  }
+
   /** Runs code of the program, and logs its exception. */
   void guard(Runnable call) {
     try {
@@ -175,6 +199,17 @@ public final class Receivers {
     @Override
     public void message(LocalProcess self, Term message) {
       accept(self.pid().node().name(), message);
+    }
+
+    /** Traps exits, because no supervisor would start the handler again. */
+    @Override
+    public void exitSignal(LocalProcess self, Pid from, Term reason) {
+      logSignal("the handler of " + name, from, reason, "goes on");
+    }
+
+    @Override
+    public void terminated(LocalProcess self, Term reason) {
+      logIfKilled("the handler of " + name, reason);
     }
 
     private void accept(String from, Term message) {
