@@ -23,7 +23,7 @@ defmodule Starling.MixProject do
     ]
   end
 
-  def application, do: [extra_applications: [:logger]]
+  def application, do: [mod: {Starling.Application, []}, extra_applications: [:logger]]
 
   # Only for publishing, so that the package builds without Hex.
   defp deps(:docs), do: [{:ex_doc, "~> 0.34", only: :docs, runtime: false}]

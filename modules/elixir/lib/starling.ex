@@ -21,7 +21,7 @@ defmodule Starling do
     * `:noconnection`: no node answers. Nothing was sent.
     * `:noproc`: the node is still starting, or is not a Starling node.
     * `{:no_client, name}`: no client of that name runs.
-    * `{:not_ready, text}`: for five seconds, all nodes lacked the data or were leaving. The request
+    * `{:not_ready, text}`: for 20 seconds, all nodes lacked the data or were leaving. The request
       has had no effect.
     * `{:outcome_unknown, text}`: there was no answer in time. A write may still take effect.
     * text: the node has refused the request.
@@ -38,7 +38,7 @@ defmodule Starling do
   `:ack` says how many JVM nodes must have a write (default: `:local`), and `:timeout` how many
   milliseconds to wait for them (default: 4,000).
   """
-  @type write_option :: {:ack, :local | :one | :majority | :all} | {:timeout, pos_integer()}
+  @type write_option :: {:ack, :local | :one | :majority | :all} | {:timeout, timeout()}
 
   @doc """
   Returns the JVM node that leads the swarm, with its fencing token, or `nil` if none does.
@@ -54,7 +54,10 @@ defmodule Starling do
 
   The subscription outlasts the loss of its node, and can start before any node runs. If events
   were lost, the process receives `{:starling, {:missed, count}}` and should read the data again.
-  The count is `:unknown` after a change of the node. `:messages` are those to the node in use.
+  The count is `:unknown` after a change of the node.
+
+  `:messages` belong to one node, so they come only from a node that you have named, or from the
+  one in use if the client has `nodes: :auto`.
 
   All subscribers of a client to one topic share one place on the JVM node. If a node refuses the
   subscription, the result is an error; if a later one does, that is logged, and the process

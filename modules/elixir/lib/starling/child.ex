@@ -17,8 +17,8 @@ defmodule Starling.Child do
   # millisecond more for each process.
   @survey_ms 1_000
 
-  @typedoc "A child that has ended by itself is `:done`, or to be started `:again`."
-  @type outcome :: :failed | :again | :done | :ignore | :stopped
+  @typedoc "A child that has ended by itself is `:done`, has `:crashed`, or is to run `:again`."
+  @type outcome :: :failed | :crashed | :again | :done | :ignore | :stopped
 
   @type job :: %{
           key: Name.key(),
@@ -46,13 +46,14 @@ defmodule Starling.Child do
 
   @spec run(pid(), job()) :: outcome()
   defp run(runner, job) do
-    Name.claim(job.key, job.token)
+    claim = Name.claim(job.key, job.token)
 
     case start(runner, job) do
       {:ok, pid, spec} ->
         send(runner, {:started, pid})
         state = survey(%{runner: runner, job: job, pid: pid, spec: spec, tree: []})
         Name.register_default(job.key, pid)
+        state = Map.put(state, :claim, Name.keep(claim))
         emit(:start, job, %{pid: pid})
         supervise(state, Process.monitor(pid))
 
@@ -121,7 +122,8 @@ defmodule Starling.Child do
         # The monitor has come too late for the reason if the child has ended at once.
         receive do: ({:EXIT, ^pid, why} -> ended(state, why)), after: (0 -> ended(state, reason))
     after
-      @survey_ms + length(state.tree) -> supervise(survey(state), ref)
+      @survey_ms + length(state.tree) ->
+        supervise(%{survey(state) | claim: Name.keep(state.claim)}, ref)
     end
   end
 
@@ -138,7 +140,7 @@ defmodule Starling.Child do
 
     if restart?(spec[:restart], reason) do
       Logger.warning("the child of #{describe(job.key)} starts again after #{inspect(reason)}")
-      :again
+      if restart?(:transient, reason), do: :crashed, else: :again
     else
       Logger.info("the child of #{describe(job.key)} has ended for good: #{inspect(reason)}")
       :done

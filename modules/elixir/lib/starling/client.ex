@@ -13,6 +13,7 @@ defmodule Starling.Client do
   With `nodes: :auto`, the default, it uses the JVM nodes that this node is connected to, for
   example by `libcluster`. With a list of nodes it connects to them, and prefers them. Either way it
   then learns the other members of their swarm, so it outlasts a deployment that replaces all names.
+  With `config :starling, follow: false`, a client with a list uses only the nodes in it.
 
   The client stays with one node until that leaves, becomes unready, or is silent for three seconds.
   It also returns to a node that comes earlier in the list. Requests do not pass through its process.
@@ -28,7 +29,7 @@ defmodule Starling.Client do
   @type option :: {:name, atom()} | {:nodes, :auto | node() | [node()]}
 
   @typedoc false
-  @type t :: %{pid: pid(), table: :ets.table(), name: atom() | [node()]}
+  @type t :: %{pid: pid(), table: :ets.table(), name: atom() | [node()], listed: [node()]}
 
   @tick_ms 500
 
@@ -64,7 +65,7 @@ defmodule Starling.Client do
     end
 
     # So that the names of singletons and shards are known by the time they are called.
-    Directory.ensure_started()
+    Directory.open()
     GenServer.start_link(__MODULE__, {name, listed}, name: name)
   end
 
@@ -127,8 +128,8 @@ defmodule Starling.Client do
 
   @doc false
   # Dials all nodes now, and waits for one whose watcher is not among those `tried`.
-  @spec await(t(), [pid()]) :: {:ok, Peer.route()} | {:error, Starling.reason()}
-  def await(client, tried), do: call(client, {:await, tried})
+  @spec await(t(), [pid()], :any | :listed) :: {:ok, Peer.route()} | {:error, Starling.reason()}
+  def await(client, tried, among \\ :any), do: call(client, {:await, tried, among})
 
   @doc false
   @spec feed(t(), term()) :: {:ok, pid()} | {:error, Starling.reason()}
@@ -166,7 +167,7 @@ defmodule Starling.Client do
         do: :ets.new(name, [:named_table, :public, :ordered_set]),
         else: :ets.new(__MODULE__, [:public, :ordered_set])
 
-    client = %{pid: self(), table: table, name: name}
+    client = %{pid: self(), table: table, name: name, listed: listed}
     :ets.insert(table, client: client)
     peers = for {node, i} <- Enum.with_index(Enum.uniq(listed)), do: {node, %Peer{place: i}}
 
@@ -174,6 +175,7 @@ defmodule Starling.Client do
       client: client,
       peers: Map.new(peers),
       swarm: if(listed == [], do: :any, else: :none),
+      follow: listed == [] or Application.get_env(:starling, :follow) != false,
       current: nil,
       settled: false,
       tick: 0,
@@ -186,11 +188,12 @@ defmodule Starling.Client do
 
   @doc false
   @impl true
-  @spec handle_call(term(), GenServer.from(), map()) :: tuple()
+  @spec handle_call(term(), GenServer.from(), map()) ::
+          {:reply, term(), map()} | {:noreply, map()}
   def handle_call(:client, _from, state), do: {:reply, state.client, state}
 
-  def handle_call({:await, tried}, from, state) do
-    state = %{state | waiting: [{from, tried, state.tick + @wait_ticks} | state.waiting]}
+  def handle_call({:await, tried, among}, from, state) do
+    state = %{state | waiting: [{from, tried, among, state.tick + @wait_ticks} | state.waiting]}
     {:noreply, state |> meet_strangers() |> dial(fn _, _ -> true end) |> publish()}
   end
 
@@ -257,7 +260,7 @@ defmodule Starling.Client do
   @spec meet_strangers(map()) :: map()
   defp meet_strangers(state) do
     connected = Node.list(:connected)
-    search? = state.swarm != :none and not any?(state, [:ready])
+    search? = state.follow and state.swarm != :none and not any?(state, [:ready])
 
     peers =
       Map.reject(state.peers, fn {node, peer} ->
@@ -287,6 +290,8 @@ defmodule Starling.Client do
   defp foreign?(state, %{swarm: swarm}), do: state.swarm not in [:any, swarm]
 
   @spec add_member(node(), map()) :: map()
+  defp add_member(_node, %{follow: false} = state), do: state
+
   defp add_member(node, state) do
     cond do
       Map.has_key?(state.peers, node) ->
@@ -383,12 +388,15 @@ defmodule Starling.Client do
 
   @spec answer_waiting(map(), [Peer.route()]) :: map()
   defp answer_waiting(state, routes) do
-    hope? = Enum.any?(state.peers, fn {_, peer} -> Peer.pending?(peer) end)
-
     waiting =
-      Enum.reject(state.waiting, fn {from, tried, until} ->
+      Enum.reject(state.waiting, fn {from, tried, among, until} ->
+        peers =
+          if among == :any, do: state.peers, else: Map.take(state.peers, state.client.listed)
+
+        hope? = Enum.any?(peers, fn {_, peer} -> Peer.pending?(peer) end)
+
         cond do
-          route = Enum.find(routes, &(&1.watcher not in tried)) ->
+          route = Enum.find(routes, &(is_map_key(peers, &1.node) and &1.watcher not in tried)) ->
             GenServer.reply(from, {:ok, route})
 
           hope? and state.tick < until ->

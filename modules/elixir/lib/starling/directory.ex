@@ -1,9 +1,7 @@
 defmodule Starling.Directory do
   @moduledoc false
   # Keeps a client for each list of nodes that a program passes in place of a client's name, and
-  # the scope of `Starling.Name`.
-  #
-  # It starts with its first use, so the package also works in a script that starts no application.
+  # dials lost nodes for `Starling.Name`.
 
   use GenServer
 
@@ -12,35 +10,28 @@ defmodule Starling.Directory do
   # Beyond that, the client that was unused for the longest time ends.
   @max_clients 256
 
+  # The directory may restart during a request.
+  @attempts 3
+
   @max_lost 32
   @search_pause_ms 2_000
 
-  @doc "Returns whether this call has started it."
-  @spec ensure_started() :: boolean()
-  def ensure_started do
-    started? =
-      Process.whereis(__MODULE__) == nil and
-        match?({:ok, _}, GenServer.start(__MODULE__, nil, name: __MODULE__))
+  @doc "Starts the directory; see `Starling.Application`."
+  @spec start_link(term()) :: GenServer.on_start()
+  def start_link(_), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
-    # Another caller may still be starting it.
-    if Process.whereis(Starling.Name) == nil, do: GenServer.call(__MODULE__, :sync, :infinity)
-    started?
+  @doc "Waits until it runs, and returns whether this is the first use of the package."
+  @spec open() :: boolean()
+  def open do
+    Starling.Application.ensure_started()
+    first? = :persistent_term.get(__MODULE__, :unused) == :unused
+    if first?, do: :persistent_term.put(__MODULE__, :used)
+    first?
   end
 
   @doc "Returns the client for a list of nodes."
   @spec client([node()]) :: Starling.Client.t()
-  def client(nodes) do
-    with true <- :ets.whereis(__MODULE__) != :undefined,
-         [{_, client, _}] <- :ets.lookup(__MODULE__, nodes),
-         true <- Process.alive?(client.pid) do
-      :ets.update_element(__MODULE__, nodes, {3, System.monotonic_time()})
-      client
-    else
-      _ ->
-        ensure_started()
-        GenServer.call(__MODULE__, {:client, nodes}, :infinity)
-    end
-  end
+  def client(nodes), do: known(nodes) || request(nodes, @attempts)
 
   @doc "Dials the nodes that were connected, since one of them may have a name that is missing."
   @spec search() :: term()
@@ -49,23 +40,16 @@ defmodule Starling.Directory do
   @impl true
   @spec init(nil) :: {:ok, map()}
   def init(nil) do
-    # Or it would end with the application of its first caller.
-    Process.group_leader(self(), Process.whereis(:user) || Process.whereis(:init))
     Process.flag(:trap_exit, true)
     :net_kernel.monitor_nodes(true)
     :ets.new(__MODULE__, [:named_table, :public, write_concurrency: true])
-    start_scope()
     {:ok, %{lost: [], next_search: Wire.now()}}
   end
 
   @impl true
   @spec handle_call(term(), GenServer.from(), map()) :: {:reply, term(), map()}
-  def handle_call(:sync, _from, state), do: {:reply, start_scope(), state}
-
-  def handle_call({:client, nodes}, _from, state) do
-    known = for {_, client, _} <- :ets.lookup(__MODULE__, nodes), do: client
-    {:reply, Enum.find(known, &Process.alive?(&1.pid)) || start_client(nodes), state}
-  end
+  def handle_call({:client, nodes}, _from, state),
+    do: {:reply, known(nodes) || start_client(nodes), state}
 
   @impl true
   @spec handle_info(term(), map()) :: {:noreply, map()}
@@ -87,8 +71,22 @@ defmodule Starling.Directory do
 
   def handle_info(_other, state), do: {:noreply, state}
 
-  @spec start_scope() :: term()
-  defp start_scope, do: :pg.start(Starling.Name)
+  @spec known([node()]) :: Starling.Client.t() | nil
+  defp known(nodes) do
+    client = :ets.lookup_element(__MODULE__, nodes, 2)
+    :ets.update_element(__MODULE__, nodes, {3, System.monotonic_time()})
+    if Process.alive?(client.pid), do: client
+  rescue
+    ArgumentError -> nil
+  end
+
+  @spec request([node()], pos_integer()) :: Starling.Client.t()
+  defp request(nodes, attempts) do
+    open()
+    GenServer.call(__MODULE__, {:client, nodes}, :infinity)
+  catch
+    :exit, _ when attempts > 1 -> request(nodes, attempts - 1)
+  end
 
   @spec start_client([node()]) :: Starling.Client.t()
   defp start_client(nodes) do

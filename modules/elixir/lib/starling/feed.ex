@@ -4,6 +4,9 @@ defmodule Starling.Feed do
   #
   # Each attempt has a process of its own, the relay. Ending it unsubscribes, even from a silent
   # node, and keeps out what that node sends when it wakes up.
+  #
+  # Messages belong to the node that they were sent to. So their feed uses only the nodes that the
+  # user has listed, and stays with a single one for as long as its connection lasts.
 
   use GenServer
 
@@ -47,7 +50,8 @@ defmodule Starling.Feed do
   end
 
   @impl true
-  @spec handle_call(term(), GenServer.from(), map()) :: tuple()
+  @spec handle_call(term(), GenServer.from(), map()) ::
+          {:reply, term(), map()} | {:noreply, map()}
   def handle_call({:attach, gap?}, {pid, _} = from, state) do
     cond do
       state.first ->
@@ -95,8 +99,10 @@ defmodule Starling.Feed do
 
   def handle_info({:EXIT, relay, _lost}, %{relay: relay} = state), do: {:noreply, move(state)}
 
-  def handle_info({:switched, to}, %{node: node} = state) when node not in [nil, to],
-    do: {:noreply, move(state)}
+  def handle_info({:switched, to}, %{node: node} = state) when node not in [nil, to] do
+    stay? = bound?(state.client, state.topic) and to not in state.client.listed
+    {:noreply, if(stay?, do: state, else: move(state))}
+  end
 
   def handle_info({:switched, _to}, state), do: {:noreply, connect(state)}
   def handle_info(:retry, state), do: {:noreply, connect(state)}
@@ -171,14 +177,13 @@ defmodule Starling.Feed do
     first = Enum.take(Client.routes(client), 1)
 
     answer =
-      Request.on_any(client, @announce_ms, fn _client, route ->
-        with :ok <- Request.ask(route, {:subscribe, topic, self()}, @announce_ms),
-             do: {:ok, route}
-      end)
+      if bound?(client, topic),
+        do: on_listed(client, topic, []),
+        else: Request.on_any(client, @announce_ms, fn _client, route -> ask(route, topic) end)
 
     case answer do
       {:ok, route} ->
-        Process.monitor(route.watcher)
+        monitor(route, bound?(client, topic) and client.listed == [route.node])
         send(feed, {:subscribed, self(), route.node})
         # The feed has ignored a switch that came before the answer.
         now = Enum.take(Client.routes(client), 1)
@@ -188,6 +193,31 @@ defmodule Starling.Feed do
       error ->
         exit({:shutdown, error})
     end
+  end
+
+  @spec bound?(Client.t(), term()) :: boolean()
+  defp bound?(client, topic), do: topic == :messages and client.listed != []
+
+  @spec on_listed(Client.t(), term(), [pid()]) :: term()
+  defp on_listed(client, topic, tried) do
+    with {:ok, route} <- Client.await(client, tried, :listed),
+         {:error, :noconnection} <- ask(route, topic),
+         do: on_listed(client, topic, [route.watcher | tried])
+  end
+
+  @spec ask(Client.Peer.route(), term()) :: term()
+  defp ask(route, topic) do
+    with :ok <- Request.ask(route, {:subscribe, topic, self()}, @announce_ms), do: {:ok, route}
+  end
+
+  # A watcher also ends when its node is only silent.
+  @spec monitor(Client.Peer.route(), boolean()) :: term()
+  defp monitor(route, false = _only_node?), do: Process.monitor(route.watcher)
+
+  defp monitor(route, true) do
+    Process.monitor({:starling, route.node})
+    # Or that monitor may belong to a later connection than the subscription.
+    if not Process.alive?(route.watcher), do: exit(:shutdown)
   end
 
   @spec relay(pid()) :: no_return()

@@ -7,9 +7,11 @@ defmodule Starling.Lock do
   The holder is linked to the lock. If it loses the lock or the JVM node, it gets an exit signal with
   `{:lock_lost, name, text}` or `:noconnection`. If that node goes silent, the signal comes before
   the lock can pass to another holder. If it leaves, the holder has about three seconds to finish.
+  Before OTP 27, a holder behind a full connection may end with the plain reason `:lock_lost`.
 
   A process that traps exits must stop by itself when it gets the signal. Inside `run/4` it is
-  killed if it has not returned by the end of its lease.
+  killed if it has not returned by the end of its lease. It gets the signal a fifth of the lease
+  before that, or three seconds if that is less.
 
   The lock is freed when its holder ends. If the holder's VM ends, that takes up to a lease, 15 s
   by default. If it goes silent, a lock without `:at_most` stays taken until the JVM node closes the
@@ -22,6 +24,9 @@ defmodule Starling.Lock do
 
   # The node itself may wait for an election first.
   @election_ms 10_000
+
+  # How long a release waits for a majority to have what the holder wrote.
+  @secure_ms 60_000
 
   @enforce_keys [:node, :name, :token]
   defstruct [:node, :name, :token]
@@ -37,7 +42,8 @@ defmodule Starling.Lock do
   not wait for the shared data that earlier holders have written.
   """
   @type option ::
-          {:wait | :at_least | :at_most, non_neg_integer()}
+          {:wait | :at_most, timeout()}
+          | {:at_least, non_neg_integer()}
           | {:owner, String.t()}
           | {:data, :shared | :none}
 
@@ -55,9 +61,10 @@ defmodule Starling.Lock do
 
       hold ->
         Guard.stop(hold.guard)
+        wait = if wrote?(hold), do: @secure_ms, else: 0
 
         with {:error, reason} = error when not is_binary(reason) <-
-               Request.give_back(hold.client, hold.route, {:unlock, name}) do
+               Request.give_back(hold.client, hold.route, {:unlock, name}, wait) do
           withdraw(node, name, hold.links)
           error
         end
@@ -71,30 +78,70 @@ defmodule Starling.Lock do
   @spec token_to_string(token()) :: String.t()
   def token_to_string({term, birth, node}), do: "#{term}.#{birth}.#{node}"
 
-  @doc "Calls `fun` with the token while the calling process holds a lock, and returns its result."
+  @doc """
+  Calls `fun` with the token while the calling process holds a lock, and returns its result.
+
+  If `fun` has written to a map or set, and the node does not confirm that the next holder will see
+  that, the result is `{:error, {:outcome_unknown, text}}`.
+  """
   @spec run(Starling.nodes(), String.t(), [option()], (token() -> result)) ::
           {:ok, result} | {:error, Starling.reason()}
         when result: term()
   def run(nodes, name, options \\ [], fun) when is_function(fun, 1) do
     with {:ok, lock} <- take(nodes, name, options, true) do
       try do
-        {:ok, fun.(lock.token)}
-      after
-        release(lock)
+        fun.(lock.token)
+      catch
+        kind, reason ->
+          release(lock)
+          :erlang.raise(kind, reason, __STACKTRACE__)
+      else
+        result -> with :ok <- finish(lock), do: {:ok, result}
       end
     end
   end
+
+  # Not `:unavailable`, which would invite the caller to do the work again.
+  @spec finish(t()) :: :ok | {:error, Starling.reason()}
+  defp finish(lock) do
+    wrote? = wrote?(Process.get({__MODULE__, lock.node, lock.name}))
+
+    case release(lock) do
+      {:error, reason} when wrote? ->
+        text = "the function has run, but the next holder may lack its writes: #{inspect(reason)}"
+        {:error, {:outcome_unknown, text}}
+
+      _released_or_to_lapse ->
+        :ok
+    end
+  end
+
+  @spec wrote?(map() | nil) :: boolean()
+  defp wrote?(hold), do: hold[:writes] not in [nil, Request.unsecured_writes()]
 
   @spec take(Starling.nodes(), String.t(), [option()], boolean()) ::
           {:ok, t()} | {:error, Starling.reason()}
   defp take(nodes, name, options, kill?) do
     options = Map.new(Keyword.validate!(options, [:at_least, :at_most, :owner, :data, wait: 0]))
-    until = Wire.now() + options.wait
+    options = Map.reject(options, &(&1 == {:at_most, :infinity}))
+    take_in_turns(nodes, name, options, kill?)
+  end
 
-    Request.run(nodes, :lock, options.wait, fn client, route ->
-      wait = min(options.wait, max(Wire.left(until), 1))
-      take_on(client, route, name, %{options | wait: wait}, kill?)
-    end)
+  # A node limits how long one request may wait.
+  @spec take_in_turns(Starling.nodes(), String.t(), map(), boolean()) :: term()
+  defp take_in_turns(nodes, name, options, kill?) do
+    turn = Request.millis(:wait, options.wait)
+    until = Wire.now() + turn
+
+    attempt = fn client, route ->
+      take_on(client, route, name, %{options | wait: min(turn, max(Wire.left(until), 1))}, kill?)
+    end
+
+    with {:error, {:taken, _}} when turn != options.wait <-
+           Request.run(nodes, :lock, turn, attempt) do
+      rest = with millis when is_integer(millis) <- options.wait, do: millis - turn
+      take_in_turns(nodes, name, %{options | wait: rest}, kill?)
+    end
   end
 
   # The process dictionary of the holder has what `release/1` needs.
@@ -108,7 +155,8 @@ defmodule Starling.Lock do
          {:ok, guard} <-
            guard(route, lock, earlier, %{kill: kill?, expires: options[:at_most] != nil}) do
       hold = %{client: client, route: route, guard: guard, links: links_to(node) -- before}
-      Process.put({__MODULE__, node, name}, hold)
+      writes = if options[:data] != :none, do: Request.unsecured_writes()
+      Process.put({__MODULE__, node, name}, Map.put(hold, :writes, writes))
       {:ok, lock}
     else
       {:unconfirmed, error} ->
@@ -140,11 +188,7 @@ defmodule Starling.Lock do
   # For a node that does not answer. The end of its connection must no longer end the caller.
   @spec withdraw(node(), String.t(), [pid()]) :: :ok
   defp withdraw(node, name, links) do
-    caller = self()
-
-    with {:error, :busy} <- Wire.tell(node, {:unlock, name}),
-         do: spawn(fn -> Wire.insist(node, caller, {:unlock, name}) end)
-
+    Wire.tell(node, {:unlock, name})
     Enum.each(links, &Process.unlink/1)
   end
 

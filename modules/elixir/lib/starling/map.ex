@@ -10,7 +10,7 @@ defmodule Starling.Map do
 
   @doc "Writes an entry. It expires after `:ttl` milliseconds, if that option is given."
   @spec put(Starling.nodes(), name(), String.t(), term(), [
-          Starling.write_option() | {:ttl, pos_integer()}
+          Starling.write_option() | {:ttl, pos_integer() | :infinity}
         ]) :: :ok | {:error, Starling.reason()}
   def put(nodes, name, key, value, options \\ []),
     do: Request.insert(nodes, {:put, name, key, value}, options)

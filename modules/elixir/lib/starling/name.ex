@@ -19,13 +19,16 @@ defmodule Starling.Name do
 
   @type key :: {:singleton, String.t()} | {:shard, String.t(), non_neg_integer()}
 
+  @typedoc false
+  @type claim :: %{key: key(), token: Starling.Lock.token(), scope: term(), named: [pid()]}
+
   # How long the first lookup of a node waits for the names of the others.
   @first_lookup_ms 1_000
 
   @doc "Returns the process that has a name."
   @spec whereis_name(key()) :: pid() | :undefined
   def whereis_name(key) do
-    wait_ms = if Directory.ensure_started(), do: @first_lookup_ms, else: 0
+    wait_ms = if Directory.open(), do: @first_lookup_ms, else: 0
 
     with :undefined <- lookup(key, wait_ms) do
       Directory.search()
@@ -62,11 +65,29 @@ defmodule Starling.Name do
 
   @doc false
   # While the caller lives, the name belongs to its node, unless another has a higher token.
-  @spec claim(key(), Starling.Lock.token()) :: :ok
+  @spec claim(key(), Starling.Lock.token()) :: claim()
   def claim(key, token) do
-    Directory.ensure_started()
-    :pg.join(__MODULE__, {:token, key, token}, self())
-    :pg.join(__MODULE__, {:holder, key}, self())
+    Directory.open()
+    keep(%{key: key, token: token, scope: nil, named: []})
+  end
+
+  @doc false
+  # Notes which process has the name, and enters all again if the scope has restarted.
+  @spec keep(claim()) :: claim()
+  def keep(%{key: key} = claim) do
+    named = :pg.get_local_members(__MODULE__, {:name, key})
+    scope = Process.whereis(__MODULE__)
+
+    if scope == claim.scope do
+      %{claim | named: named}
+    else
+      :pg.join(__MODULE__, {:token, key, claim.token}, self())
+      :pg.join(__MODULE__, {:holder, key}, self())
+      Enum.each(claim.named, &register_default(key, &1))
+      %{claim | scope: scope}
+    end
+  catch
+    :exit, _still_restarting -> claim
   end
 
   @doc false

@@ -11,8 +11,12 @@ defmodule Starling.Request do
   # Time for the answer to arrive, beyond what the request itself may take.
   @margin_ms 5_000
 
-  # How long a caller waits for a node that has the data.
-  @not_ready_ms 5_000
+  # How long a caller waits for a node that has the data. A lone node searches for 6 s, and for
+  # 10 s more if a discovered one does not answer.
+  @not_ready_ms 20_000
+
+  # Nodes and timers limit their times; this one suits all.
+  @week_ms 7 * 24 * 3_600_000
 
   # After this time beyond its own duration, a request goes to no further node.
   @patience_ms 12_000
@@ -51,14 +55,34 @@ defmodule Starling.Request do
   @spec write(Starling.nodes(), tuple(), keyword()) :: :ok | {:error, Starling.reason()}
   def write(nodes, request, options) do
     options = Keyword.validate!(options, ack: :local, timeout: 4_000)
-    command(nodes, {:ack, options[:ack], options[:timeout], request}, options[:timeout])
+    timeout = millis(:timeout, options[:timeout])
+
+    with :ok <- command(nodes, {:ack, options[:ack], timeout, request}, timeout) do
+      if options[:ack] not in [:majority, :all] and
+           name(request) not in [:count, :delete_counter],
+         do: Process.put(__MODULE__, unsecured_writes() + 1)
+
+      :ok
+    end
   end
+
+  @doc "Counts the caller's writes to maps and sets that have not waited for a majority."
+  @spec unsecured_writes() :: non_neg_integer()
+  def unsecured_writes, do: Process.get(__MODULE__, 0)
+
+  @doc "Returns the value of an option as a time to wait that nodes and timers accept."
+  @spec millis(atom(), term()) :: integer()
+  def millis(_option, :infinity), do: @week_ms
+  def millis(_option, millis) when is_integer(millis), do: min(millis, @week_ms)
+
+  def millis(option, other),
+    do: raise(ArgumentError, ":#{option} is milliseconds or :infinity, got #{inspect(other)}")
 
   @doc "Same as `write/3`, for requests whose last element can be the option `:ttl`."
   @spec insert(Starling.nodes(), tuple(), keyword()) :: :ok | {:error, Starling.reason()}
   def insert(nodes, request, options) do
     case Keyword.pop(options, :ttl) do
-      {nil, rest} -> write(nodes, request, rest)
+      {none, rest} when none in [nil, :infinity] -> write(nodes, request, rest)
       {ttl, rest} -> write(nodes, Tuple.insert_at(request, tuple_size(request), ttl), rest)
     end
   end
@@ -128,7 +152,7 @@ defmodule Starling.Request do
         # A node that will have the data is worth waiting for, whatever the others have said.
         failure = if match?({:error, {:not_ready, _}}, earlier), do: earlier, else: failure
 
-        if Wire.now() < call.until,
+        if Wire.now() < give_up_at(call, failure),
           do: next(call, [route.watcher | tried], failure),
           else: failure
 
@@ -137,6 +161,12 @@ defmodule Starling.Request do
         answer
     end
   end
+
+  @spec give_up_at(map(), {:error, term()}) :: integer()
+  defp give_up_at(call, {:error, {:not_ready, _}}),
+    do: max(call.until, call.began + @not_ready_ms)
+
+  defp give_up_at(call, _failure), do: call.until
 
   @spec classify(term()) :: term()
   defp classify({:error, :noconnection} = unsent), do: {:next, unsent}
@@ -155,12 +185,12 @@ defmodule Starling.Request do
   Gives something back to the node of a lease, whose connection may have another watcher by now.
   That node first gets what the client has written elsewhere, since the next holder gets what it has.
   """
-  @spec give_back(Client.t(), Peer.route(), term()) :: term()
-  def give_back(client, route, request) do
+  @spec give_back(Client.t(), Peer.route(), term(), non_neg_integer()) :: term()
+  def give_back(client, route, request, duration_ms \\ 0) do
     route = refresh(client, route)
     catch_up(client, route)
 
-    with {:error, :noconnection} = unsent <- ask(route, request) do
+    with {:error, :noconnection} = unsent <- ask(route, request, duration_ms) do
       # The client may have stopped, or have given up a node that is only slow.
       Wire.tell(route.node, request)
       unsent

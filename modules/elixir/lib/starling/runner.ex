@@ -21,7 +21,8 @@ defmodule Starling.Runner do
 
   @doc """
   Starts the child of a lease that was granted through `route`. With `stay?`, the runner itself
-  restarts it, and ends only when it is stopped or its time is over.
+  restarts it, and ends only when it is stopped or its time is over. The owner then receives
+  `{:failed, runner}` for each failed start and each crash.
   """
   @spec start_link(Child.job(), Starling.Client.t(), map(), times(), boolean()) :: pid()
   def start_link(job, client, route, times, stay?) do
@@ -57,9 +58,12 @@ defmodule Starling.Runner do
     Process.cancel_timer(slow)
     state = finish(state)
 
+    if state.stay and state.outcome in [:failed, :crashed],
+      do: send(state.owner, {:failed, self()})
+
     cond do
       not state.stay or state.outcome == :stopped -> state.outcome
-      state.outcome in [:failed, :again] -> pause(state, Wire.now() + @pause_ms)
+      state.outcome in [:failed, :crashed, :again] -> pause(state, Wire.now() + @pause_ms)
       true -> pause(state, :infinity)
     end
   end

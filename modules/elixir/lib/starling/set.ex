@@ -5,7 +5,7 @@ defmodule Starling.Set do
 
   @doc "Adds an element. It expires after `:ttl` milliseconds, if that option is given."
   @spec add(Starling.nodes(), String.t(), String.t(), [
-          Starling.write_option() | {:ttl, pos_integer()}
+          Starling.write_option() | {:ttl, pos_integer() | :infinity}
         ]) :: :ok | {:error, Starling.reason()}
   def add(nodes, name, element, options \\ []),
     do: Request.insert(nodes, {:add, name, element}, options)

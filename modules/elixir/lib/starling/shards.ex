@@ -7,7 +7,8 @@ defmodule Starling.Shards do
 
   For each shard that this process owns, it starts the child that `:child` returns for the shard
   and its fencing token. All nodes reach that child through `via/2`. A start that fails is repeated
-  after a second. So is that of a child that ends, as its `:restart` says; the shard stays here.
+  after a second. So is that of a child that ends, as its `:restart` says. If the children of all
+  shards of this process have failed five times, the others get these shards for one to four minutes.
 
   A shard moves when its child has stopped. Children are also stopped when the lease is about to
   end, even if the JVM node has gone silent. Whatever is left of a child's tree just before the
@@ -23,6 +24,7 @@ defmodule Starling.Shards do
   require Logger
 
   alias Starling.{Client, Request, Runner, Wire}
+  alias Starling.Shards.Failures
 
   @type shard :: non_neg_integer()
   @type option ::
@@ -105,6 +107,7 @@ defmodule Starling.Shards do
   @spec handle_info(term(), map()) :: {:noreply, map()}
   def handle_info(:tick, state), do: {:noreply, state |> poll() |> schedule()}
   def handle_info({:starling, {:shards, _}}, state), do: {:noreply, ask(state)}
+  def handle_info({:failed, pid}, state), do: {:noreply, state |> failed(pid) |> decline()}
   def handle_info({:EXIT, pid, _}, state), do: {:noreply, state |> forget(pid) |> move() |> ask()}
 
   def handle_info({[:alias | id], answer}, %{request: {id, sent}} = state) do
@@ -214,8 +217,31 @@ defmodule Starling.Shards do
           }
 
           pid = Runner.start_link(job, state.client, state.route, times, true)
-          put_in(state.running[shard], %{pid: pid, token: token})
+          put_in(state.running[shard], %{pid: pid, token: token, failures: Failures.none()})
         end
+    end
+  end
+
+  @spec failed(map(), pid()) :: map()
+  defp failed(state, pid) do
+    for {shard, %{pid: ^pid}} <- state.running, reduce: state do
+      state -> update_in(state.running[shard].failures, &Failures.add(&1, Wire.now()))
+    end
+  end
+
+  # If all children keep failing, the cause may lie in this node. The next answer ends their terms.
+  @spec decline(map()) :: map()
+  defp decline(%{running: running} = state) do
+    if Enum.all?(running, fn {_, runner} -> Failures.many?(runner.failures, Wire.now()) end) do
+      Logger.warning(
+        "all shards of #{inspect(state.name)} keep failing here; others may take them"
+      )
+
+      Wire.tell(state.route.node, {:decline, state.name})
+      running = Map.new(running, fn {shard, r} -> {shard, %{r | failures: Failures.none()}} end)
+      %{state | running: running}
+    else
+      state
     end
   end
 

@@ -12,20 +12,22 @@ defmodule Starling.Topic do
   The `:priority` is `:critical`, `:high` (default), `:normal` or `:low`. Only a critical message
   is confirmed, as `:delivered`. A node that has not taken the message after `:timeout`
   milliseconds has the outcome `{:error, :queued}`, and may still get it. The default is 3,000, and
-  60,000 for a critical message, for which a JVM node retries it.
+  60,000 for a critical message, for which a JVM node retries it. Other messages do not wait for a
+  node that has been silent for a second; it has the same outcome.
   """
   @spec publish(Starling.nodes(), String.t(), term(), keyword()) ::
           {:ok, receipt()} | {:error, Starling.reason()}
   def publish(nodes, name, value, options \\ []) do
     options = Keyword.validate!(options, [:timeout, priority: :high])
     priority = options[:priority]
-    timeout = options[:timeout] || if(priority == :critical, do: 60_000, else: 3_000)
+    given = options[:timeout] && Request.millis(:timeout, options[:timeout])
+    timeout = given || if(priority == :critical, do: 60_000, else: 3_000)
 
     Request.run(nodes, :publish, timeout, fn _client, route ->
       # An earlier release always waits for the final outcome.
       with {:error, {:unknown_request, _}} <-
              Request.ask(route, {:publish, name, value, priority, timeout}, timeout),
-           do: Request.ask(route, {:publish, name, value, priority}, options[:timeout] || 60_000)
+           do: Request.ask(route, {:publish, name, value, priority}, given || 60_000)
     end)
   end
 

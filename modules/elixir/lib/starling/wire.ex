@@ -4,8 +4,15 @@ defmodule Starling.Wire do
   #
   # `GenServer.call/3` does not suffice: once the buffer of a silent connection is full, the VM
   # suspends each process that sends to that node or monitors it, until the connection ends.
+  #
+  # Nor does it suffice to try again later: a process that streams refills the buffer as soon as it
+  # has room. So a request that does not fit goes to a courier, a process that is suspended in the
+  # sender's place. The sender's dictionary has its last courier, which no later request overtakes.
 
-  @doc "Sends a request. The answer arrives as `{[:alias | id], answer}`."
+  @doc """
+  Sends a request. The answer arrives as `{[:alias | id], answer}`. The connection is `:busy` while
+  an earlier request of the caller waits for room.
+  """
   @spec post(node(), term()) :: {:ok, reference()} | {:error, :noconnection | :busy}
   def post(node, request) do
     id = :erlang.alias([:reply])
@@ -23,11 +30,7 @@ defmodule Starling.Wire do
   @doc "Same as `post/2`, with an alias that the caller has made."
   @spec post(node(), reference(), term()) :: :ok | {:error, :noconnection | :busy}
   def post(node, id, request) do
-    case :erlang.send({:starling, node}, call(self(), id, request), [:nosuspend, :noconnect]) do
-      :ok -> :ok
-      :nosuspend -> {:error, :busy}
-      :noconnect -> {:error, :noconnection}
-    end
+    if courier(node), do: {:error, :busy}, else: deliver(node, call(self(), id, request))
   end
 
   @doc "Drops the answer to a request, whether or not it has arrived."
@@ -37,17 +40,17 @@ defmodule Starling.Wire do
     receive do: ({[:alias | ^id], _} -> :ok), after: (0 -> :ok)
   end
 
-  @doc "Sends a request whose answer does not matter. Drops it if the connection is full or gone."
-  @spec tell(node(), term()) :: :ok | {:error, :noconnection | :busy}
-  def tell(node, request), do: with({:ok, id} <- post(node, request), do: cancel(id))
-
-  @doc "Sends a request in the name of `caller`, and waits for room in the connection."
-  @spec insist(node(), pid(), term()) :: :ok | :noconnect
-  def insist(node, caller, request) do
+  @doc "Sends a request whose answer does not matter, in the name of `caller`."
+  @spec tell(node(), term(), pid()) :: :ok | {:error, :noconnection}
+  def tell(node, request, caller \\ self()) do
     id = :erlang.alias()
     :erlang.unalias(id)
-    :erlang.send({:starling, node}, call(caller, id, request), [:noconnect])
+    deliver(node, call(caller, id, request))
   end
+
+  @doc "Returns whether a request of the caller waits for room."
+  @spec full?(node()) :: boolean()
+  def full?(node), do: courier(node) != nil
 
   @doc "Returns the monotonic time in milliseconds, in which all deadlines are given."
   @spec now() :: integer()
@@ -56,6 +59,39 @@ defmodule Starling.Wire do
   @doc "Returns the milliseconds until a deadline, or 0."
   @spec left(integer()) :: non_neg_integer()
   def left(deadline), do: max(deadline - now(), 0)
+
+  @spec deliver(node(), tuple()) :: :ok | {:error, :noconnection}
+  defp deliver(node, message) do
+    earlier = courier(node)
+
+    case earlier || :erlang.send({:starling, node}, message, [:nosuspend, :noconnect]) do
+      :ok ->
+        :ok
+
+      :noconnect ->
+        {:error, :noconnection}
+
+      _full ->
+        Process.put({__MODULE__, node}, spawn(fn -> carry(earlier, node, message) end))
+        :ok
+    end
+  end
+
+  @spec carry(pid() | nil, node(), tuple()) :: term()
+  defp carry(nil, node, message), do: :erlang.send({:starling, node}, message, [:noconnect])
+
+  defp carry(earlier, node, message) do
+    monitor = Process.monitor(earlier)
+    receive do: ({:DOWN, ^monitor, _, _, _} -> carry(nil, node, message))
+  end
+
+  @spec courier(node()) :: pid() | nil
+  defp courier(node) do
+    with pid when is_pid(pid) <- Process.get({__MODULE__, node}) do
+      if not Process.alive?(pid), do: Process.delete({__MODULE__, node})
+      Process.get({__MODULE__, node})
+    end
+  end
 
   @spec call(pid(), reference(), term()) :: tuple()
   defp call(caller, id, request), do: {:"$gen_call", {caller, [:alias | id]}, request}

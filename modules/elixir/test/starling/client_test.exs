@@ -153,6 +153,7 @@ defmodule Starling.ClientTest do
       assert Starling.subscribe(Typo, :data) == {:error, {:no_client, Typo}}
       assert_raise ArgumentError, fn -> Starling.Map.all("jvm@host", "m") end
       assert_raise ArgumentError, fn -> Client.start_link(nodes: :auto) end
+      assert_raise ArgumentError, ~r/:wait/, fn -> Starling.Lock.acquire([], "l", wait: :long) end
       assert_raise ArgumentError, fn -> Client.start_link(name: Swarm, nodes: ["jvm@host"]) end
     end
 
@@ -195,6 +196,34 @@ defmodule Starling.ClientTest do
   end
 
   defp next_event, do: with({_, event} <- assert_receive({:starling, _}), do: event)
+
+  test "messages come only from the node that was named", %{a: a, b: b} do
+    Fake.answer(a, :status, Fake.status(:ready, [b]))
+    start_client(a, 2)
+    Enum.each([a, b], &Fake.observe(&1, :subscribe))
+    for topic <- [:messages, :data], do: {:ok, _} = Starling.subscribe(Swarm, topic)
+    assert_receive {:asked, ^a, {:subscribe, :messages, relay}}
+
+    Fake.answer(a, :any, :silence)
+    assert_receive {:asked, ^b, {:subscribe, :data, _}}
+    send(relay, {:starling, :after_a_fade})
+    assert_receive {:starling, :after_a_fade}
+
+    Fake.stop(a)
+    await_end(relay)
+    Fake.restart(a, subscribe: {:error, :not_yet})
+    Fake.observe(a, :subscribe)
+    assert_receive {:asked, ^a, {:subscribe, :messages, _}}
+    refute_received {:asked, ^b, {:subscribe, :messages, _}}
+  end
+
+  test "messages move between nodes that were both named", %{a: a, b: b} do
+    start_client([a, b], 2)
+    Fake.observe(b, :subscribe)
+    {:ok, _} = Starling.subscribe(Swarm, :messages)
+    Fake.stop(a)
+    assert_receive {:asked, ^b, {:subscribe, :messages, _}}
+  end
 
   describe "subscribers" do
     setup %{a: a, b: b} do

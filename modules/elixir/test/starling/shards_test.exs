@@ -46,6 +46,30 @@ defmodule Starling.ShardsTest do
     refute Process.alive?(job)
   end
 
+  test "shards are declined only when the children of all keep failing", %{name: name} do
+    {test, job} = {self(), Job.spec()}
+    crash = fn -> send(test, :crash) && exit(:no_database) end
+    grant(name, [0, 1], 60_000)
+
+    start(name, fn
+      0, _ -> Supervisor.child_spec({Task, crash}, restart: :permanent)
+      1, _ -> job
+    end)
+
+    for _ <- 1..6, do: assert_receive(:crash)
+    refute_received {:asked, _, {:decline, _}}
+    grant(name, [0], 60_000)
+    assert_receive {:asked, _, {:decline, ^name}}
+  end
+
+  test "failures count only while they follow each other within a minute" do
+    alias Shards.Failures
+    five = Enum.reduce(1..5, Failures.none(), &Failures.add(&2, &1))
+    assert Failures.many?(five, 60_004)
+    refute Failures.many?(five, 60_005)
+    refute five |> Failures.add(70_000) |> Failures.many?(70_000)
+  end
+
   test "a busy worker is killed when the lease ends", %{name: name} do
     tree = Job.under(Job.spec(shutdown: :infinity))
     start(name, fn _, _ -> tree end)

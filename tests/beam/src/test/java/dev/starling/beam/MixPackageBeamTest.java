@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +82,7 @@ class MixPackageBeamTest {
         end
 
         def stop(supervisor), do: with(:ok <- Supervisor.stop(supervisor), do: flush())
-        defp flush, do: receive(do: (_ -> flush()), after: (0 -> :ok))
+        def flush, do: receive(do: (_ -> flush()), after: (0 -> :ok))
       end
       """;
 
@@ -455,6 +456,48 @@ class MixPackageBeamTest {
       check("false", "Process.alive?(job)");
       elixir.eval("Job.stop(supervisor)");
     }
+  }
+
+  @Test
+  void theShardsOfAProcessWhoseChildrenCannotStartMove() {
+    try (Swarm host = node("host")) {
+      elixir.eval(
+          """
+          test = self()
+          child = fn _, _ -> send(test, :tried); exit(:no_database) end
+          spec = {Starling.Shards, nodes: :"host@127.0.0.1", name: "broken", count: 4, child: child}
+          {:ok, supervisor} = Supervisor.start_link([spec], strategy: :one_for_one)
+          :tried = next.()
+          """);
+      BooleanSupplier reported =
+          () -> host.problems().stream().anyMatch(each -> each.code().equals("task-failing"));
+      Shards broken = host.shards("broken", 4);
+      Subscription task = broken.whileOwner((shard, term) -> {});
+      Await.until("Java has all", BUILD, () -> broken.owned().size() == 4);
+      Await.until("the problem is listed", BUILD, reported::getAsBoolean);
+      elixir.eval("Job.flush()");
+      task.close();
+      check(":tried", "next.()");
+      elixir.eval("Job.stop(supervisor)");
+      Await.until("the problem ends", BUILD, () -> !reported.getAsBoolean());
+    }
+  }
+
+  @Test
+  void timesCanBeInfinite() throws InterruptedException {
+    check(
+        ":ok",
+        "Starling.Map.put(jvm, \"m\", \"k\", 1, ack: :all, timeout: :infinity, ttl: :infinity)");
+    check("{:ok, %{}}", "Starling.Topic.publish(jvm, \"nobody\", 1, timeout: :infinity)");
+    Lease lease = jvm.lock("endless").acquire(BUILD);
+    elixir.eval(
+        """
+        options = [wait: :infinity, at_most: :infinity]
+        waiter = Task.async(fn -> Starling.Lock.run(jvm, "endless", options, fn _ -> :mine end) end)
+        {:error, {:taken, _}} = Starling.Lock.acquire(jvm, "endless", wait: 50)
+        """);
+    lease.close();
+    check("{:ok, :mine}", "Task.await(waiter, 30_000)");
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.starling.core.api.Token;
 import dev.starling.core.lock.Ownership;
 import dev.starling.core.lock.ShardClaim;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.node.ProcessHandler;
@@ -45,6 +46,9 @@ public final class ShardRequests implements ProcessHandler {
   /** A process that has no lease to keep must ask again within this time. */
   private static final long MIN_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
+  private static final Problems.Cause FAILING =
+      new Problems.Cause(Problem.Kind.PROCESS, "task-failing");
+
   private final LocalSwarm swarm;
   private final CoreAccess loop;
   private final LocalProcess process;
@@ -62,6 +66,7 @@ public final class ShardRequests implements ProcessHandler {
   public void addTo(Requests requests) {
     requests
         .command(Right.WRITE, "own", 3, this::own)
+        .query("decline", 1, this::decline)
         .query("disown", 1, this::disown)
         .queryAsync("owner", 3, this::owner)
         .queryAsync(
@@ -145,6 +150,14 @@ public final class ShardRequests implements ProcessHandler {
     return answer;
   }
 
+  private Term decline(RequestArguments args) {
+    Participant participant = participants.get(key(args));
+    if (participant != null) {
+      loop.input(participant::decline);
+    }
+    return Atom.OK;
+  }
+
   private Term disown(RequestArguments args) {
     Participant participant = participants.get(key(args));
     if (participant != null) {
@@ -169,6 +182,7 @@ public final class ShardRequests implements ProcessHandler {
     private final Key key;
     private final int count;
     private final Reference monitor;
+    private final ShardRest rest = new ShardRest();
     private @Nullable ShardClaim claim;
     private Ownership ownership = Ownership.NONE;
 
@@ -189,6 +203,10 @@ public final class ShardRequests implements ProcessHandler {
         silentNanos = now.nanos();
         claim = core.locks().shards(now).join(now, key.name, count, this::handleChanged);
       }
+      if (rest.endIfDue(now.nanos())) {
+        core.locks().shards(now).decline(now, claim, Map.of(), false);
+        core.problems().solved(FAILING, subject());
+      }
       Map<Integer, Token> stopped = new HashMap<>(ownership.stopping());
       stopped.keySet().removeIf(shard -> running.get(number(shard)) != null);
       core.locks().shards(now).stopped(now, Objects.requireNonNull(claim), stopped);
@@ -204,6 +222,20 @@ public final class ShardRequests implements ProcessHandler {
         }
       }
       return granted(leftNanos > 0 ? ownership.owned() : Map.of(), leftNanos);
+    }
+
+    /** Its shards go to the others once they have stopped, or return if all others fail, too. */
+    void decline(SwarmCore core, Now now) {
+      if (claim != null && equals(participants.get(key))) {
+        rest.begin(now.nanos());
+        core.locks().shards(now).decline(now, claim, ownership.owned(), true);
+        String text = "all shards of " + subject() + " keep failing; see the log of that node";
+        core.problems().report(now.epochMillis(), FAILING, subject(), text);
+      }
+    }
+
+    private String subject() {
+      return key.name + " on " + key.pid.node().name();
     }
 
     private Term granted(Map<Integer, Token> shards, long nanos) {
@@ -240,6 +272,7 @@ public final class ShardRequests implements ProcessHandler {
         return;
       }
       process.demonitor(monitor);
+      core.problems().solved(FAILING, subject());
       if (own != null) {
         core.locks().shards(now).leave(now, own);
         core.locks().shards(now).stopped(now, own, stopped ? ownership.stopping() : Map.of());
