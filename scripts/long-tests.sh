@@ -60,6 +60,8 @@ part_upgrades() {
       "-Dstarling.previous=$second"
     run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*' \
       "-Dstarling.previous=$first"
+    scripts/released-programs.sh last || status=1
+    scripts/released-programs.sh second || status=1
   fi
 }
 

@@ -1,0 +1,4 @@
+defmodule Faulty do
+  @spec count() :: integer()
+  def count, do: :many
+end
