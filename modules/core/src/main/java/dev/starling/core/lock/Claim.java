@@ -4,10 +4,10 @@ import dev.starling.core.api.LockException;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One lease of this node from its request to its release, or one request for the list. */
@@ -43,94 +43,226 @@ public final class Claim {
     void failed(LockException why);
   }
 
+  /** Where a claim is in its life. */
+  enum Phase {
+    /** It asks for something other than a lease. */
+    QUERYING,
+    /** It asks for the lock. */
+    ASKING,
+    /** The lock is granted, and the holder waits for the data of earlier ones. */
+    INHERITING,
+    /** The program has the lease. */
+    HELD,
+    /** The same, and no commander has confirmed its new holding times yet. */
+    EXTENDING,
+    /** The program has closed the lease, which is renewed until its writes are safe. */
+    SECURING,
+    /** It frees what the table may have. */
+    RETURNING,
+    /** A commander has freed the lock, and the claim only waits until that is stored. */
+    FREED
+  }
+
+  /** How late a claim is given back. */
+  private enum Lateness {
+    IN_TIME,
+    /** The lease had run out, so that its release only saves time. */
+    LAPSED,
+    /** The claim is only kept until a commander has heard that it is over. */
+    OVERDUE
+  }
+
+  /** How long a release is repeated after its lease would have run out. */
+  private static final long OVERDUE_MILLIS = 86_400_000;
+
   final long id;
-  final @Nullable Holder holder;
-  final List<Caller> callers = new ArrayList<>();
-  LockTerms terms;
-
-  /** What is asked of the commander now, or next. */
-  Action action;
-
-  /** The last request. Answers to earlier ones are ignored. */
-  long number;
-
-  Now sent;
-
-  /** When the next request is due. */
-  long sendNanos;
-
-  /** When the callers stop waiting. */
-  long patienceNanos;
+  final Exchange exchange;
+  private final @Nullable Holder holder;
+  private final Action opening;
+  private Action closing = Action.WITHDRAW;
+  private Phase phase;
+  private Lateness lateness = Lateness.IN_TIME;
+  private LockTerms terms;
 
   /** When a waiter gives up once it knows that the lock is taken. */
-  long waitNanos;
+  private final long waitNanos;
 
   /** Who has the lock, according to the last answer; null if none has said that it is taken. */
-  @Nullable String taken;
+  private @Nullable String taken;
 
-  /** Null until the lock is granted. */
-  @Nullable Token token;
+  private @Nullable Token token;
 
   /** When the lease ends, or the attempts to release it; null before the grant. */
-  @Nullable Deadline end;
-
-  /**
-   * Whether the lease had run out before it was given back, so that its release only saves time.
-   */
-  boolean lapsed;
-
-  /** Whether the claim is only kept until a commander has heard that it is over. */
-  boolean overdue;
-
-  /** Whether a commander has freed the lock, and the claim only waits until that is stored. */
-  boolean freed;
+  private @Nullable Deadline end;
 
   /** The longest maximum that was asked for, which the table may still have. */
-  long longestMillis;
+  private long longestMillis;
 
   /** The maximum holding time; null if there is none. */
-  @Nullable Deadline limit;
+  private @Nullable Deadline limit;
 
-  /** The term of the commander that has the last request. */
-  long term;
-
-  /** What this process had written when the holder began; null until then. */
-  @Nullable VersionVector began;
-
-  /** Whether the release waits until the holder's writes are safe. */
-  boolean securing;
+  /** What this process had written when the holder began. */
+  private VersionVector began = VersionVector.EMPTY;
 
   /** The writes that the release names; null if they are not known to be safe. */
-  @Nullable VersionVector wrote;
+  private @Nullable VersionVector wrote;
 
-  Claim(Now now, long id, Action action, LockTerms terms, @Nullable Holder holder) {
+  Claim(
+      Now now, long id, Action opening, LockTerms terms, long waitNanos, @Nullable Holder holder) {
     this.id = id;
-    this.action = action;
+    this.exchange = new Exchange(now);
+    this.opening = opening;
+    this.phase = holder == null ? Phase.QUERYING : Phase.ASKING;
     this.terms = terms;
+    this.waitNanos = now.nanos() + waitNanos;
     this.longestMillis = terms.maxMillis();
     this.holder = holder;
-    this.sent = now;
   }
 
-  boolean isAcquiring() {
-    return action == Action.TRY || action == Action.WAIT;
+  boolean is(Phase other) {
+    return phase == other;
   }
 
-  boolean isHeld() {
-    return action == Action.RENEW || action == Action.EXTEND;
+  /** Returns whether the program waits for the lease. */
+  boolean isAwaited() {
+    return phase == Phase.ASKING || phase == Phase.INHERITING;
   }
 
-  /** Returns whether the lock is granted, and the holder waits for the data of earlier ones. */
-  boolean isInheriting() {
-    return isHeld() && began == null;
+  /** Returns whether the lock is granted, and not given back. */
+  boolean isGranted() {
+    return phase == Phase.INHERITING || phase == Phase.HELD || phase == Phase.EXTENDING;
   }
 
-  void hold(Token granted, Deadline until) {
-    token = granted;
-    end = until;
-    if (holder != null && began != null) {
-      holder.held(granted, until);
+  boolean isOverdue() {
+    return lateness == Lateness.OVERDUE;
+  }
+
+  /** Returns whether others would have to wait for the lease if this node ended now. */
+  boolean isUnreturned() {
+    return isGranted() || (closing == Action.RELEASE && lateness == Lateness.IN_TIME);
+  }
+
+  boolean hasRunOut(Now now) {
+    return end != null && end.leftNanos(now) == 0;
+  }
+
+  LockTerms terms() {
+    return terms;
+  }
+
+  @Nullable String taken() {
+    return taken;
+  }
+
+  Deadline end() {
+    return Objects.requireNonNull(end);
+  }
+
+  /** Returns whether this process has written since the holder began. */
+  boolean hasWritten(VersionVector own) {
+    return !isAwaited() && !own.equals(began);
+  }
+
+  /** Returns what is asked of the commander in this phase. */
+  Action action() {
+    return switch (phase) {
+      case QUERYING, ASKING -> opening;
+      case INHERITING, HELD, SECURING -> Action.RENEW;
+      case EXTENDING -> Action.EXTEND;
+      case RETURNING, FREED -> closing;
+    };
+  }
+
+  Request nextRequest(Now now, long term, long leaseMillis) {
+    return new Request(
+        term,
+        id,
+        exchange.next(now, term),
+        action(),
+        terms.name(),
+        terms.owner(),
+        leaseMillis,
+        terms.minMillis(),
+        terms.maxMillis(),
+        null,
+        wrote);
+  }
+
+  /** Another lease has the lock, so the callers wait for just as long as they have asked. */
+  void handleTaken(String byWhom) {
+    taken = byWhom;
+    exchange.waitUntil(waitNanos);
+  }
+
+  /** A commander has granted, renewed or extended the lease. */
+  void confirm(Now now, Answer answer) {
+    Deadline until = Deadline.after(exchange.sent(), answer.validMillis());
+    if (action() == Action.RENEW) {
+      until = until.orLater(now, end());
+    } else if (terms.maxMillis() > 0) {
+      limit = Deadline.after(exchange.sent(), terms.maxMillis());
     }
+    phase = isAwaited() ? Phase.INHERITING : Phase.HELD;
+    token = answer.locks().entries().get(0).token();
+    hold(limit == null ? until : until.orEarlier(now, limit));
+  }
+
+  void becomeHeld(VersionVector ownChanges) {
+    phase = Phase.HELD;
+    began = ownChanges;
+    hold(end());
+  }
+
+  void becomeExtending(Now now, long minMillis, long maxMillis) {
+    // The new maximum may be shorter, and may take effect without an answer.
+    hold(end().orEarlier(now, Deadline.after(now, LockTable.withoutMargin(maxMillis))));
+    terms = terms.with(terms.owner(), minMillis, maxMillis);
+    longestMillis = Math.max(longestMillis, maxMillis);
+    phase = Phase.EXTENDING;
+  }
+
+  private void hold(Deadline until) {
+    end = until;
+    if (holder != null && phase != Phase.INHERITING) {
+      holder.held(Objects.requireNonNull(token), until);
+    }
+  }
+
+  /** From now on the claim only frees what the table may have, for as long as that could last. */
+  void becomeReturning(Now now, Action how, long leaseMillis) {
+    wrote = isAwaited() ? VersionVector.EMPTY : null;
+    phase = Phase.RETURNING;
+    closing = how;
+    end = Deadline.after(now, longestMillis + leaseMillis);
+    exchange.sendAt(now.nanos());
+  }
+
+  void becomeSecuring() {
+    phase = Phase.SECURING;
+  }
+
+  /** A commander has renewed the lease while the release waits. */
+  void prolongSecuring(Now now, long validMillis) {
+    end = end().orLater(now, Deadline.after(exchange.sent(), validMillis));
+  }
+
+  /** The release goes on, and names these writes; null if they are not known to be safe. */
+  void returnWith(@Nullable VersionVector writes) {
+    phase = Phase.RETURNING;
+    wrote = writes;
+  }
+
+  void becomeFreed() {
+    phase = Phase.FREED;
+  }
+
+  void markLapsed() {
+    lateness = Lateness.LAPSED;
+  }
+
+  void markOverdue(Now now) {
+    lateness = Lateness.OVERDUE;
+    end = Deadline.after(now, OVERDUE_MILLIS);
   }
 
   void lose(String why) {
@@ -139,19 +271,8 @@ public final class Claim {
     }
   }
 
-  void answerCallers(@Nullable Answer answer) {
-    callers.forEach(caller -> caller.done(answer));
-    callers.clear();
-  }
-
-  void failCallers(LockException why) {
-    callers.forEach(caller -> caller.failed(why));
-    callers.clear();
-  }
-
   long untilNextNanos(Now now) {
-    long until = sendNanos - now.nanos();
-    until = callers.isEmpty() ? until : Math.min(until, patienceNanos - now.nanos());
+    long until = exchange.untilNextNanos(now);
     return end == null ? until : Math.min(until, end.leftNanos(now));
   }
 }

@@ -6,10 +6,10 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.LockException.Reason;
 import dev.starling.core.api.Token;
+import dev.starling.core.lock.Claim.Phase;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
-import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
@@ -17,7 +17,6 @@ import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +36,6 @@ public final class LockClient {
 
   /** An answer with so many locks crosses a radio link before its request is repeated. */
   private static final int PAGE_ENTRIES = 128;
-
-  /** How long a release is repeated after its lease would have run out. */
-  private static final long OVERDUE_MILLIS = 86_400_000;
 
   private final CommanderLink link;
   private final Mandate mandate;
@@ -65,14 +61,13 @@ public final class LockClient {
   public Claim acquire(
       Now now, LockTerms terms, long waitNanos, Claim.Holder holder, Claim.Caller caller) {
     Action action = waitNanos > 0 ? Action.WAIT : Action.TRY;
-    Claim claim = new Claim(now, ids.getAsLong(), action, terms, holder);
-    claim.waitNanos = now.nanos() + waitNanos;
+    Claim claim = new Claim(now, ids.getAsLong(), action, terms, waitNanos, holder);
     if (leaving) {
       caller.failed(leavingFailure());
     } else if (!link.effects.mayLock()) {
       caller.failed(notAllowed());
     } else if (add(now, claim, caller) && waitNanos > 0) {
-      claim.patienceNanos = now.nanos() + Math.max(waitNanos, MIN_PATIENCE_NANOS);
+      claim.exchange.waitUntil(now.nanos() + Math.max(waitNanos, MIN_PATIENCE_NANOS));
       alarm.setWithin(now, claim.untilNextNanos(now));
     }
     return claim;
@@ -91,7 +86,7 @@ public final class LockClient {
   public void force(Now now, String name, String token, Claim.Caller caller) {
     if (link.effects.mayLock()) {
       LockTerms terms = new LockTerms(name, token, 0, 0);
-      add(now, new Claim(now, ids.getAsLong(), Action.FORCE, terms, null), caller);
+      add(now, new Claim(now, ids.getAsLong(), Action.FORCE, terms, 0, null), caller);
     } else {
       caller.failed(notAllowed());
     }
@@ -113,15 +108,15 @@ public final class LockClient {
   }
 
   private void read(Now now, Action action, LockTerms terms, Claim.Caller caller) {
-    add(now, new Claim(now, ids.getAsLong(), action, terms, null), caller);
+    add(now, new Claim(now, ids.getAsLong(), action, terms, 0, null), caller);
   }
 
   private boolean add(Now now, Claim claim, Claim.Caller caller) {
     if (claims.size() >= MAX_CLAIMS) {
-      claims.values().removeIf(other -> other.overdue && other.callers.isEmpty());
+      claims.values().removeIf(other -> other.isOverdue() && !other.exchange.hasCallers());
     }
     if (claims.size() >= MAX_CLAIMS
-        && claims.values().stream().filter(other -> !other.freed).count() >= MAX_CLAIMS) {
+        && claims.values().stream().filter(other -> !other.is(Phase.FREED)).count() >= MAX_CLAIMS) {
       caller.failed(
           new LockException(
               Reason.FULL, "this node already holds or waits for " + MAX_CLAIMS + " locks"));
@@ -135,16 +130,11 @@ public final class LockClient {
   /** Replaces the holding times of a lease. */
   public void extend(Now now, Claim claim, long minMillis, long maxMillis, Claim.Caller caller) {
     expire(now, claim);
-    if (!claim.isHeld() || !claims.containsKey(claim.id)) {
+    if (!claim.isGranted() || !claims.containsKey(claim.id)) {
       caller.done(null);
       return;
     }
-    // The new maximum may be shorter, and may take effect without an answer.
-    Deadline shortest = Deadline.after(now, LockTable.withoutMargin(maxMillis));
-    claim.hold(token(claim), end(claim).orEarlier(now, shortest));
-    claim.terms = claim.terms.with(claim.terms.owner(), minMillis, maxMillis);
-    claim.longestMillis = Math.max(claim.longestMillis, maxMillis);
-    claim.action = Action.EXTEND;
+    claim.becomeExtending(now, minMillis, maxMillis);
     addCaller(now, claim, caller);
     // Also if the new maximum is so short that the lease has ended already.
     send(now, claim);
@@ -157,58 +147,48 @@ public final class LockClient {
    * @param used whether a program has seen the lease, so that its minimum holding time applies
    */
   public void release(Now now, Claim claim, boolean used, Claim.Caller caller) {
-    if (claim.isHeld()) {
+    if (claim.isGranted()) {
       // The table has a lease for longer than its holder counts on it.
-      claim.lapsed = claims.putIfAbsent(claim.id, claim) == null;
+      if (claims.putIfAbsent(claim.id, claim) == null) {
+        claim.markLapsed();
+      }
     } else if (!claims.containsKey(claim.id)) {
       caller.done(null);
       return;
     }
-    if (claim.isHeld() || claim.isAcquiring()) {
-      claim.answerCallers(null);
-      giveUp(now, claim, used ? Action.RELEASE : Action.WITHDRAW);
-      secure(now, claim);
+    if (claim.isGranted() || claim.is(Phase.ASKING)) {
+      claim.exchange.answer(null);
+      giveBack(now, claim, used ? Action.RELEASE : Action.WITHDRAW);
     }
     ask(now, claim, caller);
   }
 
   /** Delays a release until what this node has written since the grant is safe. */
-  private void secure(Now now, Claim claim) {
+  private void giveBack(Now now, Claim claim, Action how) {
     VersionVector own = data.ownChanges();
-    boolean wrote = claim.terms.carriesData() && claim.began != null && !own.equals(claim.began);
-    claim.wrote = wrote ? own : VersionVector.EMPTY;
-    claim.securing =
-        wrote
-            && data.secure(
-                now,
-                () -> claims.containsKey(claim.id),
-                (then, writes) -> {
-                  claim.securing = false;
-                  claim.wrote = writes;
-                  send(then, claim);
-                  advance(then, claim);
-                });
-  }
-
-  /** From now on the claim only frees what the table may have, for as long as that could last. */
-  private void giveUp(Now now, Claim claim, Action how) {
-    claim.action = how;
-    claim.wrote = claim.began == null ? VersionVector.EMPTY : null;
-    claim.end = Deadline.after(now, claim.longestMillis + leaseMillis());
-    claim.sendNanos = now.nanos();
+    boolean wrote = claim.terms().carriesData() && claim.hasWritten(own);
+    claim.becomeReturning(now, how, leaseMillis());
+    GrantData.Secured goOn =
+        (then, writes) -> {
+          claim.returnWith(writes);
+          send(then, claim);
+          advance(then, claim);
+        };
+    if (wrote && data.secure(now, () -> claims.containsKey(claim.id), goOn)) {
+      claim.becomeSecuring();
+    } else {
+      claim.returnWith(wrote ? own : VersionVector.EMPTY);
+    }
   }
 
   private void ask(Now now, Claim claim, Claim.Caller caller) {
     addCaller(now, claim, caller);
-    claim.sendNanos = now.nanos();
+    claim.exchange.sendAt(now.nanos());
     advance(now, claim);
   }
 
   private void addCaller(Now now, Claim claim, Claim.Caller caller) {
-    if (claim.callers.isEmpty()) {
-      claim.patienceNanos = now.nanos() + leaseMillis() * NANOS_PER_MILLI;
-    }
-    claim.callers.add(caller);
+    claim.exchange.add(caller, now.nanos() + leaseMillis() * NANOS_PER_MILLI);
   }
 
   void handleAnswer(Now now, Answer answer) {
@@ -217,19 +197,21 @@ public final class LockClient {
       return;
     }
     if (answer.result() == Result.TURN) {
-      claim.sendNanos = claim.action == Action.WAIT ? now.nanos() : claim.sendNanos;
-    } else if (answer.number() != claim.number) {
+      if (claim.action() == Action.WAIT) {
+        claim.exchange.sendAt(now.nanos());
+      }
+    } else if (answer.number() != claim.exchange.number()) {
       return;
     } else if (answer.result() == Result.FREED) {
       handleFreed(claim, answer);
-    } else if (claim.securing && answer.result() == Result.DONE) {
-      claim.end = end(claim).orLater(now, Deadline.after(claim.sent, answer.validMillis()));
-    } else if (!claim.isHeld() && !claim.isAcquiring()) {
+    } else if (claim.is(Phase.SECURING) && answer.result() == Result.DONE) {
+      claim.prolongSecuring(now, answer.validMillis());
+    } else if (!claim.isGranted() && !claim.is(Phase.ASKING)) {
       claims.remove(claim.id);
-      claim.answerCallers(answer);
+      claim.exchange.answer(answer);
     } else if (answer.result() == Result.DONE && answer.locks().entries().size() == 1) {
       handleHeld(now, claim, answer);
-    } else if (claim.isHeld()) {
+    } else if (claim.isGranted()) {
       lose(claim, "the commander has no such lease any more");
     } else {
       handleRefused(now, claim, answer);
@@ -237,50 +219,36 @@ public final class LockClient {
     advance(now, claim);
   }
 
-  /** The program goes on. The node waits in its place, also if it leaves. */
   private static void handleFreed(Claim claim, Answer answer) {
-    if (!claim.isHeld() && !claim.isAcquiring()) {
-      claim.freed = true;
-      claim.callers.replaceAll(
-          caller -> {
-            caller.done(answer);
-            return Claim.Caller.NONE;
-          });
+    if (claim.is(Phase.RETURNING) || claim.is(Phase.FREED)) {
+      claim.becomeFreed();
+      claim.exchange.answerEarly(answer);
     }
   }
 
   private void handleHeld(Now now, Claim claim, Answer answer) {
-    Deadline end = Deadline.after(claim.sent, answer.validMillis());
-    if (claim.action == Action.RENEW) {
-      end = end.orLater(now, end(claim));
-    } else if (claim.terms.maxMillis() > 0) {
-      claim.limit = Deadline.after(claim.sent, claim.terms.maxMillis());
-    }
-    boolean granted = claim.isAcquiring();
-    Deadline limit = claim.limit;
-    claim.action = Action.RENEW;
-    claim.sendNanos = claim.sent.nanos() + mandate.leaseNanos() / 2;
-    claim.hold(
-        answer.locks().entries().get(0).token(), limit == null ? end : end.orEarlier(now, limit));
-    if (claim.began != null) {
-      claim.answerCallers(answer);
+    boolean granted = claim.is(Phase.ASKING);
+    claim.exchange.sendAt(claim.exchange.sent().nanos() + mandate.leaseNanos() / 2);
+    claim.confirm(now, answer);
+    if (claim.is(Phase.HELD)) {
+      claim.exchange.answer(answer);
     } else if (granted && !awaitsData(now, claim, answer)) {
       begin(claim, answer);
-    } else if (granted && claim.patienceNanos - now.nanos() < MIN_PATIENCE_NANOS) {
+    } else if (granted && claim.exchange.patienceLeftNanos(now) < MIN_PATIENCE_NANOS) {
       // The lock came in time, so a healthy swarm must not fail for the moment that the data need.
-      claim.patienceNanos = now.nanos() + MIN_PATIENCE_NANOS;
+      claim.exchange.waitUntil(now.nanos() + MIN_PATIENCE_NANOS);
     }
   }
 
   /** A lease that is over when its grant arrives guards nothing, and so needs no data. */
   private boolean awaitsData(Now now, Claim claim, Answer grant) {
-    return claim.terms.carriesData()
-        && end(claim).leftNanos(now) > 0
+    return claim.terms().carriesData()
+        && claim.end().leftNanos(now) > 0
         && data.inherit(
             now,
-            claim.term,
+            claim.exchange.term(),
             grant.legacy(),
-            () -> claim.isInheriting() && claims.containsKey(claim.id),
+            () -> claim.is(Phase.INHERITING) && claims.containsKey(claim.id),
             then -> {
               if (!expire(then, claim)) {
                 begin(claim, grant);
@@ -289,29 +257,28 @@ public final class LockClient {
   }
 
   private void begin(Claim claim, Answer grant) {
-    claim.began = data.ownChanges();
-    claim.hold(token(claim), end(claim));
-    claim.answerCallers(grant);
+    claim.becomeHeld(data.ownChanges());
+    claim.exchange.answer(grant);
   }
 
   private void handleRefused(Now now, Claim claim, Answer answer) {
-    String name = "the lock \"" + claim.terms.name() + "\"";
+    String name = "the lock \"" + claim.terms().name() + "\"";
     if (answer.result() == Result.FULL) {
       claims.remove(claim.id);
-      claim.failCallers(
+      claim.exchange.fail(
           new LockException(
               Reason.FULL,
               "there is no room for " + name + ": too many locks are held or waited for"));
       return;
     }
     List<LockEntry> entries = answer.locks().entries();
-    claim.taken = name + (entries.isEmpty() ? " is awaited by others" : describe(entries.get(0)));
-    if (claim.action == Action.TRY) {
+    String taken = name + (entries.isEmpty() ? " is awaited by others" : describe(entries.get(0)));
+    if (claim.action() == Action.TRY) {
       claims.remove(claim.id);
-      claim.failCallers(new LockException(Reason.TAKEN, claim.taken));
+      claim.exchange.fail(new LockException(Reason.TAKEN, taken));
     } else {
-      claim.patienceNanos = claim.waitNanos;
-      claim.sendNanos = now.nanos() + mandate.leaseNanos() / 2;
+      claim.handleTaken(taken);
+      claim.exchange.sendAt(now.nanos() + mandate.leaseNanos() / 2);
     }
   }
 
@@ -331,7 +298,9 @@ public final class LockClient {
   void update(Now now, boolean changed) {
     if (alarm.take(now) || (!claims.isEmpty() && (changed || mandate.isHopeless()))) {
       for (Claim claim : List.copyOf(claims.values())) {
-        claim.sendNanos = changed ? now.nanos() : claim.sendNanos;
+        if (changed) {
+          claim.exchange.sendAt(now.nanos());
+        }
         advance(now, claim);
       }
     }
@@ -341,11 +310,11 @@ public final class LockClient {
     if (!claims.containsKey(claim.id) || expire(now, claim)) {
       return;
     }
-    LockException failure = claim.callers.isEmpty() ? null : failure(now, claim);
+    LockException failure = !claim.exchange.hasCallers() ? null : failure(now, claim);
     if (failure != null && !fail(now, claim, failure)) {
       return;
     }
-    if (now.nanos() - claim.sendNanos >= 0) {
+    if (claim.exchange.isDue(now)) {
       send(now, claim);
     }
     alarm.setWithin(now, claim.untilNextNanos(now));
@@ -353,48 +322,31 @@ public final class LockClient {
 
   /** Returns whether the claim still has something to ask. */
   private boolean fail(Now now, Claim claim, LockException failure) {
-    claim.failCallers(failure);
-    if (claim.holder == null || claim.number == 0) {
+    claim.exchange.fail(failure);
+    if (claim.is(Phase.QUERYING) || !claim.exchange.hasBegun()) {
       claims.remove(claim.id);
       return false;
     }
-    if (claim.isAcquiring() || claim.isInheriting()) {
-      giveUp(now, claim, Action.WITHDRAW);
+    if (claim.isAwaited()) {
+      claim.becomeReturning(now, Action.WITHDRAW, leaseMillis());
     }
     return true;
   }
 
   private void send(Now now, Claim claim) {
-    long renewalNanos = claim.sent.nanos() + mandate.leaseNanos() / 2;
-    if (claim.securing && now.nanos() - renewalNanos < 0) {
-      claim.sendNanos = renewalNanos;
+    long renewalNanos = claim.exchange.sent().nanos() + mandate.leaseNanos() / 2;
+    if (claim.is(Phase.SECURING) && now.nanos() - renewalNanos < 0) {
+      claim.exchange.sendAt(renewalNanos);
       return;
     }
-    claim.sendNanos = now.nanos() + mandate.leaseNanos();
+    claim.exchange.sendAt(now.nanos() + mandate.leaseNanos());
     Commander commander = mandate.commander();
     if (commander == null) {
       // An answer to the last request would be taken for one to the present action.
-      claim.number += claim.number == 0 ? 0 : 1;
+      claim.exchange.ignoreAnswer();
       return;
     }
-    claim.sent = now;
-    claim.term = commander.token().term();
-    LockTerms terms = claim.terms;
-    link.send(
-        now,
-        commander,
-        new Request(
-            claim.term,
-            claim.id,
-            ++claim.number,
-            claim.securing ? Action.RENEW : claim.action,
-            terms.name(),
-            terms.owner(),
-            leaseMillis(),
-            terms.minMillis(),
-            terms.maxMillis(),
-            null,
-            claim.securing ? null : claim.wrote));
+    link.send(now, commander, claim.nextRequest(now, commander.token().term(), leaseMillis()));
   }
 
   /** Returns why the callers cannot wait any longer; null if they can. */
@@ -404,7 +356,7 @@ public final class LockClient {
       return new LockException(Reason.UNSUPPORTED, unsupported);
     }
     Commander commander = mandate.commander();
-    if (claim.action == Action.FORCE
+    if (claim.action() == Action.FORCE
         && commander != null
         && link.effects.lacksForcedRelease(commander.node())) {
       return new LockException(
@@ -412,19 +364,19 @@ public final class LockClient {
           "the commander %s runs a release that cannot free the lock of another holder; upgrade it"
               .formatted(commander.node()));
     }
-    if (now.nanos() - claim.patienceNanos < 0 && !mandate.isHopeless()) {
+    if (claim.exchange.patienceLeftNanos(now) > 0 && !mandate.isHopeless()) {
       return null;
     }
-    if (claim.isInheriting() && !mandate.isHopeless()) {
+    if (claim.is(Phase.INHERITING) && !mandate.isHopeless()) {
       return withoutData(claim, "the time to wait is over");
     }
     // A wait can be shorter than a lease, and so can the pause in which it has ended.
     String pause =
-        now.nanos() - claim.patienceNanos >= MIN_PATIENCE_NANOS
+        claim.exchange.patienceLeftNanos(now) <= -MIN_PATIENCE_NANOS
             ? link.ownPause(now, MIN_PATIENCE_NANOS)
             : null;
-    return claim.action == Action.WAIT && claim.taken != null && !mandate.isHopeless()
-        ? new LockException(Reason.TAKEN, claim.taken)
+    return claim.action() == Action.WAIT && claim.taken() != null && !mandate.isHopeless()
+        ? new LockException(Reason.TAKEN, claim.taken())
         : new LockException(Reason.UNAVAILABLE, pause != null ? pause : link.whyUnanswered(now));
   }
 
@@ -432,20 +384,18 @@ public final class LockClient {
     return new LockException(
         Reason.UNAVAILABLE,
         "the lock \"%s\" was granted, but %s, and %s"
-            .formatted(claim.terms.name(), why, data.whyBehind()));
+            .formatted(claim.terms().name(), why, data.whyBehind()));
   }
 
   /** Ends a claim whose time is over. Returns whether it has. */
   private boolean expire(Now now, Claim claim) {
-    if (claim.end == null || claim.end.leftNanos(now) > 0 || !claims.containsKey(claim.id)) {
+    if (!claim.hasRunOut(now) || !claims.containsKey(claim.id)) {
       return false;
     }
-    if (!claim.isHeld() && !claim.overdue) {
+    if (!claim.isGranted() && !claim.isOverdue()) {
       // The table stands still without a commander, and the next one renews its leases.
-      claim.overdue = true;
-      claim.lapsed = true;
-      claim.end = Deadline.after(now, OVERDUE_MILLIS);
-      claim.answerCallers(null);
+      claim.markOverdue(now);
+      claim.exchange.answer(null);
       return false;
     }
     lose(claim, whyOver(now, claim));
@@ -455,25 +405,25 @@ public final class LockClient {
 
   /** A lease has run out. Unless its new times are confirmed, the table may have longer ones. */
   private void freeIfUnconfirmed(Now now, Claim claim) {
-    if (claim.action == Action.EXTEND) {
+    if (claim.is(Phase.EXTENDING)) {
       claims.put(claim.id, claim);
-      claim.lapsed = true;
-      giveUp(now, claim, claim.terms.minMillis() > 0 ? Action.RELEASE : Action.WITHDRAW);
+      claim.markLapsed();
+      claim.becomeReturning(
+          now, claim.terms().minMillis() > 0 ? Action.RELEASE : Action.WITHDRAW, leaseMillis());
       advance(now, claim);
     }
   }
 
   boolean holdsAny(Now now) {
-    return claims.values().stream()
-        .anyMatch(claim -> claim.isHeld() && claim.end != null && claim.end.leftNanos(now) > 0);
+    return claims.values().stream().anyMatch(claim -> claim.isGranted() && !claim.hasRunOut(now));
   }
 
   private String whyOver(Now now, Claim claim) {
-    if (claim.end != null && claim.end.isOverByWallClockAlone(now)) {
+    if (claim.end().isOverByWallClockAlone(now)) {
       return "the wall clock has jumped past its end: the machine was suspended, or the clock was"
           + " set forward";
     }
-    return claim.terms.maxMillis() > 0
+    return claim.terms().maxMillis() > 0
         ? "it has reached its maximum holding time"
         : "it could not be renewed: " + link.whyUnanswered(now);
   }
@@ -486,15 +436,15 @@ public final class LockClient {
   }
 
   private void forget(Claim claim) {
-    if (claim.isHeld()) {
+    if (claim.isGranted()) {
       claims.remove(claim.id);
-      claim.answerCallers(null);
+      claim.exchange.answer(null);
     }
   }
 
   /** The program will not close a lease. One with a maximum stays until then. */
   public void abandon(Now now, Claim claim) {
-    if (claim.terms.maxMillis() > 0) {
+    if (claim.terms().maxMillis() > 0) {
       forget(claim);
     } else {
       release(now, claim, true, Claim.Caller.NONE);
@@ -503,22 +453,22 @@ public final class LockClient {
 
   private void lose(Claim claim, String why) {
     claims.remove(claim.id);
-    if (claim.isInheriting()) {
-      claim.failCallers(withoutData(claim, why));
-    } else if (claim.isHeld()) {
+    if (claim.is(Phase.INHERITING)) {
+      claim.exchange.fail(withoutData(claim, why));
+    } else if (claim.isGranted()) {
       claim.lose(why);
     }
-    claim.answerCallers(null);
+    claim.exchange.answer(null);
   }
 
   /** This node leaves. It keeps renewing its leases until the program has closed them. */
   void handleLeaving(Now now) {
     leaving = true;
     for (Claim claim : List.copyOf(claims.values())) {
-      if (claim.isAcquiring() || claim.isInheriting()) {
+      if (claim.isAwaited()) {
         fail(now, claim, leavingFailure());
         advance(now, claim);
-      } else if (claim.isHeld() && claim.terms.maxMillis() == 0) {
+      } else if (claim.isGranted() && claim.terms().maxMillis() == 0) {
         claim.lose(LEAVING);
       }
     }
@@ -533,27 +483,20 @@ public final class LockClient {
 
   /** Returns whether the program holds no lock, and waits for no answer. */
   boolean isIdle() {
-    return claims.values().stream().noneMatch(claim -> claim.isHeld() || !claim.callers.isEmpty());
+    return claims.values().stream()
+        .noneMatch(claim -> claim.isGranted() || claim.exchange.hasCallers());
   }
 
   /** Returns the names of the locks that this node has taken and not given back. */
   public List<String> unreturned() {
     return claims.values().stream()
-        .filter(claim -> claim.isHeld() || (claim.action == Action.RELEASE && !claim.lapsed))
-        .map(claim -> claim.terms.name())
+        .filter(Claim::isUnreturned)
+        .map(claim -> claim.terms().name())
         .toList();
   }
 
   private long leaseMillis() {
     return LEASES * mandate.leaseNanos() / NANOS_PER_MILLI;
-  }
-
-  private static Token token(Claim held) {
-    return Objects.requireNonNull(held.token);
-  }
-
-  private static Deadline end(Claim held) {
-    return Objects.requireNonNull(held.end);
   }
 
   long untilNextNanos(Now now) {
