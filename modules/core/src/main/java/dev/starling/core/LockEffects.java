@@ -18,6 +18,9 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   private static final Problems.Cause ROOM =
       new Problems.Cause(Problem.Kind.STATE, "lock-table-nearly-full");
 
+  private static final Problems.Cause UNSAFE =
+      new Problems.Cause(Problem.Kind.STATE, "writes-not-handed-over");
+
   LockEffects(SwarmCore core) {
     super(core);
   }
@@ -51,6 +54,16 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   }
 
   @Override
+  public void reportUnsafe(Now now, String what) {
+    String text =
+        "the lease of "
+            + what
+            + " has ended before its release had secured what this node wrote, so the next"
+            + " holder may have begun without it. Check its disk, and its links to the voters";
+    core.problems().occurred(now, UNSAFE, what, 1, text);
+  }
+
+  @Override
   public void reportRoom(Now now, @Nullable String problem) {
     if (problem == null) {
       core.problems().solved(ROOM, "locks");
@@ -77,11 +90,6 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   @Override
   public boolean lacksData() {
     return core.lifecycle().lacksData();
-  }
-
-  @Override
-  public boolean numbersSurveys(String node) {
-    return core.peers.supports(node, Feature.SURVEYS);
   }
 
   @Override

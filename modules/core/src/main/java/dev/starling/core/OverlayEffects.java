@@ -3,6 +3,7 @@ package dev.starling.core;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
+import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
@@ -139,5 +140,10 @@ final class OverlayEffects extends NodeEffects implements TacticalOverlay.Effect
   @Override
   public void higherIncarnationSeen(Now now, long seen) {
     core.incarnation.raiseAbove(now, seen);
+  }
+
+  @Override
+  public Completeness completeness(Now now) {
+    return core.locks().completeness(now);
   }
 }

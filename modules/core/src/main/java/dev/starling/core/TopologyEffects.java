@@ -60,4 +60,9 @@ final class TopologyEffects extends NodeEffects implements TopologyManager.Effec
   public LockKeeper locks() {
     return core.locks();
   }
+
+  @Override
+  public long silentNanos(String node) {
+    return core.transport.silentNanos(node);
+  }
 }

@@ -64,9 +64,22 @@ public interface Lease extends AutoCloseable {
   CompletionStage<Void> closeAsync();
 
   /**
+   * Tells whether the next holder will see all shared data that this node wrote during the lease.
+   * Completes after {@link #close} was called, within twelve times {@link SwarmBuilder#lease}.
+   *
+   * @return false if no majority had confirmed them when the lease ended, so that they may be lost.
+   *     A lease {@linkplain NamedLock#withoutSharedData without shared data} asks for no such
+   *     confirmation. Never fails
+   */
+  default CompletionStage<Boolean> handedOver() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not follow its writes");
+  }
+
+  /**
    * Ends this lease, and frees the lock once its minimum holding time has passed. Waits for the
    * commander as {@link NamedLock#tryAcquire} does, but never throws: without an answer the node
-   * keeps trying, also after an outage. Closing twice has no effect.
+   * keeps trying, also after an outage. Closing twice has no effect. {@link #handedOver} tells
+   * whether the writes count.
    */
   @Override
   void close();

@@ -25,7 +25,8 @@ import java.util.concurrent.locks.Lock;
  * <p>A holder begins only when its node has all shared data that earlier holders wrote before they
  * released, and all that a majority had acknowledged before they failed. If the data cannot be had
  * in time, the lock is given back, and the request fails with {@link
- * LockException.Reason#UNAVAILABLE}. A holder that was suspended can still write after its lease.
+ * LockException.Reason#UNAVAILABLE}. A holder that was suspended can still write after its lease,
+ * so write through {@link SharedMap#guardedBy(Lease)}, or use {@link #asLock}.
  *
  * <p>This object is an immutable description of a request, and holds nothing itself. Durations are
  * rounded up to milliseconds, and may not exceed 366 days.
@@ -112,6 +113,10 @@ public interface NamedLock {
    * tryLock} returns false if the lock is taken. If the lease was lost while the thread held it,
    * {@code unlock} counts as usual and then throws one, and locking again before the last {@code
    * unlock} fails.
+   *
+   * <p>What the thread writes to the shared data meanwhile is {@linkplain
+   * SharedMap#guardedBy(Lease) guarded}. The last {@code unlock} waits until that is {@linkplain
+   * Lease#handedOver handed over}, and throws as for a lost lease if it is not.
    */
   default Lock asLock() {
     throw new UnsupportedOperationException(getClass().getName() + " has no view as a Lock");

@@ -61,6 +61,18 @@ public interface Overlay {
     return SharedData.onlyLocal(this, ack);
   }
 
+  /** Returns a view whose writes are under a lease, see {@link SharedMap#guardedBy(Lease)}. */
+  default Overlay guardedBy(Lease lease) {
+    throw SharedData.unsupported(this, "guarded writes");
+  }
+
+  /**
+   * Same as {@link #guardedBy(Lease)} for a job or a shard, on other threads than that of its task.
+   */
+  default Overlay guardedBy(TaskTerm term) {
+    throw SharedData.unsupported(this, "guarded writes");
+  }
+
   /** Adds or replaces an entity. */
   CompletionStage<Void> updateEntity(String id, Value.Dictionary entity);
 

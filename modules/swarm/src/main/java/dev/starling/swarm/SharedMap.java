@@ -62,6 +62,26 @@ public interface SharedMap<K, V> {
   }
 
   /**
+   * Returns a view whose writes are under a lease, so that they cannot hide the value of a later
+   * holder. After the end of the lease, a write that would replace a later one fails with {@link
+   * dev.starling.core.api.OverlayException.Reason#NOT_ALLOWED}. A thread that holds {@link
+   * NamedLock#asLock} needs no such view. A lease {@linkplain NamedLock#withoutSharedData without
+   * shared data} has no effect.
+   *
+   * @throws IllegalArgumentException if the lease is not one of this node
+   */
+  default SharedMap<K, V> guardedBy(Lease lease) {
+    throw SharedData.unsupported(this, "guarded writes");
+  }
+
+  /**
+   * Same as {@link #guardedBy(Lease)} for a job or a shard, on other threads than that of its task.
+   */
+  default SharedMap<K, V> guardedBy(TaskTerm term) {
+    throw SharedData.unsupported(this, "guarded writes");
+  }
+
+  /**
    * Returns the value of a key; empty if there is none.
    *
    * @throws dev.starling.core.api.ValueException if the value does not fit the type

@@ -44,6 +44,18 @@ public interface SharedSet<E> {
     return SharedData.onlyLocal(this, ack);
   }
 
+  /** Returns a view whose writes are under a lease, see {@link SharedMap#guardedBy(Lease)}. */
+  default SharedSet<E> guardedBy(Lease lease) {
+    throw SharedData.unsupported(this, "guarded writes");
+  }
+
+  /**
+   * Same as {@link #guardedBy(Lease)} for a job or a shard, on other threads than that of its task.
+   */
+  default SharedSet<E> guardedBy(TaskTerm term) {
+    throw SharedData.unsupported(this, "guarded writes");
+  }
+
   /** Returns whether the set contains an element. */
   boolean contains(E element);
 

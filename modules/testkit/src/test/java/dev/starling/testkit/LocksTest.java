@@ -338,9 +338,17 @@ class LocksTest {
   void theWaitersAreBounded() {
     take(on("c"));
     List<CompletableFuture<Lease>> waiters = new ArrayList<>();
-    for (int i = 0; i < 4_096; i++) {
-      waiters.add(on("a").acquireAsync(ofMinutes(1)));
+    for (int name = 0; name < 64; name++) {
+      take(swarm.node("c").lock("n" + name));
+      for (int i = 0; i < 64; i++) {
+        waiters.add(swarm.node("a").lock("n" + name).acquireAsync(ofMinutes(1)));
+      }
     }
+    NamedLock crowded = swarm.node("a").lock("n0");
+    for (int i = 0; i < 65_536; i++) {
+      waiters.add(crowded.acquireAsync(ofMinutes(1)));
+    }
+    assertFails(Reason.FULL, "wait behind others", () -> crowded.acquire(ofSeconds(1)));
     assertFails(Reason.FULL, "this node already", () -> on("a").acquire(ofSeconds(1)));
     assertFails(Reason.FULL, "too many locks", () -> on("b").acquire(ofSeconds(1)));
     assertTrue(waiters.stream().noneMatch(CompletableFuture::isDone));

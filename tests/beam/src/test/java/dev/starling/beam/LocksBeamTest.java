@@ -4,6 +4,7 @@ import static dev.starling.beam.ErlNodes.COOKIE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.swarm.Lease;
@@ -45,6 +46,7 @@ class LocksBeamTest {
       locksExcludeEachOther(jvm, erl);
       badRequestsAreRefused(erl);
       aLossIsAnExitSignal(erl);
+      aLateWriteReplacesNothing(jvm, erl);
 
       erl.eval("Hold(normal, #{}) ! stop, exit(Hold(killed, #{}), kill)");
       jvm.lock("normal").acquire(PATIENCE).close();
@@ -122,5 +124,29 @@ class LocksBeamTest {
             + " {ok, _} -> timer:sleep(20), Wait(); _ -> ok end end)(), Call({unlock, u})");
     assertEquals("none", erl.eval("receive {'EXIT', _, _} = Exit -> Exit after 0 -> none end"));
     erl.eval("process_flag(trap_exit, Trapped)");
+  }
+
+  private static void aLateWriteReplacesNothing(Swarm jvm, Beam erl) throws Exception {
+    String put = "Call({put, <<\"m\">>, <<\"n\">>, 1})";
+    erl.eval("Trapped = process_flag(trap_exit, true), {ok, _} = Call({lock, late})");
+    assertEquals("ok", erl.eval(put));
+    HeldLock held =
+        jvm.locks().toCompletableFuture().join().stream()
+            .filter(lock -> lock.name().equals("late"))
+            .findAny()
+            .orElseThrow();
+    assertTrue(jvm.lock("late").forceRelease(held.token()).toCompletableFuture().join());
+    try (Lease next = jvm.lock("late").acquire(PATIENCE)) {
+      jvm.map("m", String.class, Integer.class)
+          .guardedBy(next)
+          .put("n", 50)
+          .toCompletableFuture()
+          .join();
+    }
+    erl.eval(
+        "receive {'EXIT', _, {lock_lost, <<\"late\">>, _}} -> process_flag(trap_exit, Trapped) end");
+    assertTrue(erl.eval(put).contains("would replace a later one"));
+    assertTrue(erl.eval("Call({unlock, late})").startsWith("{error,{unavailable,"));
+    assertEquals("ok", erl.eval(put));
   }
 }

@@ -28,6 +28,7 @@ class GrantFaultsTest {
     List<String> failures = new ArrayList<>();
     long reads = 0;
     long excused = 0;
+    long forgiven = 0;
     long needless = 0;
     for (long seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
       GrantScenario scenario = new GrantScenario(seed, false, true);
@@ -41,11 +42,13 @@ class GrantFaultsTest {
       }
       reads += scenario.checker().reads();
       excused += scenario.checker().excused();
+      forgiven += scenario.checker().forgiven();
       needless += scenario.needlessTerms();
     }
     System.out.printf(
-        "grants: %,d seeds, %,d reads, %,d writes lost with their nodes, %,d needless terms%n",
-        SEEDS, reads, excused, needless);
+        "grants: %,d seeds, %,d reads, %,d writes lost with their nodes, %,d unchecked after"
+            + " a lost majority, %,d needless terms%n",
+        SEEDS, reads, excused, forgiven, needless);
     assertEquals("", String.join("\n", failures));
     assertTrue(reads > SEEDS);
   }

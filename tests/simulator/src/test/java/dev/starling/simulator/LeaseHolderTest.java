@@ -9,13 +9,18 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
+import dev.starling.core.lock.Succession;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.testkit.world.LeaseServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that reach the lease store, but perhaps not the holder of the lease. */
 class LeaseHolderTest {
@@ -71,8 +76,17 @@ class LeaseHolderTest {
         "c",
         (core, now) ->
             core.locks()
-                .inheritCommands(
-                    now, term -> hadCheckpoint.add(core.overlay().staged().get(key) != null)));
+                .succession(now)
+                .setHeir(
+                    new Succession.Heir() {
+                      @Override
+                      public void begin(long term, @Nullable Tenure tenure) {
+                        hadCheckpoint.add(core.overlay().staged().get(key) != null);
+                      }
+
+                      @Override
+                      public void end(long term) {}
+                    }));
 
     assertEquals("c", service.await(15).commander());
     assertEquals(List.of(true), hadCheckpoint);
@@ -86,5 +100,25 @@ class LeaseHolderTest {
         service.world.advanceUntil(
             () -> !service.isReady("b") || !service.isReady("c"), Duration.ofSeconds(45)));
     assertEquals("b", service.commander());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"c", "c d"})
+  void aNodeThatHearsNobodyTakesTheLeaseLast(String names) {
+    List<String> others = List.of(names.split(" ", -1));
+    service.start("b");
+    others.forEach(service::start);
+    service.world.cut("a", "b");
+    others.forEach(other -> service.world.cut("b", other));
+    leases.setCutOff("c", true);
+    leases.setCutOff("d", true);
+    service.await(40).world.kill("a");
+    // The others see the last version a little later.
+    service.await(1);
+    others.forEach(other -> leases.setCutOff(other, false));
+
+    assertTrue(others.contains(service.await(20).commander()));
+    others.forEach(service.world::kill);
+    assertEquals("b", service.await(20).commander());
   }
 }

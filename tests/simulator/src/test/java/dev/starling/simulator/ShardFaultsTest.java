@@ -1,6 +1,7 @@
 package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.testkit.scenario.ShardScenario;
 import java.util.ArrayList;
@@ -41,5 +42,13 @@ class ShardFaultsTest {
         "shards: %,d seeds, %,d terms, longest gap %.2f leases; with a lease store %.2f, and %d elections that ended terms%n",
         SEEDS, terms, longestGaps[0], longestGaps[1], restarts);
     assertEquals("", String.join("\n", failures));
+  }
+
+  /** With a lease store and no majority left, the last owner falls silent. */
+  @Test
+  void nobodyWaitsForTheDataOfASilentOwner() {
+    ShardScenario scenario = new ShardScenario(488, false);
+    scenario.run();
+    assertTrue(scenario.hasLeaseStore());
   }
 }

@@ -226,7 +226,8 @@ public final class LockCommand extends AppCommand {
     try {
       lease.release();
     } catch (NotReachableException | ApiException e) {
-      say("the lock stays taken until its time is over: " + e.getMessage());
+      boolean ended = e instanceof ApiException refused && refused.status() == 404;
+      say((ended ? "" : "the lock stays taken until its time is over: ") + e.getMessage());
     }
   }
 

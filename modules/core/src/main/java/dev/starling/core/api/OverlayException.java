@@ -27,7 +27,10 @@ public final class OverlayException extends IllegalArgumentException {
      * refuse this process because another one has its name.
      */
     NOT_KEPT,
-    /** This node has no right to write, see {@link Rights}. */
+    /**
+     * This node has no right to write, see {@link Rights}. Or the write is under a lease that has
+     * ended, and would replace a later one.
+     */
     NOT_ALLOWED
   }
 

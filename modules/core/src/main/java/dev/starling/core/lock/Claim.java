@@ -5,6 +5,8 @@ import dev.starling.core.api.Token;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
+import dev.starling.core.message.Stamps;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
 import java.util.Objects;
@@ -19,6 +21,12 @@ public final class Claim {
 
     /** The lease has ended without a release, or must end because this node leaves. */
     void lost(String why);
+
+    /** The lease begins, and writes can be made under it. Not called if it carries no data. */
+    default void guards(Tenure tenure) {}
+
+    /** Tells once after the release whether the next holder will have what this node wrote. */
+    default void secured(boolean safe) {}
   }
 
   /** Waits for the result of a request. Exactly one method is called, within an input. */
@@ -47,10 +55,18 @@ public final class Claim {
   enum Phase {
     /** It asks for something other than a lease. */
     QUERYING,
+    /** It waits on this node, because many others ask for the same lock. */
+    QUEUED,
     /** It asks for the lock. */
     ASKING,
+    /** It gets no answers, so it withdraws what it may have been granted, until one arrives. */
+    DEAF,
     /** The lock is granted, and the holder waits for the data of earlier ones. */
     INHERITING,
+    /** The data take too long, so it gives the lock back. */
+    YIELDING,
+    /** It has done so, and asks again when it has the data. */
+    BEHIND,
     /** The program has the lease. */
     HELD,
     /** The same, and no commander has confirmed its new holding times yet. */
@@ -107,6 +123,22 @@ public final class Claim {
   /** The writes that the release names; null if they are not known to be safe. */
   private @Nullable VersionVector wrote;
 
+  /** The last answer that has begun or prolonged the lease allows these timestamps. */
+  private @Nullable Stamps stamps;
+
+  private @Nullable Tenure tenure;
+
+  /** When the holder has waited long enough for its data. */
+  private long yieldNanos;
+
+  /** Whether it then gives way: the first time always, and later if somebody wants the lock. */
+  private boolean wanted = true;
+
+  private boolean yielded;
+
+  /** The end of a lease whose holder is still to learn whether its writes were safe by then. */
+  private @Nullable Deadline secureBy;
+
   Claim(
       Now now, long id, Action opening, LockTerms terms, long waitNanos, @Nullable Holder holder) {
     this.id = id;
@@ -125,7 +157,21 @@ public final class Claim {
 
   /** Returns whether the program waits for the lease. */
   boolean isAwaited() {
-    return phase == Phase.ASKING || phase == Phase.INHERITING;
+    return phase == Phase.QUEUED || phase == Phase.ASKING || phase == Phase.DEAF || lacksData();
+  }
+
+  boolean lacksData() {
+    return phase == Phase.INHERITING || phase == Phase.YIELDING || phase == Phase.BEHIND;
+  }
+
+  /** Returns whether it has nothing to say to the commander. */
+  boolean isSilent() {
+    return phase == Phase.QUEUED || phase == Phase.BEHIND;
+  }
+
+  /** Names the lock in a sentence. */
+  String what() {
+    return "the lock \"" + terms.name() + "\"";
   }
 
   /** Returns whether the lock is granted, and not given back. */
@@ -140,6 +186,10 @@ public final class Claim {
   /** Returns whether others would have to wait for the lease if this node ended now. */
   boolean isUnreturned() {
     return isGranted() || (closing == Action.RELEASE && lateness == Lateness.IN_TIME);
+  }
+
+  boolean isCurrent(Now now) {
+    return isGranted() && lateness == Lateness.IN_TIME && !hasRunOut(now);
   }
 
   boolean hasRunOut(Now now) {
@@ -166,7 +216,8 @@ public final class Claim {
   /** Returns what is asked of the commander in this phase. */
   Action action() {
     return switch (phase) {
-      case QUERYING, ASKING -> opening;
+      case QUERYING, QUEUED, ASKING, BEHIND -> opening;
+      case DEAF, YIELDING -> Action.WITHDRAW;
       case INHERITING, HELD, SECURING -> Action.RENEW;
       case EXTENDING -> Action.EXTEND;
       case RETURNING, FREED -> closing;
@@ -174,6 +225,12 @@ public final class Claim {
   }
 
   Request nextRequest(Now now, long term, long leaseMillis) {
+    // Each repetition prolongs the lease in the table, of which this node could make no use.
+    if (exchange.isDeafTo(term) && phase == Phase.ASKING) {
+      phase = Phase.DEAF;
+    } else if (exchange.isDeafTo(term) && phase == Phase.SECURING && !owesOutcome()) {
+      returnWith(null);
+    }
     return new Request(
         term,
         id,
@@ -185,7 +242,7 @@ public final class Claim {
         terms.minMillis(),
         terms.maxMillis(),
         null,
-        wrote);
+        isAwaited() && action() == Action.WITHDRAW ? VersionVector.EMPTY : wrote);
   }
 
   /** Another lease has the lock, so the callers wait for just as long as they have asked. */
@@ -195,7 +252,9 @@ public final class Claim {
   }
 
   /** A commander has granted, renewed or extended the lease. */
-  void confirm(Now now, Answer answer) {
+  void confirm(Now now, Answer answer, Stamps allowed) {
+    stamps = allowed;
+    wanted = !yielded || answer.wanted();
     Deadline until = Deadline.after(exchange.sent(), answer.validMillis());
     if (action() == Action.RENEW) {
       until = until.orLater(now, end());
@@ -205,11 +264,60 @@ public final class Claim {
     phase = isAwaited() ? Phase.INHERITING : Phase.HELD;
     token = answer.locks().entries().get(0).token();
     hold(limit == null ? until : until.orEarlier(now, limit));
+    if (tenure != null) {
+      tenure.refresh(now);
+    }
   }
 
-  void becomeHeld(VersionVector ownChanges) {
+  void becomeQueued() {
+    phase = Phase.QUEUED;
+  }
+
+  void becomeAsking(Now now) {
+    phase = Phase.ASKING;
+    exchange.sendAt(now.nanos());
+  }
+
+  /** Takes over what the waiter before it has heard. */
+  void learnFrom(Claim earlier) {
+    taken = earlier.taken;
+  }
+
+  void inheritUntil(long nanos) {
+    yieldNanos = nanos;
+  }
+
+  /** Returns the time until it gives the lock back for lack of data. */
+  long untilYieldingNanos(Now now) {
+    return phase == Phase.INHERITING && wanted ? yieldNanos - now.nanos() : Long.MAX_VALUE;
+  }
+
+  void becomeYielding(Now now) {
+    phase = Phase.YIELDING;
+    yielded = true;
+    end = null;
+    exchange.sendAt(now.nanos());
+  }
+
+  boolean hasYielded() {
+    return yielded;
+  }
+
+  void becomeBehind() {
+    phase = Phase.BEHIND;
+  }
+
+  void becomeHeld(Now now, GrantData data) {
     phase = Phase.HELD;
-    began = ownChanges;
+    began = data.ownChanges();
+    if (terms.carriesData()) {
+      tenure =
+          data.beginTenure(
+              now, what(), Objects.requireNonNull(stamps), then -> hasRunOut(then) ? null : stamps);
+    }
+    if (holder != null && tenure != null) {
+      holder.guards(tenure);
+    }
     hold(end());
   }
 
@@ -230,6 +338,9 @@ public final class Claim {
 
   /** From now on the claim only frees what the table may have, for as long as that could last. */
   void becomeReturning(Now now, Action how, long leaseMillis) {
+    if (tenure != null) {
+      tenure.close(now);
+    }
     wrote = isAwaited() ? VersionVector.EMPTY : null;
     phase = Phase.RETURNING;
     closing = how;
@@ -237,13 +348,50 @@ public final class Claim {
     exchange.sendAt(now.nanos());
   }
 
-  void becomeSecuring() {
+  /** The release waits. With null, the lease has ended already. */
+  void becomeSecuring(@Nullable Deadline leaseEnd) {
     phase = Phase.SECURING;
+    secureBy = leaseEnd;
+    exchange.resetUnanswered();
+    if (leaseEnd == null) {
+      tellOutcome(false);
+    }
+  }
+
+  /**
+   * Returns the time left to secure the writes; {@link Long#MAX_VALUE} if nobody waits for that.
+   */
+  long untilUnsafeNanos(Now now) {
+    return secureBy == null ? Long.MAX_VALUE : secureBy.leftNanos(now);
+  }
+
+  boolean hasGuardedWrites() {
+    return tenure != null && tenure.hasWrites();
+  }
+
+  boolean owesOutcome() {
+    return secureBy != null;
+  }
+
+  void tellOutcome(boolean safe) {
+    secureBy = null;
+    if (holder != null) {
+      holder.secured(safe);
+    }
+  }
+
+  /** The node no longer follows this claim. */
+  void handleRemoved() {
+    if (tenure != null) {
+      tenure.lose();
+    }
   }
 
   /** A commander has renewed the lease while the release waits. */
   void prolongSecuring(Now now, long validMillis) {
-    end = end().orLater(now, Deadline.after(exchange.sent(), validMillis));
+    Deadline renewed = Deadline.after(exchange.sent(), validMillis);
+    end = end().orLater(now, renewed);
+    secureBy = secureBy == null ? null : secureBy.orLater(now, renewed);
   }
 
   /** The release goes on, and names these writes; null if they are not known to be safe. */
@@ -272,7 +420,8 @@ public final class Claim {
   }
 
   long untilNextNanos(Now now) {
-    long until = exchange.untilNextNanos(now);
+    long until = isSilent() ? exchange.patienceLeftNanos(now) : exchange.untilNextNanos(now);
+    until = Math.min(until, Math.min(untilYieldingNanos(now), untilUnsafeNanos(now)));
     return end == null ? until : Math.min(until, end.leftNanos(now));
   }
 }

@@ -1,6 +1,8 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.message.LockMessage.Action;
+import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.Profile;
 import dev.starling.core.port.Now;
@@ -18,6 +20,12 @@ final class CommanderLink {
   /** The commander that has the last request of each claim. */
   private @Nullable Commander asked;
 
+  /** The last commander other than this node, until this one has caught up in its place. */
+  private @Nullable String predecessor;
+
+  /** The last commander that has sent timestamps on its connection. It also does errands. */
+  private @Nullable String stamping;
+
   /** When this node last saw no commander; null if it never has. */
   private @Nullable Long vacantNanos;
 
@@ -29,6 +37,7 @@ final class CommanderLink {
 
   /** A connection has begun, so a commander may have missed requests. */
   void handleConnected(String node) {
+    stamping = node.equals(stamping) ? null : stamping;
     if (asked != null && asked.node().equals(node)) {
       asked = null;
     }
@@ -39,10 +48,47 @@ final class CommanderLink {
     Commander commander = mandate.commander();
     if (commander == null) {
       vacantNanos = now.nanos();
+    } else if (!mandate.isSelf(commander.node())) {
+      predecessor = commander.node();
     }
     boolean changed = !Objects.equals(commander, asked);
     asked = commander;
     return changed;
+  }
+
+  /** Returns the node from which this one has just taken over the command; otherwise null. */
+  @Nullable String predecessor() {
+    return asked != null && mandate.isSelf(asked.node()) ? predecessor : null;
+  }
+
+  void handleAnswer(String from, Answer answer) {
+    if (answer.stamps() != null && !mandate.isSelf(from)) {
+      stamping = from;
+    }
+  }
+
+  /** Finds out whether the commander does errands, for a node that asks nothing else of it. */
+  void probe(Now now) {
+    Commander commander = mandate.commander();
+    if (commander != null
+        && !mandate.isSelf(commander.node())
+        && !commander.node().equals(stamping)) {
+      send(
+          now,
+          commander,
+          new Request(commander.token().term(), 0, 1, Action.PING, "data", "", 1, 0, 0));
+    }
+  }
+
+  void handleCaughtUp() {
+    predecessor = predecessor() == null ? predecessor : null;
+  }
+
+  /** Returns the commander if it is another node, and can ask the voters for this one. */
+  @Nullable Commander commanderForErrands() {
+    Commander commander = mandate.commander();
+    boolean votes = mandate.mode() == Profile.Mode.SEATS || mandate.mode() == Profile.Mode.OPEN;
+    return votes && commander != null && commander.node().equals(stamping) ? commander : null;
   }
 
   void send(Now now, Commander commander, Request request) {

@@ -14,6 +14,9 @@ final class Exchange {
   /** The last request. Answers to earlier ones are ignored. */
   private long number;
 
+  /** How many requests in a row the present commander has not answered. */
+  private int unanswered;
+
   private Now sent;
   private long term;
   private long sendNanos;
@@ -28,6 +31,7 @@ final class Exchange {
   /** A request leaves for the commander of a term. Returns its number. */
   long next(Now now, long toTerm) {
     sent = now;
+    unanswered = term == toTerm ? unanswered + 1 : 1;
     term = toTerm;
     return ++number;
   }
@@ -35,6 +39,15 @@ final class Exchange {
   /** From now on the answer to the last request is ignored. */
   void ignoreAnswer() {
     number += hasBegun() ? 1 : 0;
+  }
+
+  void resetUnanswered() {
+    unanswered = 0;
+  }
+
+  /** Returns whether requests may reach the commander of a term, while no answers return. */
+  boolean isDeafTo(long ofTerm) {
+    return term == ofTerm && unanswered >= 2;
   }
 
   boolean hasBegun() {

@@ -2,9 +2,14 @@ package dev.starling.core.lock;
 
 import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
 
+import dev.starling.core.api.Commander;
+import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Legacy;
+import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.Profile;
+import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.VersionVector;
@@ -14,7 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * until a majority has the writes of its node ({@link #secure}). So both kinds are on a majority
  * before the next grant, and a survey of a majority that begins after the grant finds them ({@link
  * #inherit}). A {@link Legacy} only saves that survey.
- *
- * <p>A member may have lost its copy in a restart, and the voters may have changed. So a survey
- * also waits a while for each further voter that this node hears, and longer after such a change.
  */
 final class GrantData {
   /** A release waits for at most this many leases of the commander. Then its holder has failed. */
@@ -69,9 +71,13 @@ final class GrantData {
       BooleanSupplier waits,
       Consumer<Now> begin) {}
 
+  private final CommanderLink link;
   private final Mandate mandate;
   private final LockManager.Effects effects;
   private final Copies copies;
+  private final Keepers keepers;
+  private final OwnCopy own;
+  private final LongSupplier ids;
   private final List<Reader> readers = new ArrayList<>();
   private final Deque<Writer> writers = new ArrayDeque<>();
   private final Alarm alarm = new Alarm();
@@ -80,8 +86,7 @@ final class GrantData {
   private long begun;
 
   private long completed;
-  private boolean surveying;
-  private long surveyNanos;
+  private @Nullable CatchUp catchUp;
   private long askedNanos;
 
   /** The last failure before the running survey, and the one before the last complete survey. */
@@ -89,18 +94,20 @@ final class GrantData {
 
   private Mark caughtUp = surveyed;
 
-  /** The voters after the last decision of the election, and since when they are these. */
-  private List<String> seated = List.of();
+  /** Secures the first of the writers through the commander. */
+  private @Nullable Errand errand;
 
-  private long seatedNanos;
-  private long decisions = -1;
   private @Nullable String problem;
   private boolean off;
 
-  GrantData(Mandate mandate, LockManager.Effects effects) {
-    this.mandate = mandate;
-    this.effects = effects;
+  GrantData(Now now, CommanderLink link, LongSupplier ids) {
+    this.link = link;
+    this.ids = ids;
+    this.mandate = link.mandate;
+    this.effects = link.effects;
     this.copies = effects.copies();
+    this.keepers = new Keepers(mandate, effects, copies);
+    this.own = new OwnCopy(now, mandate, effects, copies, keepers);
   }
 
   /** From now on nothing waits for shared data. */
@@ -110,7 +117,35 @@ final class GrantData {
 
   /** Returns the changes that this process has made so far. */
   VersionVector ownChanges() {
-    return off ? VersionVector.EMPTY : copies.ownChanges();
+    return copies.ownChanges();
+  }
+
+  boolean isOn() {
+    return !off;
+  }
+
+  VersionVector vector() {
+    return copies.vector();
+  }
+
+  Completeness completeness(Now now) {
+    return own.get(now);
+  }
+
+  /** Returns whether a holder waits for data that another node is known to have. */
+  boolean hasFoundGap() {
+    return catchUp != null && catchUp.hasFoundGap();
+  }
+
+  /** See {@link Copies#beginTenure}. Returns null if grants carry no data. */
+  @Nullable Tenure beginTenure(Now now, String what, Stamps first, Tenure.Source source) {
+    return off ? null : copies.beginTenure(now, what, first, source);
+  }
+
+  /** Returns the timestamps for the lease that an answer begins or prolongs. */
+  Stamps stampsOf(Now now, Now sent, Answer answer) {
+    return LeaseStamps.accept(
+        answer, copies.swarmStamp(now), now.nanos() - sent.nanos(), mandate.leaseNanos());
   }
 
   /**
@@ -127,6 +162,25 @@ final class GrantData {
     VersionVector writes = legacy == null ? VersionVector.EMPTY : legacy.writes();
     Reader reader = new Reader(mark, writes, begun + 1, now.nanos(), waits, begin);
     return !off && !mayBegin(reader) && readers.add(reader);
+  }
+
+  /** Catches up with a majority, and then runs {@code done} in a later {@link #update}. */
+  void survey(Now now, BooleanSupplier waits, Consumer<Now> done) {
+    readers.add(new Reader(null, VersionVector.EMPTY, begun + 1, now.nanos(), waits, done));
+  }
+
+  /** The same until it has been quick, so that work does not return to a node that always lags. */
+  void keepPace(Now now, BooleanSupplier waits, Runnable done) {
+    survey(
+        now,
+        waits,
+        then -> {
+          if (then.nanos() - now.nanos() < 3 * mandate.leaseNanos() / 4) {
+            done.run();
+          } else {
+            keepPace(then, waits, done);
+          }
+        });
   }
 
   private boolean mayBegin(Reader reader) {
@@ -146,42 +200,33 @@ final class GrantData {
    * @return false if they would already, and {@code to} will not be called
    */
   boolean secure(Now now, BooleanSupplier waits, Secured to) {
-    VersionVector writes = ownChanges();
+    VersionVector writes = off ? VersionVector.EMPTY : ownChanges();
     // Also if a majority has them, since the next holder may be on another node.
     if (!writes.isEmpty()) {
       copies.hurryOwnWrites(now);
     }
-    if (isSafe(now, writes)) {
+    if (keepers.keep(now, writes)) {
       return false;
     }
     connect(now);
     return writers.add(new Writer(writes, now.nanos(), waits, to));
   }
 
-  private boolean isSafe(Now now, VersionVector writes) {
-    Predicate<String> has = node -> copies.isConfirmedBy(node, writes);
-    return writes.isEmpty()
-        || (copies.has(writes) && isQuorum(has) && (isMajority(now, has) || isEveryKeeper(has)));
+  /** Sends the writes of another node to the voters. Returns whether they are safe. */
+  boolean passOn(Now now, VersionVector writes) {
+    if (copies.has(writes)) {
+      copies.hurry(now, writes);
+    }
+    return keepers.keep(now, writes);
   }
 
-  /** Sources alone can keep data, so other voters take nothing away from a quorum. */
-  private boolean isQuorum(Predicate<String> has) {
-    return mandate.isQuorum(node -> !copies.isSource(node) || has.test(node));
-  }
-
-  private boolean isMajority(Now now, Predicate<String> has) {
-    return copies.isMajority(now, node -> copies.isSource(node) && has.test(node));
-  }
-
-  private boolean isEveryKeeper(Predicate<String> has) {
-    return keepers().stream().allMatch(node -> has.test(node) || !mandate.hears(node));
-  }
-
-  /** Returns the connected voters; all connected members unless the voters can spare one. */
-  private List<String> keepers() {
-    List<String> voters = effects.voters();
-    return (voters.size() < 3 ? copies.members() : voters)
-        .stream().filter(copies::isSource).toList();
+  void handleAnswer(Answer answer) {
+    if (errand != null) {
+      errand.handleAnswer(answer);
+    }
+    if (catchUp != null) {
+      catchUp.handleAnswer(answer);
+    }
   }
 
   private void connect(Now now) {
@@ -192,7 +237,7 @@ final class GrantData {
   /** Called after each input. */
   void update(Now now) {
     alarm.take(now);
-    noteVoters(now);
+    own.update(now);
     if (readers.isEmpty() && writers.isEmpty() && problem == null) {
       return;
     }
@@ -208,21 +253,12 @@ final class GrantData {
     }
   }
 
-  private void noteVoters(Now now) {
-    if (decisions != mandate.decisions()) {
-      decisions = mandate.decisions();
-      List<String> voters = effects.voters();
-      seatedNanos = voters.equals(seated) ? seatedNanos : now.nanos();
-      seated = voters;
-    }
-  }
-
   /** A later writer waits for all writes of an earlier one, so they end in order. */
   private void updateWriters(Now now) {
     writers.removeIf(writer -> !writer.waits().getAsBoolean());
     for (Writer first = writers.peek(); first != null; first = writers.peek()) {
       VersionVector writes = copies.withoutRefused(first.writes());
-      boolean safe = isSafe(now, writes);
+      boolean safe = keepers.keep(now, writes) || isSafeByErrand(now, first, writes);
       if (!safe && now.nanos() - first.sinceNanos() < RELEASE_LEASES * mandate.leaseNanos()) {
         copies.hurryOwnWrites(now);
         return;
@@ -230,12 +266,35 @@ final class GrantData {
       writers.remove();
       first.to().done(now, safe ? writes : null);
     }
+    errand = null;
+  }
+
+  /** Asks the commander once it has the writes, if the other voters do not confirm them. */
+  private boolean isSafeByErrand(Now now, Writer writer, VersionVector writes) {
+    VersionVector secured = errand == null ? null : errand.result();
+    if (secured != null && secured.covers(writes)) {
+      return true;
+    }
+    Commander commander = link.commanderForErrands();
+    if (commander == null || !copies.isConfirmedBy(commander.node(), writes)) {
+      return false;
+    }
+    long untilNanos = writer.sinceNanos() + mandate.leaseNanos() / 5 - now.nanos();
+    if (untilNanos > 0 && keepers.isQuorum(true, keepers::hears)) {
+      alarm.setWithin(now, untilNanos);
+    } else {
+      errand =
+          errand == null || secured != null ? new Errand(link, ids.getAsLong(), writes) : errand;
+      errand.ask(now, commander);
+    }
+    return false;
   }
 
   private void updateReaders(Now now, boolean again) {
     readers.removeIf(reader -> !reader.waits().getAsBoolean());
     do {
-      if (surveying && continueSurvey(now, again)) {
+      if (catchUp != null && continueSurvey(now, catchUp, again)) {
+        link.handleCaughtUp();
         endSurvey();
         completed = begun;
         caughtUp = surveyed;
@@ -243,8 +302,8 @@ final class GrantData {
       List<Reader> ready = new ArrayList<>();
       readers.removeIf(reader -> mayBegin(reader) && ready.add(reader));
       ready.forEach(reader -> reader.begin().accept(now));
-    } while (!surveying && beginSurveyIfDue(now));
-    if (surveying && readers.isEmpty()) {
+    } while (catchUp == null && beginSurveyIfDue(now));
+    if (readers.isEmpty()) {
       endSurvey();
     }
   }
@@ -264,27 +323,18 @@ final class GrantData {
       surveyed = mark == null || surveyed.covers(mark) ? surveyed : mark;
     }
     begun++;
-    surveying = true;
-    surveyNanos = now.nanos();
-    copies.resetSurvey();
+    catchUp = new CatchUp(now, link, copies, keepers, ids);
     connect(now);
     return true;
   }
 
   /** Returns whether the survey is complete. */
-  private boolean continueSurvey(Now now, boolean again) {
-    keepers().forEach(node -> copies.ask(node, again, effects.numbersSurveys(node)));
-    Predicate<String> done = copies::isCaughtUpWith;
-    long untilNanos = surveyNanos + mandate.leaseNanos() / 5 - now.nanos();
-    if (!seated.isEmpty()) {
-      // A majority of new voters need not share a node with one of the old voters.
-      untilNanos = Math.max(untilNanos, seatedNanos + 2 * mandate.leaseNanos() - now.nanos());
+  private boolean continueSurvey(Now now, CatchUp running, boolean again) {
+    if (running.advance(now, again, own.get(now)) && !isNewcomer()) {
+      return true;
     }
-    boolean waited = untilNanos <= 0;
-    alarm.setWithin(now, waited ? Long.MAX_VALUE : untilNanos);
-    return !isNewcomer()
-        && isQuorum(done)
-        && (isEveryKeeper(done) || (waited && isMajority(now, done)));
+    alarm.setWithin(now, running.untilNextNanos(now));
+    return false;
   }
 
   /** A node can take a stored lease before it has met those whom it should ask. */
@@ -293,8 +343,10 @@ final class GrantData {
   }
 
   private void endSurvey() {
-    surveying = false;
-    copies.resetSurvey();
+    if (catchUp != null) {
+      catchUp.end();
+      catchUp = null;
+    }
   }
 
   private void report(Now now) {
@@ -319,8 +371,7 @@ final class GrantData {
     if (isNewcomer()) {
       return "this node has just started, and does not have the shared data of the others yet";
     }
-    List<String> awaited =
-        keepers().stream().filter(node -> !copies.isCaughtUpWith(node)).sorted().toList();
+    List<String> awaited = catchUp == null ? keepers.connected() : catchUp.awaited();
     return "this node may lack shared data that earlier holders have written. It "
         + (awaited.isEmpty()
             ? "reaches no majority of the voters"

@@ -14,9 +14,13 @@ import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.VersionVector;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +48,14 @@ public final class LockClient {
   private final Map<Long, Claim> claims = new LinkedHashMap<>();
   private final Alarm alarm = new Alarm();
 
+  private final Lobby lobby = new Lobby();
+
+  /** The claims that have just left the lobby, and have not asked yet. */
+  private final Queue<Claim> admitted = new ArrayDeque<>();
+
+  /** The locks whose data this node has not got in time, and still lacks. */
+  private final Set<String> lagging = new HashSet<>();
+
   private boolean leaving;
 
   LockClient(CommanderLink link, GrantData data, LongSupplier ids) {
@@ -68,6 +80,10 @@ public final class LockClient {
       caller.failed(notAllowed());
     } else if (add(now, claim, caller) && waitNanos > 0) {
       claim.exchange.waitUntil(now.nanos() + Math.max(waitNanos, MIN_PATIENCE_NANOS));
+      String taken = claim.is(Phase.QUEUED) ? lobby.taken(terms.name()) : null;
+      if (taken != null) {
+        claim.handleTaken(taken);
+      }
       alarm.setWithin(now, claim.untilNextNanos(now));
     }
     return claim;
@@ -112,19 +128,45 @@ public final class LockClient {
   }
 
   private boolean add(Now now, Claim claim, Claim.Caller caller) {
-    if (claims.size() >= MAX_CLAIMS) {
-      claims.values().removeIf(other -> other.isOverdue() && !other.exchange.hasCallers());
-    }
-    if (claims.size() >= MAX_CLAIMS
-        && claims.values().stream().filter(other -> !other.is(Phase.FREED)).count() >= MAX_CLAIMS) {
-      caller.failed(
-          new LockException(
-              Reason.FULL, "this node already holds or waits for " + MAX_CLAIMS + " locks"));
+    boolean waits = claim.action() == Action.WAIT;
+    boolean queues = waits && lobby.isCrowded(claim.terms().name());
+    if (queues ? lobby.queued() >= Lobby.MAX_QUEUED : isFull()) {
+      String why =
+          queues
+              ? Lobby.MAX_QUEUED + " requests of this node already wait behind others"
+              : "this node already holds or waits for " + MAX_CLAIMS + " locks";
+      caller.failed(new LockException(Reason.FULL, why));
       return false;
     }
     claims.put(claim.id, claim);
+    if (waits) {
+      lobby.enter(claim);
+    }
     ask(now, claim, caller);
     return true;
+  }
+
+  private boolean isFull() {
+    int most = MAX_CLAIMS + lobby.queued();
+    if (claims.size() < most) {
+      return false;
+    }
+    claims.values().removeIf(other -> other.isOverdue() && !other.exchange.hasCallers());
+    return claims.values().stream().filter(other -> !other.is(Phase.FREED)).count() >= most;
+  }
+
+  private void remove(Now now, Claim claim) {
+    claims.remove(claim.id);
+    claim.handleRemoved();
+    tellOutcome(now, claim, false);
+    leaveLobby(now, claim);
+  }
+
+  private void leaveLobby(Now now, Claim claim) {
+    Claim next = lobby.leave(now, claim);
+    if (next != null) {
+      admitted.add(next);
+    }
   }
 
   /** Replaces the holding times of a lease. */
@@ -152,13 +194,18 @@ public final class LockClient {
       if (claims.putIfAbsent(claim.id, claim) == null) {
         claim.markLapsed();
       }
-    } else if (!claims.containsKey(claim.id)) {
+    } else if (claim.isSilent() || !claims.containsKey(claim.id)) {
+      remove(now, claim);
+      claim.exchange.answer(null);
+      claim.tellOutcome(false);
       caller.done(null);
       return;
     }
-    if (claim.isGranted() || claim.is(Phase.ASKING)) {
+    if (claim.isGranted() || claim.isAwaited()) {
       claim.exchange.answer(null);
       giveBack(now, claim, used ? Action.RELEASE : Action.WITHDRAW);
+    } else if (!claim.owesOutcome()) {
+      claim.tellOutcome(false);
     }
     ask(now, claim, caller);
   }
@@ -166,18 +213,41 @@ public final class LockClient {
   /** Delays a release until what this node has written since the grant is safe. */
   private void giveBack(Now now, Claim claim, Action how) {
     VersionVector own = data.ownChanges();
-    boolean wrote = claim.terms().carriesData() && claim.hasWritten(own);
+    boolean wrote = claim.hasWritten(own);
+    Deadline leaseEnd = claim.isCurrent(now) ? claim.end() : null;
     claim.becomeReturning(now, how, leaseMillis());
-    GrantData.Secured goOn =
-        (then, writes) -> {
-          claim.returnWith(writes);
-          send(then, claim);
-          advance(then, claim);
-        };
-    if (wrote && data.secure(now, () -> claims.containsKey(claim.id), goOn)) {
-      claim.becomeSecuring();
+    leaveLobby(now, claim);
+    if (leaseEnd == null && claim.hasGuardedWrites()) {
+      link.effects.reportUnsafe(now, claim.what());
+    }
+    if (!wrote || !claim.terms().carriesData() || !data.isOn()) {
+      // Writes that are not named make the next holder ask a majority.
+      claim.returnWith(wrote ? null : VersionVector.EMPTY);
+      claim.tellOutcome(!wrote);
+    } else if (data.secure(
+        now,
+        () -> claim.is(Phase.SECURING) && claims.containsKey(claim.id),
+        (then, writes) -> handleSecured(then, claim, writes))) {
+      claim.becomeSecuring(leaseEnd);
     } else {
-      claim.returnWith(wrote ? own : VersionVector.EMPTY);
+      claim.returnWith(own);
+      claim.tellOutcome(leaseEnd != null);
+    }
+  }
+
+  private void handleSecured(Now now, Claim claim, @Nullable VersionVector writes) {
+    tellOutcome(now, claim, writes != null && claim.untilUnsafeNanos(now) > 0);
+    claim.returnWith(writes);
+    send(now, claim);
+    advance(now, claim);
+  }
+
+  private void tellOutcome(Now now, Claim claim, boolean safe) {
+    if (claim.owesOutcome()) {
+      claim.tellOutcome(safe);
+      if (!safe) {
+        link.effects.reportUnsafe(now, claim.what());
+      }
     }
   }
 
@@ -193,30 +263,48 @@ public final class LockClient {
 
   void handleAnswer(Now now, Answer answer) {
     Claim claim = claims.get(answer.claim());
-    if (claim == null || expire(now, claim)) {
+    if (claim == null || claim.isSilent() || expire(now, claim)) {
       return;
     }
     if (answer.result() == Result.TURN) {
+      claim.exchange.resetUnanswered();
       if (claim.action() == Action.WAIT) {
         claim.exchange.sendAt(now.nanos());
       }
-    } else if (answer.number() != claim.exchange.number()) {
+    } else if (answer.number() == claim.exchange.number() || isForced(claim, answer)) {
+      claim.exchange.resetUnanswered();
+      handleResult(now, claim, answer);
+    } else {
       return;
+    }
+    advance(now, claim);
+  }
+
+  private void handleResult(Now now, Claim claim, Answer answer) {
+    if (claim.is(Phase.DEAF)) {
+      claim.becomeAsking(now);
     } else if (answer.result() == Result.FREED) {
       handleFreed(claim, answer);
+    } else if (claim.is(Phase.YIELDING)) {
+      claim.becomeBehind();
     } else if (claim.is(Phase.SECURING) && answer.result() == Result.DONE) {
       claim.prolongSecuring(now, answer.validMillis());
     } else if (!claim.isGranted() && !claim.is(Phase.ASKING)) {
-      claims.remove(claim.id);
+      remove(now, claim);
       claim.exchange.answer(answer);
     } else if (answer.result() == Result.DONE && answer.locks().entries().size() == 1) {
       handleHeld(now, claim, answer);
     } else if (claim.isGranted()) {
-      lose(claim, "the commander has no such lease any more");
+      lose(now, claim, "the commander has no such lease any more");
     } else {
       handleRefused(now, claim, answer);
     }
-    advance(now, claim);
+  }
+
+  private static boolean isForced(Claim claim, Answer answer) {
+    return answer.result() == Result.GONE
+        && answer.number() == 0
+        && (claim.isGranted() || claim.is(Phase.SECURING));
   }
 
   private static void handleFreed(Claim claim, Answer answer) {
@@ -229,13 +317,21 @@ public final class LockClient {
   private void handleHeld(Now now, Claim claim, Answer answer) {
     boolean granted = claim.is(Phase.ASKING);
     claim.exchange.sendAt(claim.exchange.sent().nanos() + mandate.leaseNanos() / 2);
-    claim.confirm(now, answer);
+    claim.confirm(now, answer, data.stampsOf(now, claim.exchange.sent(), answer));
     if (claim.is(Phase.HELD)) {
       claim.exchange.answer(answer);
     } else if (granted && !awaitsData(now, claim, answer)) {
-      begin(claim, answer);
-    } else if (granted && claim.exchange.patienceLeftNanos(now) < MIN_PATIENCE_NANOS) {
-      // The lock came in time, so a healthy swarm must not fail for the moment that the data need.
+      begin(now, claim, answer);
+    } else if (granted) {
+      claim.inheritUntil(
+          now.nanos() + (lagging.contains(claim.terms().name()) ? 0 : mandate.leaseNanos()));
+      allowAMoment(now, claim);
+    }
+  }
+
+  /** The lock came in time, so a healthy swarm must not fail for the moment that the data need. */
+  private static void allowAMoment(Now now, Claim claim) {
+    if (claim.exchange.patienceLeftNanos(now) < MIN_PATIENCE_NANOS && !claim.hasYielded()) {
       claim.exchange.waitUntil(now.nanos() + MIN_PATIENCE_NANOS);
     }
   }
@@ -248,23 +344,38 @@ public final class LockClient {
             now,
             claim.exchange.term(),
             grant.legacy(),
-            () -> claim.is(Phase.INHERITING) && claims.containsKey(claim.id),
-            then -> {
-              if (!expire(then, claim)) {
-                begin(claim, grant);
-              }
-            });
+            () -> claim.lacksData() && claims.containsKey(claim.id),
+            then -> handleData(then, claim, grant));
   }
 
-  private void begin(Claim claim, Answer grant) {
-    claim.becomeHeld(data.ownChanges());
+  private void handleData(Now now, Claim claim, Answer grant) {
+    lagging.remove(claim.terms().name());
+    if (claim.is(Phase.YIELDING) || claim.is(Phase.BEHIND)) {
+      claim.becomeAsking(now);
+      advance(now, claim);
+    } else if (!expire(now, claim)) {
+      begin(now, claim, grant);
+    }
+  }
+
+  /** Until this node has caught up, it keeps no further grant of a lock while it waits for data. */
+  private void noteLagging(Now now, Claim claim) {
+    String name = claim.terms().name();
+    if (lagging.size() < MAX_CLAIMS && lagging.add(name)) {
+      data.survey(now, () -> !leaving && lagging.contains(name), then -> lagging.remove(name));
+    }
+  }
+
+  private void begin(Now now, Claim claim, Answer grant) {
+    claim.becomeHeld(now, data);
+    leaveLobby(now, claim);
     claim.exchange.answer(grant);
   }
 
   private void handleRefused(Now now, Claim claim, Answer answer) {
-    String name = "the lock \"" + claim.terms().name() + "\"";
+    String name = claim.what();
     if (answer.result() == Result.FULL) {
-      claims.remove(claim.id);
+      remove(now, claim);
       claim.exchange.fail(
           new LockException(
               Reason.FULL,
@@ -274,7 +385,7 @@ public final class LockClient {
     List<LockEntry> entries = answer.locks().entries();
     String taken = name + (entries.isEmpty() ? " is awaited by others" : describe(entries.get(0)));
     if (claim.action() == Action.TRY) {
-      claims.remove(claim.id);
+      remove(now, claim);
       claim.exchange.fail(new LockException(Reason.TAKEN, taken));
     } else {
       claim.handleTaken(taken);
@@ -304,17 +415,24 @@ public final class LockClient {
         advance(now, claim);
       }
     }
+    for (Claim next = admitted.poll(); next != null; next = admitted.poll()) {
+      advance(now, next);
+    }
   }
 
   private void advance(Now now, Claim claim) {
     if (!claims.containsKey(claim.id) || expire(now, claim)) {
       return;
     }
-    LockException failure = !claim.exchange.hasCallers() ? null : failure(now, claim);
+    LockException failure = claim.exchange.hasCallers() ? failure(now, claim) : null;
     if (failure != null && !fail(now, claim, failure)) {
       return;
     }
-    if (claim.exchange.isDue(now)) {
+    if (claim.untilYieldingNanos(now) <= 0) {
+      noteLagging(now, claim);
+      claim.becomeYielding(now);
+    }
+    if (!claim.isSilent() && claim.exchange.isDue(now)) {
       send(now, claim);
     }
     alarm.setWithin(now, claim.untilNextNanos(now));
@@ -323,12 +441,16 @@ public final class LockClient {
   /** Returns whether the claim still has something to ask. */
   private boolean fail(Now now, Claim claim, LockException failure) {
     claim.exchange.fail(failure);
-    if (claim.is(Phase.QUERYING) || !claim.exchange.hasBegun()) {
-      claims.remove(claim.id);
+    if (claim.is(Phase.INHERITING)) {
+      noteLagging(now, claim);
+    }
+    if (claim.isSilent() || claim.is(Phase.QUERYING) || !claim.exchange.hasBegun()) {
+      remove(now, claim);
       return false;
     }
     if (claim.isAwaited()) {
       claim.becomeReturning(now, Action.WITHDRAW, leaseMillis());
+      leaveLobby(now, claim);
     }
     return true;
   }
@@ -367,7 +489,7 @@ public final class LockClient {
     if (claim.exchange.patienceLeftNanos(now) > 0 && !mandate.isHopeless()) {
       return null;
     }
-    if (claim.is(Phase.INHERITING) && !mandate.isHopeless()) {
+    if (claim.lacksData() && !mandate.isHopeless()) {
       return withoutData(claim, "the time to wait is over");
     }
     // A wait can be shorter than a lease, and so can the pause in which it has ended.
@@ -375,8 +497,9 @@ public final class LockClient {
         claim.exchange.patienceLeftNanos(now) <= -MIN_PATIENCE_NANOS
             ? link.ownPause(now, MIN_PATIENCE_NANOS)
             : null;
-    return claim.action() == Action.WAIT && claim.taken() != null && !mandate.isHopeless()
-        ? new LockException(Reason.TAKEN, claim.taken())
+    String taken = claim.is(Phase.QUEUED) ? lobby.taken(claim.terms().name()) : claim.taken();
+    return claim.action() == Action.WAIT && taken != null && !mandate.isHopeless()
+        ? new LockException(Reason.TAKEN, taken)
         : new LockException(Reason.UNAVAILABLE, pause != null ? pause : link.whyUnanswered(now));
   }
 
@@ -389,6 +512,9 @@ public final class LockClient {
 
   /** Ends a claim whose time is over. Returns whether it has. */
   private boolean expire(Now now, Claim claim) {
+    if (claim.untilUnsafeNanos(now) == 0) {
+      tellOutcome(now, claim, false);
+    }
     if (!claim.hasRunOut(now) || !claims.containsKey(claim.id)) {
       return false;
     }
@@ -398,7 +524,7 @@ public final class LockClient {
       claim.exchange.answer(null);
       return false;
     }
-    lose(claim, whyOver(now, claim));
+    lose(now, claim, whyOver(now, claim));
     freeIfUnconfirmed(now, claim);
     return true;
   }
@@ -430,14 +556,14 @@ public final class LockClient {
 
   /** The program has seen a lease run out, perhaps just before its renewal. Returns the cause. */
   public String lapse(Now now, Claim claim) {
-    forget(claim);
+    forget(now, claim);
     freeIfUnconfirmed(now, claim);
     return whyOver(now, claim);
   }
 
-  private void forget(Claim claim) {
+  private void forget(Now now, Claim claim) {
     if (claim.isGranted()) {
-      claims.remove(claim.id);
+      remove(now, claim);
       claim.exchange.answer(null);
     }
   }
@@ -445,16 +571,17 @@ public final class LockClient {
   /** The program will not close a lease. One with a maximum stays until then. */
   public void abandon(Now now, Claim claim) {
     if (claim.terms().maxMillis() > 0) {
-      forget(claim);
+      forget(now, claim);
     } else {
       release(now, claim, true, Claim.Caller.NONE);
     }
   }
 
-  private void lose(Claim claim, String why) {
-    claims.remove(claim.id);
+  private void lose(Now now, Claim claim, String why) {
+    remove(now, claim);
     if (claim.is(Phase.INHERITING)) {
       claim.exchange.fail(withoutData(claim, why));
+      noteLagging(now, claim);
     } else if (claim.isGranted()) {
       claim.lose(why);
     }
@@ -500,6 +627,6 @@ public final class LockClient {
   }
 
   long untilNextNanos(Now now) {
-    return alarm.untilNanos(now);
+    return admitted.isEmpty() ? alarm.untilNanos(now) : 0;
   }
 }

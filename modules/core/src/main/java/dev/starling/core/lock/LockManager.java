@@ -1,5 +1,6 @@
 package dev.starling.core.lock;
 
+import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
@@ -23,7 +24,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -77,8 +77,8 @@ public final class LockManager implements Protocol, LockKeeper {
     /** Returns whether this node has just started, and still looks or waits for shared data. */
     boolean lacksData();
 
-    /** Returns whether a connected member has {@link Feature#SURVEYS}. */
-    boolean numbersSurveys(String node);
+    /** Warns that a lease has ended before the writes of its holder were safe. */
+    void reportUnsafe(Now now, String what);
 
     /** Reports why a grant or a release waits for shared data; with null, that none does. */
     void reportData(Now now, @Nullable String problem);
@@ -88,7 +88,18 @@ public final class LockManager implements Protocol, LockKeeper {
   }
 
   private record Clients(
-      CommanderLink link, GrantData data, LockClient locks, ShardClient shards) {}
+      CommanderLink link,
+      GrantData data,
+      LockClient locks,
+      ShardClient shards,
+      Succession succession,
+      ErrandServer errands) {
+    long untilNextNanos(Now now) {
+      return Math.min(
+          Math.min(data.untilNextNanos(now), succession.untilNextNanos(now)),
+          Math.min(locks.untilNextNanos(now), shards.untilNextNanos(now)));
+    }
+  }
 
   private final String self;
   private final Function<Now, Mandate> mandates;
@@ -113,7 +124,7 @@ public final class LockManager implements Protocol, LockKeeper {
 
   private @Nullable Clients clients;
   private @Nullable LockServer server;
-  private @Nullable LongConsumer heir;
+
   private boolean warned;
 
   /**
@@ -157,10 +168,15 @@ public final class LockManager implements Protocol, LockKeeper {
   private Clients clients(Now now) {
     if (clients == null) {
       CommanderLink link = new CommanderLink(mandates.apply(now), effects, this::send);
-      GrantData data = new GrantData(link.mandate, effects);
+      GrantData data = new GrantData(now, link, ids);
       clients =
           new Clients(
-              link, data, new LockClient(link, data, ids), new ShardClient(link, data, ids));
+              link,
+              data,
+              new LockClient(link, data, ids),
+              new ShardClient(link, data, ids),
+              new Succession(link, data),
+              new ErrandServer(data, this::send));
       if (kept.term() > 0 && isPlausible(now, kept)) {
         // A lease store would refuse each record with a large table from the time of voters.
         if (link.mandate.mode() != Profile.Mode.STORE || kept.bytes() <= LockChanges.MAX_BYTES) {
@@ -184,34 +200,29 @@ public final class LockManager implements Protocol, LockKeeper {
     clients(now).data().turnOff();
   }
 
-  /**
-   * From now on this node fetches what earlier commanders have written whenever it commands.
-   *
-   * @param listener gets the term once it has that. Runs within an input, and must not cause
-   *     another
-   */
-  public void inheritCommands(Now now, LongConsumer listener) {
-    heir = listener;
-    inheritCommand(now);
+  /** Returns what makes the shared data follow the command. */
+  public Succession succession(Now now) {
+    return clients(now).succession();
   }
 
-  private void inheritCommand(Now now) {
-    LockServer own = server;
-    LongConsumer listener = heir;
-    if (own != null && listener != null) {
-      Consumer<Now> begin = then -> listener.accept(own.replication.term);
-      if (!clients(now).data().inherit(now, 0, null, () -> own.equals(server), begin)) {
-        begin.accept(now);
-      }
-    }
+  /** Returns how much the answer of this node to a survey proves. */
+  public Completeness completeness(Now now) {
+    return clients(now).data().completeness(now);
   }
 
   /** Runs an action once the command may pass on, because the writes of this node are safe. */
   public void secureCommand(Now now, Consumer<Now> resign) {
-    if (mandates.apply(now).ownTerm(now) == 0
-        || !clients(now).data().secure(now, () -> true, (then, writes) -> resign.accept(then))) {
-      resign.accept(now);
-    }
+    succession(now).secure(now, () -> true, resign);
+  }
+
+  @Override
+  public boolean mayPassCommand(Now now, boolean wanted) {
+    return clients == null ? wanted : clients.succession().mayPass(now, wanted);
+  }
+
+  @Override
+  public boolean lacksDataForJobs() {
+    return clients != null && clients.succession().isBehind();
   }
 
   /** This node leaves, so the program must end its leases and the tasks of its shards. */
@@ -351,15 +362,19 @@ public final class LockManager implements Protocol, LockKeeper {
 
     @Override
     public void handle(LockMessage.Request request) {
-      if (server != null) {
+      if (server != null && request.action().isErrand()) {
+        clients(now).errands().handleRequest(now, from, request);
+      } else if (server != null) {
         server.handleRequest(from, request);
       }
     }
 
     @Override
     public void handle(LockMessage.Answer answer) {
+      clients(now).link().handleAnswer(from, answer);
       client(now).handleAnswer(now, answer);
       shards(now).handleAnswer(now, answer);
+      clients(now).data().handleAnswer(answer);
     }
 
     @Override
@@ -413,11 +428,13 @@ public final class LockManager implements Protocol, LockKeeper {
               now,
               replication,
               table,
+              new LeaseStamps(now, effects.copies(), mandate.leaseNanos()),
               lock -> room.fits(mandate, lock),
               effects::releasesEarly,
               this::send);
-      inheritCommand(now);
     }
+    succession(now).update(now, term);
+    clients(now).errands().update(now, server != null);
     boolean changed = clients(now).link().takeChange(now);
     client(now).update(now, changed);
     shards(now).update(now, changed);
@@ -442,12 +459,7 @@ public final class LockManager implements Protocol, LockKeeper {
   @Override
   public long untilNextNanos(Now now) {
     return Math.min(
-        clients == null
-            ? Long.MAX_VALUE
-            : Math.min(
-                clients.data().untilNextNanos(now),
-                Math.min(
-                    clients.locks().untilNextNanos(now), clients.shards().untilNextNanos(now))),
+        clients == null ? Long.MAX_VALUE : clients.untilNextNanos(now),
         server == null ? Long.MAX_VALUE : server.untilNextNanos(now));
   }
 

@@ -1,6 +1,7 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.port.Now;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Who waits for which lock, in the order of arrival. Only the commander knows that. */
 final class LockQueues {
   static final int MAX_PLACES = 4_096;
+  static final int MAX_PLACES_OF_A_NAME = MAX_PLACES / 2;
 
   /** The place of one waiter, which ends unless the waiter asks again. */
   static final class Place {
@@ -31,11 +33,34 @@ final class LockQueues {
   private final Map<String, Map<Long, Place>> queues = new TreeMap<>();
   private int places;
 
+  /** The locks that were refused to a request that does not wait, since their last grant. */
+  private final Set<String> tried = new HashSet<>();
+
+  void handleTried(String name) {
+    if (tried.size() >= MAX_PLACES) {
+      tried.clear();
+    }
+    tried.add(name);
+  }
+
+  void handleGranted(String name) {
+    tried.remove(name);
+  }
+
+  /** Returns whether somebody other than its holder has asked for a lock. */
+  boolean isWanted(String name) {
+    return queues.containsKey(name) || tried.contains(name);
+  }
+
+  boolean isCrowded(String name) {
+    return queues.getOrDefault(name, Map.of()).size() >= MAX_PLACES_OF_A_NAME;
+  }
+
   /** Adds a waiter, or prolongs its place. Returns false if there is no room. */
   boolean keep(String name, String node, long claim, long endNanos) {
     Place place = queues.getOrDefault(name, Map.of()).get(claim);
     if (place == null) {
-      if (places >= MAX_PLACES) {
+      if (places >= MAX_PLACES || isCrowded(name)) {
         return false;
       }
       places++;

@@ -49,6 +49,7 @@ final class LockServer {
   private final Predicate<String> releasesEarly;
   private final BiConsumer<String, Answer> send;
   private final ShardServer shards;
+  private final LeaseStamps stamps;
   private final LockQueues queues = new LockQueues();
   private final Legacies legacies = new Legacies();
   private final Queue<Received> received = new ArrayDeque<>();
@@ -70,15 +71,17 @@ final class LockServer {
       Now now,
       Replication replication,
       LockTable table,
+      LeaseStamps stamps,
       Predicate<LockEntry> fits,
       Predicate<String> releasesEarly,
       BiConsumer<String, Answer> send) {
     this.replication = replication;
     this.table = table;
+    this.stamps = stamps;
     this.fits = fits;
     this.releasesEarly = releasesEarly;
     this.send = send;
-    this.shards = new ShardServer(table, replication.term, this::write, send);
+    this.shards = new ShardServer(table, stamps, replication.term, this::write, send);
     this.rewrittenNanos = now.nanos();
     expiry.setWithin(now, 0);
   }
@@ -149,7 +152,7 @@ final class LockServer {
     return switch (request.action()) {
       case LIST -> list(now, request);
       case GROUPS -> answer(request, Result.DONE, 0, table.participants(now, request.name()));
-      case PING -> answer(request, Result.DONE, 0, List.of());
+      case PING -> answer(request, Result.DONE, 0, List.of()).with(stamps.next(now, 0), false);
       default -> decideLock(now, from, request);
     };
   }
@@ -184,7 +187,7 @@ final class LockServer {
               own != null ? hold(now, own, request) : acquire(now, from, entry, request);
           case RENEW -> own == null || own.holdMillis() == 0 ? Result.GONE : renew(now, own);
           case EXTEND ->
-              own == null || own.holdMillis() == 0 ? Result.GONE : hold(now, own, request);
+              own == null || own.holdMillis() == 0 ? Result.GONE : extend(now, own, request);
           case FORCE -> force(now, entry, request);
           default -> release(now, own, request);
         };
@@ -193,6 +196,9 @@ final class LockServer {
     callNext(now, request.name());
     Answer answer = answer(request, result, valid, after == null ? List.of() : List.of(after));
     boolean acquires = request.action() == Action.TRY || request.action() == Action.WAIT;
+    if (valid > 0) {
+      answer = answer.with(stamps.next(now, valid), queues.isWanted(request.name()));
+    }
     return acquires && result == Result.DONE ? answer.with(legacies.of(request.name())) : answer;
   }
 
@@ -200,11 +206,14 @@ final class LockServer {
     LockQueues.Place first = queues.first(request.name());
     if (!isFree(entry) || (first != null && first.claim != request.claim())) {
       if (request.action() == Action.TRY) {
+        queues.handleTried(request.name());
         return Result.TAKEN;
       }
       long placeNanos = request.leaseMillis() * NANOS_PER_MILLI / LockClient.LEASES;
       expiry.setWithin(now, placeNanos);
+      // Beyond the places of one name, a waiter gets none, and asks again.
       return queues.keep(request.name(), from, request.claim(), now.nanos() + placeNanos)
+              || queues.isCrowded(request.name())
           ? Result.TAKEN
           : Result.FULL;
     }
@@ -220,6 +229,7 @@ final class LockServer {
       return Result.FULL;
     }
     legacies.handleGranted(request.name());
+    queues.handleGranted(request.name());
     return hold(now, granted, request);
   }
 
@@ -228,6 +238,13 @@ final class LockServer {
     long hold = Math.max(lease, request.maxMillis());
     write(now, entry.changedBy(request.number(), lease, hold, request.minMillis()));
     return Result.DONE;
+  }
+
+  private Result extend(Now now, LockEntry entry, Request request) {
+    if (request.maxMillis() < entry.holdMillis()) {
+      stamps.handleCutShort(now, request.maxMillis());
+    }
+    return hold(now, entry, request);
   }
 
   private Result renew(Now now, LockEntry entry) {
@@ -259,6 +276,9 @@ final class LockServer {
     }
     write(now, entry.changedBy(entry.number(), 0, 0, 0));
     legacies.handleEnded(entry.name());
+    stamps.handleCutShort(now, 0);
+    queue(
+        now, entry.token().node(), new Answer(entry.claim(), 0, Result.GONE, 0, LockChanges.NONE));
     return Result.DONE;
   }
 

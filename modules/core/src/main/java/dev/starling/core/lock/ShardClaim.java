@@ -2,12 +2,15 @@ package dev.starling.core.lock;
 
 import dev.starling.core.api.Token;
 import dev.starling.core.message.ShardSet;
+import dev.starling.core.message.Stamps;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** This node's part in one group of shards, from its first request to the end of its handover. */
 public final class ShardClaim {
   /** A shard that must move. It is given back when its task has stopped, or else at the end. */
-  private record Stopping(Token token, Deadline end) {}
+  private record Stopping(Token token, Deadline end, Stamps stamps) {}
 
   final long id;
   final String name;
@@ -31,14 +34,17 @@ public final class ShardClaim {
   /** Since when any shard has been arriving. */
   long arrivingNanos;
 
-  /**
-   * Whether this node has given up shards for which it could not get the data, and still lacks
-   * them.
-   */
+  /** Whether this node has waited too long for the data of shards, and still lags. */
   boolean behind;
 
   /** Shards whose tasks have stopped, and that move once the writes of this node are safe. */
   private final Map<Integer, Token> securing = new TreeMap<>();
+
+  /** For the shards that are owned or stopping. */
+  private final Map<Integer, Tenure> tenures = new TreeMap<>();
+
+  /** Those of the last renewal. */
+  private Stamps stamps = new Stamps(0, 0);
 
   /** When the lease ends; null if there is none. */
   private @Nullable Deadline end;
@@ -111,9 +117,11 @@ public final class ShardClaim {
    *
    * @return whether there are such shards, which run only after {@link #begin}
    */
-  boolean hold(ShardSet shards, Token token, Deadline until) {
+  boolean hold(Now now, ShardSet shards, Token token, Deadline until, Stamps allowed) {
     stopAllBut(new HashSet<>(shards.list()));
     end = until;
+    stamps = allowed;
+    tenures.values().forEach(tenure -> tenure.refresh(now));
     for (int shard : shards.list()) {
       if (!stopping.containsKey(shard)
           && !securing.containsKey(shard)
@@ -130,6 +138,7 @@ public final class ShardClaim {
   }
 
   void dropArriving() {
+    urgent |= isArriving();
     arriving.clear();
   }
 
@@ -138,15 +147,28 @@ public final class ShardClaim {
   }
 
   /** This node has the data for the shards that came with a token. */
-  void begin(Token token) {
+  void begin(Now now, Token token, GrantData data) {
     arriving.forEach(
         (shard, granted) -> {
           if (granted.equals(token)) {
             owned.put(shard, token);
+            String what = "shard " + shard + " of \"" + name + "\"";
+            Tenure tenure = data.beginTenure(now, what, stamps, then -> stampsOf(then, shard));
+            if (tenure != null) {
+              tenures.put(shard, tenure);
+            }
           }
         });
     arriving.keySet().removeAll(owned.keySet());
     publish();
+  }
+
+  private @Nullable Stamps stampsOf(Now now, int shard) {
+    Stopping stop = stopping.get(shard);
+    if (stop != null) {
+      return stop.end().leftNanos(now) > 0 ? stop.stamps() : null;
+    }
+    return end != null && end.leftNanos(now) > 0 ? stamps : null;
   }
 
   void stopAll() {
@@ -159,7 +181,7 @@ public final class ShardClaim {
     shards.forEach(
         (shard, token) -> {
           if (end != null && owned.remove(shard, token)) {
-            stopping.put(shard, new Stopping(token, end));
+            stopping.put(shard, new Stopping(token, end, stamps));
           }
         });
     publish();
@@ -168,7 +190,7 @@ public final class ShardClaim {
   private void stopAllBut(Set<Integer> kept) {
     for (Map.Entry<Integer, Token> shard : owned.entrySet()) {
       if (end != null && !kept.contains(shard.getKey())) {
-        stopping.put(shard.getKey(), new Stopping(shard.getValue(), end));
+        stopping.put(shard.getKey(), new Stopping(shard.getValue(), end, stamps));
       }
     }
     owned.keySet().retainAll(kept);
@@ -178,12 +200,16 @@ public final class ShardClaim {
   /**
    * The tasks with these tokens have stopped. Returns the shards that wait for {@link #giveBack}.
    */
-  Map<Integer, Token> stopped(Map<Integer, Token> shards) {
+  Map<Integer, Token> stopped(Now now, Map<Integer, Token> shards) {
     Map<Integer, Token> stopped = new TreeMap<>();
     stopping.forEach(
         (shard, stop) -> {
           if (stop.token().equals(shards.get(shard))) {
             stopped.put(shard, stop.token());
+            Tenure tenure = tenures.get(shard);
+            if (tenure != null) {
+              tenure.close(now);
+            }
           }
         });
     if (stopping.keySet().removeAll(stopped.keySet())) {
@@ -197,8 +223,11 @@ public final class ShardClaim {
     return owned.size();
   }
 
-  void giveBack(Map<Integer, Token> shards) {
-    urgent |= securing.entrySet().removeAll(shards.entrySet());
+  /** Returns false if the lease of these shards has ended before. */
+  boolean giveBack(Map<Integer, Token> shards) {
+    boolean inTime = securing.entrySet().removeAll(shards.entrySet());
+    urgent |= inTime;
+    return inTime;
   }
 
   /** Forgets the shards whose lease has ended. */
@@ -217,13 +246,19 @@ public final class ShardClaim {
   }
 
   private void publish() {
+    for (int shard : List.copyOf(tenures.keySet())) {
+      if (!owned.containsKey(shard) && !stopping.containsKey(shard)) {
+        Objects.requireNonNull(tenures.remove(shard)).lose();
+      }
+    }
     Map<Integer, Token> tokens = new TreeMap<>();
     stopping.forEach((shard, stop) -> tokens.put(shard, stop.token()));
     holder.accept(
         new Ownership(
             Collections.unmodifiableMap(new TreeMap<>(owned)),
             Collections.unmodifiableMap(tokens),
-            end));
+            end,
+            Map.copyOf(tenures)));
   }
 
   long untilNextNanos(Now now) {

@@ -71,14 +71,18 @@ public final class ShardClient {
 
   /** The tasks of these shards, which ran with these tokens, have stopped. */
   public void stopped(Now now, ShardClaim claim, Map<Integer, Token> shards) {
-    Map<Integer, Token> stopped = claim.stopped(shards);
+    Map<Integer, Token> stopped = claim.stopped(now, shards);
     GrantData.Secured giveBack =
         (then, writes) -> {
-          claim.giveBack(stopped);
+          claim.expire(then);
+          if (!claim.giveBack(stopped) || writes == null) {
+            link.effects.reportUnsafe(then, "a shard of \"" + claim.name + "\"");
+          }
           advance(then, claim);
         };
     if (stopped.isEmpty() || !data.secure(now, () -> claims.containsKey(claim.id), giveBack)) {
-      giveBack.done(now, null);
+      claim.giveBack(stopped);
+      advance(now, claim);
     }
   }
 
@@ -169,10 +173,17 @@ public final class ShardClient {
         claim.arrivingNanos = now.nanos();
       }
       if (end.leftNanos(now) > 0
-          && claim.hold(shards, token, end)
+          && claim.hold(now, shards, token, end, data.stampsOf(now, sent, answer))
           && !data.inherit(
-              now, 0, null, () -> claim.awaitsData(token), then -> claim.begin(token))) {
-        claim.begin(token);
+              now,
+              0,
+              null,
+              () -> claim.awaitsData(token),
+              then -> claim.begin(then, token, data))) {
+        claim.begin(now, token, data);
+      }
+      if (mustGiveWay(now, claim, answer)) {
+        claim.dropArriving();
       }
       report(now, claim, null);
     }
@@ -244,7 +255,7 @@ public final class ShardClient {
       }
       ask(now, commander, claim, claim.number + 1, Action.PING, null);
     } else if (commander != null) {
-      giveUpIfBehind(now, claim);
+      noteIfBehind(now, claim);
       ShardSet held = claim.held();
       boolean leaves = claim.leaveEnd != null;
       claim.number += 2;
@@ -256,17 +267,26 @@ public final class ShardClient {
     }
   }
 
-  /** Shards that wait too long for their data go to other nodes, until this one has caught up. */
-  private void giveUpIfBehind(Now now, ShardClaim claim) {
-    long patienceNanos = GrantData.RELEASE_LEASES * link.mandate.leaseNanos();
-    if (claim.isArriving() && now.nanos() - claim.arrivingNanos > patienceNanos) {
-      claim.dropArriving();
-      if (!claim.behind) {
-        claim.behind =
-            data.inherit(
-                now, 0, null, () -> claims.containsKey(claim.id), then -> claim.behind = false);
-      }
+  /**
+   * A node that has waited a lease for data counts as failing until it has caught up. It gives the
+   * shards back once the commander knows a taker. Earlier releases do not say that.
+   */
+  private void noteIfBehind(Now now, ShardClaim claim) {
+    if (!claim.behind && hasWaited(now, claim, 1)) {
+      claim.behind = true;
+      data.keepPace(now, () -> claims.containsKey(claim.id), () -> claim.behind = false);
     }
+  }
+
+  private boolean mustGiveWay(Now now, ShardClaim claim, Answer answer) {
+    return answer.stamps() == null
+        ? hasWaited(now, claim, GrantData.RELEASE_LEASES)
+        : claim.behind && answer.wanted();
+  }
+
+  private boolean hasWaited(Now now, ShardClaim claim, int leases) {
+    return claim.isArriving()
+        && now.nanos() - claim.arrivingNanos > leases * link.mandate.leaseNanos();
   }
 
   private void ask(

@@ -40,6 +40,7 @@ final class ShardServer {
   private static final Set<String> HINDERED = Set.of(FAILING, SLOW);
 
   private final LockTable table;
+  private final LeaseStamps stamps;
   private final long term;
   private final BiConsumer<Now, LockEntry> write;
   private final BiConsumer<String, Answer> send;
@@ -49,10 +50,12 @@ final class ShardServer {
 
   ShardServer(
       LockTable table,
+      LeaseStamps stamps,
       long term,
       BiConsumer<Now, LockEntry> write,
       BiConsumer<String, Answer> send) {
     this.table = table;
+    this.stamps = stamps;
     this.term = term;
     this.write = write;
     this.send = send;
@@ -102,7 +105,15 @@ final class ShardServer {
       call(now, request.name(), entry -> entry.claim() != request.claim());
     }
     LockEntry owned = after.withShards(shards(after).first(quota));
-    return answer(request, Result.DONE, table.validMillis(now, after.key()), List.of(owned));
+    long valid = table.validMillis(now, after.key());
+    boolean wanted =
+        fails(asked) && next.stream().anyMatch(other -> isPresent(other) && !fails(other));
+    return answer(request, Result.DONE, valid, List.of(owned))
+        .with(stamps.next(now, valid), wanted);
+  }
+
+  private boolean isPresent(LockEntry participant) {
+    return !participant.owner().equals(LEAVING) && !absent.contains(participant.key());
   }
 
   /**
@@ -113,7 +124,7 @@ final class ShardServer {
    */
   private Map<Long, Integer> quotas(List<LockEntry> group) {
     List<LockEntry> present = new ArrayList<>(group);
-    present.removeIf(entry -> entry.owner().equals(LEAVING) || absent.contains(entry.key()));
+    present.removeIf(entry -> !isPresent(entry));
     Map<Long, Integer> quotas = new HashMap<>();
     if (!present.isEmpty()) {
       int count = shards(present.get(0)).count();

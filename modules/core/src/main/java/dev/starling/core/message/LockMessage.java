@@ -66,7 +66,19 @@ public sealed interface LockMessage extends Message {
     /** The participants of a group of shards; with an empty name, those of all groups. */
     GROUPS,
     /** The end of another holder's lease and minimum. The owner is the sortable of its token. */
-    FORCE;
+    FORCE,
+    /** A survey of the voters. The answer names what the commander has after it. */
+    SURVEY,
+    /** An answer once a majority has the writes that the request names. */
+    SECURE;
+
+    /**
+     * Returns whether it concerns shared data, and not the table. Only a commander that has sent
+     * {@link Stamps} gets such a request.
+     */
+    public boolean isErrand() {
+      return this == SURVEY || this == SECURE;
+    }
 
     private boolean onlyReads() {
       return this == LIST || this == GROUPS;
@@ -86,7 +98,7 @@ public sealed interface LockMessage extends Message {
     TURN,
     /** The lock is free, but that is not stored yet. {@link #DONE} follows. */
     FREED,
-    /** The lease has ended. */
+    /** The lease has ended. With the number 0 it answers no request: it was freed by force. */
     GONE,
     /** There is no room in the table or the queues, or for further locks in a list. */
     FULL
@@ -118,7 +130,7 @@ public sealed interface LockMessage extends Message {
       @Nullable VersionVector wrote)
       implements LockMessage {
     public Request {
-      if (!action.onlyReads() || !name.isEmpty()) {
+      if (!(action.onlyReads() || action.isErrand()) || !name.isEmpty()) {
         LockEntry.checkName(name);
       }
       LockEntry.checkOwner(owner);
@@ -169,6 +181,7 @@ public sealed interface LockMessage extends Message {
 
     @Override
     public Feature feature() {
+
       return action == Action.FORCE ? Feature.FORCED_RELEASE : Feature.LOCKS;
     }
 
@@ -201,6 +214,8 @@ public sealed interface LockMessage extends Message {
    * @param validMillis how long the lease lasts, counted from when the request was sent
    * @param locks the lock that was asked for, if somebody has it; or all, for a list
    * @param legacy with a grant, what its holder needs; null if the commander does not say
+   * @param stamps with a grant, a renewal or a ping; null if the commander does not say
+   * @param wanted with these, whether somebody else would take the lock or the shards
    */
   record Answer(
       long claim,
@@ -208,16 +223,23 @@ public sealed interface LockMessage extends Message {
       Result result,
       long validMillis,
       LockChanges locks,
-      @Nullable Legacy legacy)
+      @Nullable Legacy legacy,
+      @Nullable Stamps stamps,
+      boolean wanted)
       implements LockMessage {
     /** Creates an answer that is no grant of a lock. */
     public Answer(long claim, long number, Result result, long validMillis, LockChanges locks) {
-      this(claim, number, result, validMillis, locks, null);
+      this(claim, number, result, validMillis, locks, null, null, false);
     }
 
     /** Returns this answer as a grant. */
     public Answer with(Legacy left) {
-      return new Answer(claim, number, result, validMillis, locks, left);
+      return new Answer(claim, number, result, validMillis, locks, left, stamps, wanted);
+    }
+
+    /** Returns this answer as one that begins or prolongs a lease. */
+    public Answer with(Stamps allowed, boolean byOthers) {
+      return new Answer(claim, number, result, validMillis, locks, legacy, allowed, byOthers);
     }
 
     @Override
@@ -237,6 +259,10 @@ public sealed interface LockMessage extends Message {
       if (legacy != null) {
         check.count("failure", legacy.failure());
         check.vector(legacy.writes());
+      }
+      if (stamps != null) {
+        check.stamp("ceiling", stamps.ceiling());
+        check.range("floor", stamps.floor(), 0, stamps.ceiling());
       }
       locks.check(check);
     }

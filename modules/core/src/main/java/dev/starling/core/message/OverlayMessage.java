@@ -68,12 +68,19 @@ public sealed interface OverlayMessage extends Message {
    * @param digest hash of all current values of the sender
    * @param clockMillis the sender's wall clock, in milliseconds since the epoch
    * @param survey the number in the {@link StateRequest} that this answers; 0 for none
+   * @param copy how much the answer to a survey proves
    */
-  record State(boolean full, VersionVector vector, long digest, long clockMillis, long survey)
+  record State(
+      boolean full,
+      VersionVector vector,
+      long digest,
+      long clockMillis,
+      long survey,
+      Completeness copy)
       implements OverlayMessage {
     /** Creates a state that answers no survey. */
     public State(boolean full, VersionVector vector, long digest, long clockMillis) {
-      this(full, vector, digest, clockMillis, 0);
+      this(full, vector, digest, clockMillis, 0, Completeness.PARTIAL);
     }
 
     @Override

@@ -1,33 +1,25 @@
 package dev.starling.core.overlay;
 
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.Stamps;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
+import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * Tells which changes this node and its members have, for those who must wait for that.
- *
- * <p>A <i>survey</i> asks members for their vectors. Each answer repeats its number, because a
- * state that was already on its way may be older than a write that the survey must find. An answer
- * that has more than this node starts the usual repair.
- */
+/** Tells which changes this node and its members have, for those who must wait for that. */
 public final class Copies {
   private final OverlayReplica replica;
   private final Synchronizer synchronizer;
   private final TacticalOverlay.Effects effects;
 
-  /** The members that the present survey has asked, and whether each will repeat its number. */
-  private final Map<String, Boolean> asked = new HashMap<>();
-
-  private final Map<String, VersionVector> answers = new HashMap<>();
-  private final Set<String> caughtUp = new HashSet<>();
-  private long survey;
+  private final List<Survey> surveys = new ArrayList<>();
+  private long lastSurvey;
 
   Copies(OverlayReplica replica, Synchronizer synchronizer, TacticalOverlay.Effects effects) {
     this.replica = replica;
@@ -86,46 +78,57 @@ public final class Copies {
     synchronizer.hurryOwnWrites(now, members());
   }
 
-  /** Forgets all answers so far, and ignores those that are on their way. */
-  public void resetSurvey() {
-    survey++;
-    asked.clear();
-    answers.clear();
-    caughtUp.clear();
+  /** The same for changes of any node, to the members that have not confirmed them. */
+  public void hurry(Now now, VersionVector changes) {
+    synchronizer.hurryAll(now, changes);
+  }
+
+  /** Returns the changes that readers of this node see. */
+  public VersionVector vector() {
+    return replica.vector();
+  }
+
+  /** See {@link TacticalOverlay#hasDataOf}. */
+  public boolean hasDataOf(String member) {
+    return synchronizer.hasDataOf(member);
+  }
+
+  /** Returns the time since a byte has last arrived from a connected member. */
+  public long silentNanos(String member) {
+    return effects.silentNanos(member);
+  }
+
+  /** Returns the median of the wall clocks of all members, as a timestamp. */
+  public long swarmStamp(Now now) {
+    return HybridClock.stamp(Math.max(0, now.epochMillis() + replica.clocks.offsetMillis(now)), 0);
   }
 
   /**
-   * Asks a member, unless it has answered.
+   * A holder begins. Also the writes of this node that are under no lease stay above its floor.
    *
-   * @param again whether to repeat a question that has no answer yet
-   * @param numbers whether the member repeats the number. Otherwise its next complete state counts
+   * @param what names what it holds
    */
-  public void ask(String member, boolean again, boolean numbers) {
-    if (!answers.containsKey(member) && (asked.put(member, numbers) == null || again)) {
-      effects.send(member, new OverlayMessage.StateRequest(survey));
-    }
+  public Tenure beginTenure(Now now, String what, Stamps first, Tenure.Source source) {
+    replica.stampAbove(now, first.floor());
+    return new Tenure(replica, what, first, source);
   }
 
-  /** Returns whether this node has all that a member had when it answered the survey. */
-  public boolean isCaughtUpWith(String member) {
-    VersionVector theirs = answers.get(member);
-    if (theirs != null && !caughtUp.contains(member) && has(theirs)) {
-      caughtUp.add(member);
-    }
-    return caughtUp.contains(member);
+  /** Returns a survey that gets answers until {@link #endSurvey}. */
+  public Survey beginSurvey() {
+    Survey survey = new Survey(++lastSurvey, replica, effects);
+    surveys.add(survey);
+    return survey;
+  }
+
+  public void endSurvey(Survey survey) {
+    surveys.remove(survey);
   }
 
   void handleState(String from, OverlayMessage.State state) {
-    Boolean numbers = asked.get(from);
-    if (numbers != null && state.full() && (!numbers || state.survey() == survey)) {
-      answers.putIfAbsent(from, state.vector());
-    }
+    surveys.forEach(survey -> survey.handleState(from, state));
   }
 
-  /** What only that process had may be gone, so the next one under its name is asked again. */
   void handleDisconnected(String node) {
-    asked.remove(node);
-    answers.remove(node);
-    caughtUp.remove(node);
+    surveys.forEach(survey -> survey.handleDisconnected(node));
   }
 }

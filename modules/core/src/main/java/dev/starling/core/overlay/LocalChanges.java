@@ -5,11 +5,11 @@ import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
-import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalChanges {
   private final CausalStore<OverlayKey, Value.Dictionary> store;
   private final Replica self;
-  private final HybridClock clock;
+  private final LongUnaryOperator stamps;
   private final List<Delta<OverlayKey, Value.Dictionary>> deltas = new ArrayList<>(1);
 
   /** The changes that are in no delta yet. */
@@ -34,12 +34,14 @@ final class LocalChanges {
    * Starts without changes.
    *
    * @param store the state on which the changes are based
+   * @param stamps gives the timestamp of a write, from the highest one that it replaces
    * @throws IllegalArgumentException if {@code self} is retired in that state
    */
-  LocalChanges(CausalStore<OverlayKey, Value.Dictionary> store, Replica self, HybridClock clock) {
+  LocalChanges(
+      CausalStore<OverlayKey, Value.Dictionary> store, Replica self, LongUnaryOperator stamps) {
     this.store = store;
     this.self = self;
-    this.clock = clock;
+    this.stamps = stamps;
     this.counter = store.next(self).counter() - 1;
   }
 
@@ -55,7 +57,7 @@ final class LocalChanges {
       replaced[i] = existing.get(i).dot();
       newestStamp = Math.max(newestStamp, existing.get(i).stamp());
     }
-    long stamp = clock.nextAfter(newestStamp);
+    long stamp = stamps.applyAsLong(newestStamp);
     Dot dot = new Dot(self, counter + entries.size() + 1);
     append(
         new Delta.Entry<>(

@@ -48,6 +48,7 @@ final class OverlayReplica {
   private final EventSink events;
   private final ChangeEvents changeEvents = new ChangeEvents();
   private final Durability durability;
+  private final LeasedClock leased = new LeasedClock();
   private Replica self;
   private OwnWrites past = new OwnWrites();
 
@@ -253,13 +254,22 @@ final class OverlayReplica {
    * is ignored if there is nothing to remove.
    *
    * @param unlimited whether the store may grow beyond the limit for its memory
+   * @param tenures the leases under which they are made
    * @return the staged deltas; if empty, there is nothing to commit
-   * @throws OverlayException if the writes need too much memory; nothing is staged then
+   * @throws OverlayException if the writes need too much memory, or come too late; nothing is
+   *     staged then
    */
   List<Delta<OverlayKey, Value.Dictionary>> stage(
-      Now now, Map<OverlayKey, ? extends Value.@Nullable Dictionary> values, boolean unlimited) {
+      Now now,
+      Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
+      boolean unlimited,
+      List<Tenure> tenures) {
     readClock(now);
-    LocalChanges changes = new LocalChanges(staged, self, clock);
+    for (Tenure tenure : tenures) {
+      tenure.check(now, values.keySet());
+    }
+    LocalChanges changes =
+        new LocalChanges(staged, self, replaced -> leased.next(clock, tenures, replaced));
     values.forEach(changes::add);
     List<Delta<OverlayKey, Value.Dictionary>> deltas = changes.toDeltas();
     CausalStore<OverlayKey, Value.Dictionary> after = staged;
@@ -272,8 +282,17 @@ final class OverlayReplica {
     if (!deltas.isEmpty()) {
       staged = after;
       waiting.add(deltas);
+      for (Tenure tenure : tenures) {
+        tenure.handleStaged(values.keySet());
+      }
     }
     return deltas;
+  }
+
+  /** All further writes get a higher timestamp, unless that is too far ahead. */
+  void stampAbove(Now now, long stamp) {
+    readClock(now);
+    clock.observe(stamp);
   }
 
   /** Applies the oldest staged writes, and returns their number. */
@@ -339,8 +358,7 @@ final class OverlayReplica {
 
   /**
    * Reads the wall clock, and sets the hybrid clock back if it turns out to be ahead. That is safe,
-   * because a write that replaces another one always gets a higher timestamp, and nothing else
-   * depends on their order.
+   * because timestamps only choose among concurrent writes.
    */
   private void readClock(Now now) {
     wallMillis = clocks.millis(now);

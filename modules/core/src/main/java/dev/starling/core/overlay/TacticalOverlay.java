@@ -8,6 +8,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
@@ -59,6 +60,9 @@ public final class TacticalOverlay implements Protocol {
   /** What other members must have before this node leaves; null until it begins to leave. */
   private @Nullable VersionVector handover;
 
+  /** The leases of the writes within {@link #under}. */
+  private List<Tenure> tenures = List.of();
+
   /** Whether the expiry of stored entries is known. */
   private boolean started;
 
@@ -103,6 +107,11 @@ public final class TacticalOverlay implements Protocol {
     /** Returns whether this node has the right to write. */
     default boolean mayWriteItself() {
       return true;
+    }
+
+    /** Returns how much the answer of this node to a survey proves. */
+    default Completeness completeness(Now now) {
+      return Completeness.PARTIAL;
     }
 
     /** Returns whether a Starling member is down. */
@@ -458,7 +467,8 @@ public final class TacticalOverlay implements Protocol {
     if (refusal != null) {
       throw notKept(refusal);
     }
-    List<Delta<OverlayKey, Value.Dictionary>> deltas = replica.stage(now, values, unlimited);
+    List<Delta<OverlayKey, Value.Dictionary>> deltas =
+        replica.stage(now, values, unlimited, tenures);
     Durability.Callback waiter = new Write(deltas, outcome);
     if (deltas.isEmpty()) {
       durability.afterAll(now, waiter);
@@ -503,6 +513,16 @@ public final class TacticalOverlay implements Protocol {
       replica.unstage();
       outcome.refused(notKept(why));
       acks.handleUnstaged();
+    }
+  }
+
+  /** Makes the writes of an action under leases of this node. */
+  public void under(List<Tenure> leases, Runnable writes) {
+    tenures = leases;
+    try {
+      writes.run();
+    } finally {
+      tenures = List.of();
     }
   }
 

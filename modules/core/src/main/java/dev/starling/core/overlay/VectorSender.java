@@ -1,6 +1,7 @@
 package dev.starling.core.overlay;
 
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.message.Completeness;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
@@ -220,6 +221,12 @@ final class VectorSender {
     peer.newsDue = false;
     effects.send(
         node,
-        new OverlayMessage.State(full, news, replica.store().digest(), now.epochMillis(), survey));
+        new OverlayMessage.State(
+            full,
+            news,
+            replica.store().digest(),
+            now.epochMillis(),
+            survey,
+            survey == 0 ? Completeness.PARTIAL : effects.completeness(now)));
   }
 }

@@ -61,7 +61,7 @@ final class CandidateOrder {
     return successor(isPrepared) != null;
   }
 
-  private @Nullable PeerState successor(Predicate<PeerState> isPrepared) {
+  @Nullable PeerState successor(Predicate<PeerState> isPrepared) {
     return electorate.peers.reachable().stream()
         .filter(peer -> peer.isSettled() && mayCommand(peer) && !peer.isLeaving())
         .filter(peer -> peer.state.memory() != VoteMemory.FRESH && isPrepared.test(peer))

@@ -101,6 +101,16 @@ final class Electorate {
     return leaseNanos + leaseNanos / 10;
   }
 
+  /** Returns a time within which bytes arrive from each member whose link works. */
+  long silenceNanos() {
+    return 2 * health.pingInterval().toNanos();
+  }
+
+  /** Returns whether a commander that has become an observer has nothing more to wait for. */
+  boolean mustStepDown(Now now) {
+    return refused || (!selfVotes() && locks.mayPassCommand(now, true));
+  }
+
   long marginNanos() {
     return withMargin(leaseNanos) - leaseNanos;
   }

@@ -22,7 +22,7 @@ final class Jobs {
   private final ShownTopology shown;
   private final Consumer<List<RoleAssignment>> spread;
   private List<String> names = List.of();
-  private boolean unfit;
+  private boolean failing;
 
   /** The assignment by which this node has stepped back, and the role that returns afterwards. */
   private @Nullable RoleAssignment steppedBack;
@@ -41,7 +41,7 @@ final class Jobs {
 
   void set(List<String> jobs, List<String> movable, boolean cannotRun) {
     names = jobs;
-    unfit = cannotRun;
+    failing = cannotRun;
     electorate.notes.setJobs(
         Stream.concat(jobs.stream(), movable.stream()).map(String::hashCode).toList());
   }
@@ -89,6 +89,8 @@ final class Jobs {
   void updateRole(Now now) {
     RoleTable roles = electorate.roles;
     long incarnation = electorate.incarnation();
+    boolean unfit =
+        failing || (electorate.locks.lacksDataForJobs() && (steppedBack != null || hasHeir()));
     if (steppedBack != null && (!unfit || steppedBack.incarnation() != incarnation)) {
       if (steppedBack.equals(roles.assignment(electorate.self, incarnation))) {
         spread.accept(roles.assign(now, electorate.self, incarnation, earlier));
@@ -102,6 +104,14 @@ final class Jobs {
       spread.accept(roles.assign(now, electorate.self, incarnation, Role.WINGMATE));
       steppedBack = roles.assignment(electorate.self, incarnation);
     }
+  }
+
+  /** Returns whether the node that would command next serves, and has the jobs of this one. */
+  private boolean hasHeir() {
+    PeerState next = new CandidateOrder(electorate).successor(peer -> true);
+    List<Integer> own = electorate.notes.get().jobs();
+    List<Integer> theirs = next == null || next.isJoining() ? null : next.notes().jobs();
+    return own != null && theirs != null && !own.isEmpty() && theirs.containsAll(own);
   }
 
   /** Compares the tasks of this node with those of the commander. */

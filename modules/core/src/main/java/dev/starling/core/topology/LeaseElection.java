@@ -43,6 +43,7 @@ final class LeaseElection implements Election {
   private final CandidateOrder order;
   private final Vacancy vacancy;
   private final MachineSuspension suspension;
+  private final Isolation isolation;
   final HolderContact contact;
 
   /** The latest version, and when it was first seen; null before the first answer. */
@@ -85,13 +86,14 @@ final class LeaseElection implements Election {
       Electorate electorate,
       LeasePort store,
       RandomGenerator random,
-      ProtocolEffects effects) {
+      TopologyManager.Effects effects) {
     this.electorate = electorate;
     this.store = store;
     this.effects = effects;
     this.order = new CandidateOrder(electorate);
     this.vacancy = new Vacancy(now, electorate.config.claimTimeout()::toNanos, random);
     this.suspension = new MachineSuspension(now);
+    this.isolation = new Isolation(electorate, effects::silentNanos);
     this.contact = new HolderContact(electorate);
     this.longestNanos = electorate.leaseNanos;
     this.nextNanos = now.nanos();
@@ -117,6 +119,8 @@ final class LeaseElection implements Election {
     seen = lease;
     if (before == null || !before.version().equals(lease.version())) {
       seenNanos = now.nanos();
+      isolation.handleVersion(
+          commanderOf(lease), before != null && before.holder().equals(lease.holder()));
       longestNanos = Math.max(longestNanos, durationNanos(lease));
       failure = written != null || !isOwn(lease) ? null : failure;
     }
@@ -196,9 +200,12 @@ final class LeaseElection implements Election {
   @Override
   public LeaderView advance(Now now) {
     if (held != null && confirmed) {
-      if (endNanos - now.nanos() <= 0 || !electorate.selfVotes() || electorate.isOutbid(held)) {
+      if (endNanos - now.nanos() <= 0
+          || electorate.mustStepDown(now)
+          || electorate.isOutbid(held)) {
         held = null;
-      } else if (electorate.hasResigned() || order.yieldsToPromoted(peer -> true)) {
+      } else if (electorate.hasResigned()
+          || electorate.locks.mayPassCommand(now, order.yieldsToPromoted(peer -> true))) {
         held = null;
       }
     }
@@ -288,6 +295,7 @@ final class LeaseElection implements Election {
         && !electorate.isLeaving()
         && !(electorate.options.joinOnly() && lease.version().isEmpty())
         && vacancy.allowsCandidacy(now)
+        && vacancy.lengthNanos(now) >= isolation.delayNanos()
         && (!order.reachesBefore(order.selfRank()) || vacancy.allowsTakeOver(now));
   }
 

@@ -23,4 +23,19 @@ public interface LockKeeper {
    * @param own whether this node has written it, in a term that it already held and still holds
    */
   default void handleRecord(Now now, String locks, boolean own) {}
+
+  /**
+   * Returns whether the commander should release its term now, because its jobs have ended and its
+   * writes are safe. Asked at each of its decisions.
+   *
+   * @param wanted whether roles put another node in its place. Once in a term is enough
+   */
+  default boolean mayPassCommand(Now now, boolean wanted) {
+    return wanted;
+  }
+
+  /** Returns whether the jobs of this node have waited a lease for data, and it still lags. */
+  default boolean lacksDataForJobs() {
+    return false;
+  }
 }

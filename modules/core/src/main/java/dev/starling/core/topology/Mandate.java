@@ -159,4 +159,28 @@ public final class Mandate {
     }
     decide.run();
   }
+
+  /** Makes the election decide without delay. */
+  public void decideSoon() {
+    decide.run();
+  }
+
+  public boolean isSelf(String node) {
+    return node.equals(electorate.self);
+  }
+
+  /** Returns whether this node is in the set of voters. */
+  public boolean hasSeat() {
+    return electorate.hasSeat();
+  }
+
+  /** Returns how long this node commands at least, if it has an {@link #ownTerm}. */
+  public long commandLeftNanos(Now now) {
+    return election.commandEndNanos(now) - now.nanos();
+  }
+
+  /** Returns a time within which bytes arrive from each member whose link works. */
+  public long silenceNanos() {
+    return electorate.silenceNanos();
+  }
 }

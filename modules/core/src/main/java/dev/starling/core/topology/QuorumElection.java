@@ -536,7 +536,7 @@ final class QuorumElection implements Election {
   }
 
   private void advanceCommand(Now now, Command command) {
-    if (!commands(now) || !electorate.selfVotes() || electorate.isOutbid(token(command.own))) {
+    if (!commands(now) || electorate.mustStepDown(now) || electorate.isOutbid(token(command.own))) {
       release(now);
       return;
     }
@@ -550,7 +550,7 @@ final class QuorumElection implements Election {
             ? electorate.dismissed
                 || electorate.voters() == null
                 || order.hasSuccessor(command::isPrepared)
-            : order.yieldsToPromoted(command::isPrepared);
+            : electorate.locks.mayPassCommand(now, order.yieldsToPromoted(command::isPrepared));
     // Without a disk that works, a commander could not pass on any seat.
     if (yields || (electorate.notes.diskFails() && command.isDispensable(now))) {
       release(now);

@@ -190,7 +190,10 @@ final class QuorumReport {
     return seats.isEmpty() && recovery.isRunning();
   }
 
-  private static String justStarted() {
+  private String justStarted() {
+    if (recovery.awaitsAnswers()) {
+      return "this node has no stored vote, and votes once the missing voters have answered or are down";
+    }
     return "this node has just started, and waits before it votes";
   }
 }

@@ -72,6 +72,11 @@ public final class TopologyManager implements Protocol {
     /** Returns how much longer than usual to wait for others; positive if this node is slow. */
     long patienceNanos();
 
+    /** Returns the time since a byte has last arrived from a connected member. */
+    default long silentNanos(String node) {
+      return 0;
+    }
+
     /** Returns the named locks, which must outlast commanders and voters. */
     LockKeeper locks();
   }

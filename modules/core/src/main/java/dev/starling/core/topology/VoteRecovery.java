@@ -7,6 +7,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -98,9 +99,32 @@ final class VoteRecovery {
       memory = VoteMemory.KEPT;
     } else if (mayFound && hearsQuorumWithoutVotes()) {
       memory = VoteMemory.FOUNDING;
+    } else if (haveAllLiveVotersAnswered(now)) {
+      recover(now);
     } else {
       askOthers(now);
     }
+  }
+
+  /**
+   * Voters that are down do not count, or a node that has joined just before they were cut off
+   * could never vote. Their leases have ended. One that this node has never met gets the same time.
+   */
+  private boolean haveAllLiveVotersAnswered(Now now) {
+    if (answers.isEmpty() || now.nanos() - startNanos < electorate.health.downAfter().toNanos()) {
+      return false;
+    }
+    List<PeerState> voters =
+        electorate.peers.live().stream()
+            .filter(peer -> electorate.isVoter(peer) && peer.votes())
+            .toList();
+    return 1 + voters.size() >= electorate.config.quorum().size()
+        && voters.stream()
+            .allMatch(
+                peer ->
+                    answers.containsKey(peer.node)
+                        || (electorate.peers.isReachable(peer)
+                            && peer.state.memory() != VoteMemory.KEPT));
   }
 
   /**
@@ -161,17 +185,28 @@ final class VoteRecovery {
       return;
     }
     answers.put(from.node, answer);
-    long highest = 0;
+
     int voters = 0;
     for (VoteMessage.History each : answers.values()) {
-      highest = Math.max(highest, each.promised());
+
       voters = Math.max(voters, each.voters());
     }
     if (answers.size() >= voters - electorate.config.quorum().size() + 1) {
-      memory = VoteMemory.KEPT;
-      answers.clear();
-      electorate.voter.recover(now, highest);
+      recover(now);
     }
+  }
+
+  private void recover(Now now) {
+    long highest =
+        answers.values().stream().mapToLong(VoteMessage.History::promised).max().orElse(0);
+    memory = VoteMemory.KEPT;
+    answers.clear();
+    electorate.voter.recover(now, highest);
+  }
+
+  /** Returns whether it has waited for all leases, and only lacks the answers of further voters. */
+  boolean awaitsAnswers() {
+    return !answers.isEmpty();
   }
 
   long untilNextNanos(Now now) {

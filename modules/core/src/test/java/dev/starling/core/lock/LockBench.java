@@ -215,10 +215,8 @@ final class LockBench implements LockManager.Effects {
   }
 
   @Override
-  public boolean numbersSurveys(String node) {
-    return true;
-  }
+  public void reportData(Now now, @Nullable String problem) {}
 
   @Override
-  public void reportData(Now now, @Nullable String problem) {}
+  public void reportUnsafe(Now now, String what) {}
 }

@@ -43,7 +43,8 @@ class LocalChangesTest {
   void deltasFitIntoMessagesAndHaveTheEffectOfSingleChanges(int maxTextBytes) {
     CausalStore<OverlayKey, Value.Dictionary> before =
         writesOf(SELF).merge(writesOf(Replica.of("b", 1)));
-    LocalChanges changes = new LocalChanges(before, SELF, HybridClock.of(SELF, () -> WALL_MILLIS));
+    LocalChanges changes =
+        new LocalChanges(before, SELF, HybridClock.of(SELF, () -> WALL_MILLIS)::nextAfter);
     HybridClock clock = HybridClock.of(SELF, () -> WALL_MILLIS);
     CausalStore<OverlayKey, Value.Dictionary> oneByOne = before;
     for (int i = 0; i < KEYS; i++) {

@@ -228,4 +228,34 @@ class LocksTest {
     assertEquals(403, api.send("POST", LOCKS + "/a", "", reader).statusCode());
     assertEquals(401, api.send("POST", LOCKS + "/a").statusCode());
   }
+
+  @Test
+  void aWriteThatNamesALeaseNeedsIt() throws Exception {
+    JsonNode lease = call(201, "POST", "/guard");
+    String entry = "/api/v1/maps/m/k?lease=" + lease.path("lease").asString();
+    assertEquals(
+        204,
+        api.send(
+                "PUT",
+                entry,
+                "1",
+                "Authorization",
+                "Bearer " + TOKEN,
+                "Content-Type",
+                "application/json")
+            .statusCode());
+    call(204, "DELETE", pathOf(lease));
+    assertEquals(
+        409,
+        api.send(
+                "PUT",
+                entry,
+                "2",
+                "Authorization",
+                "Bearer " + TOKEN,
+                "Content-Type",
+                "application/json")
+            .statusCode());
+    assertEquals(1, swarm.map("m", String.class, Integer.class).get("k").orElseThrow());
+  }
 }

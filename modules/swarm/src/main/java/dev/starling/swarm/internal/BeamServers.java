@@ -56,6 +56,7 @@ public final class BeamServers {
     new ShardRequests(node, swarm).addTo(requests);
     status = new StatusRequests(node, loop);
     status.addTo(requests);
+    requests.wrap((name, handler) -> locks.underLeasesOfCaller(handler));
     requests.wrap(new NotReady(loop::knowsSwarm, calls::refusesNew, subscribers)::guard);
     requests.registerFunctions(node, STARLING);
     RemoteShell.register(node);

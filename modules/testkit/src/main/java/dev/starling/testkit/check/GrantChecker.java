@@ -24,6 +24,7 @@ public final class GrantChecker {
   private long writes;
   private long reads;
   private long excused;
+  private long forgiven;
   private int losses;
 
   /** Knows where a write may be lost without a fault of the grants. */
@@ -139,6 +140,7 @@ public final class GrantChecker {
   /** The swarm has lost its voters or its record, so nothing that was written so far is owed. */
   public void forgive() {
     losses++;
+    forgiven += owed.values().stream().mapToLong(List::size).sum();
     owed.clear();
   }
 
@@ -147,7 +149,18 @@ public final class GrantChecker {
     return reads;
   }
 
-  /** Returns how many writes were lost with the nodes that had them. */
+  /**
+   * Returns how many writes were no longer checked, because "a majority of voters loses its memory
+   * at once" or "somebody deletes the Lease object" (the guide to locks).
+   */
+  public long forgiven() {
+    return forgiven;
+  }
+
+  /**
+   * Returns how many writes were missed, because "acknowledged data can end with the nodes that
+   * have them", or "a holder gets only the data of the members that it hears".
+   */
   public long excused() {
     return excused;
   }

@@ -13,8 +13,10 @@ import dev.starling.core.lock.Deadline;
 import dev.starling.core.lock.LockTerms;
 import dev.starling.core.lock.Ownership;
 import dev.starling.core.lock.ShardClaim;
+import dev.starling.core.lock.Succession;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.overlay.AckCallback;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
 import dev.starling.testkit.check.GrantChecker;
@@ -33,7 +35,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The program of one process in a {@link GrantScenario}. It writes whenever it holds something. */
-final class GrantHolders {
+final class GrantHolders implements Succession.Heir {
   private static final List<String> LOCKS = List.of("a", "b");
   private static final int SHARDS = 2;
   private static final String COMMAND = "the command";
@@ -74,7 +76,7 @@ final class GrantHolders {
             core.locks().carryNoData(now);
           }
           group = core.locks().shards(now).join(now, "g", SHARDS, this::handleShards);
-          core.locks().inheritCommands(now, this::handleCommand);
+          core.locks().succession(now).setHeir(this);
           later(1_000, Turn::new);
         });
   }
@@ -135,7 +137,22 @@ final class GrantHolders {
     public void unknown(OutcomeUnknownException why) {}
   }
 
-  private void handleCommand(long term) {
+  @Override
+  public void end(long term) {
+    Holding last = command;
+    later(
+        20,
+        (core, now) -> {
+          if (last != null) {
+            write(last, core, now);
+            last.release();
+          }
+          core.locks().succession(now).handleJobsEnded(now, term);
+        });
+  }
+
+  @Override
+  public void begin(long term, @Nullable Tenure tenure) {
     if (!tasksEnded) {
       command = begin(COMMAND, () -> commandLeftNanos(term));
       keepWriting(command);

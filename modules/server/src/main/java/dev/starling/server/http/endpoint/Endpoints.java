@@ -33,11 +33,12 @@ public final class Endpoints {
     endpoints.add(new PromoteEndpoint(PREFIX + "/topology/promote", node));
     endpoints.addAll(VotersEndpoint.all(node));
     endpoints.addAll(TagsEndpoint.all(node, events));
-    endpoints.addAll(LocksEndpoint.all(node));
+    LocksEndpoint locks = new LocksEndpoint(node);
+    endpoints.addAll(locks.all());
     endpoints.addAll(ShardsEndpoint.all(node));
     endpoints.add(new OverlayEndpoint(node));
-    endpoints.addAll(OverlayWriteEndpoint.all(node));
-    endpoints.addAll(SharedEndpoint.all(node));
+    endpoints.addAll(locks.guarding(OverlayWriteEndpoint.all(node)));
+    endpoints.addAll(locks.guarding(SharedEndpoint.all(node)));
     endpoints.add(new EntriesEndpoint(node));
     endpoints.add(new BackupEndpoint(node));
     endpoints.add(new RestoreEndpoint(node));

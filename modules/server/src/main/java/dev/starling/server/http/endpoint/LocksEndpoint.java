@@ -12,6 +12,7 @@ import dev.starling.server.http.transport.Query;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.internal.host.Guard;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -85,18 +86,29 @@ final class LocksEndpoint {
     }
   }
 
-  private LocksEndpoint(NodeHandle node) {
+  LocksEndpoint(NodeHandle node) {
     this.node = node;
   }
 
-  static List<Endpoint> all(NodeHandle node) {
-    LocksEndpoint locks = new LocksEndpoint(node);
+  /** Returns these endpoints, of which those that write accept the id of a lease. */
+  List<Endpoint> guarding(List<Endpoint> endpoints) {
+    return endpoints.stream()
+        .map(each -> each.method() == HttpMethod.GET ? each : new LeasedWrite(each, this::lease))
+        .toList();
+  }
+
+  private @Nullable Lease lease(String id) {
+    Held held = byId.get(id);
+    return held == null ? null : held.lease;
+  }
+
+  List<Endpoint> all() {
     return List.of(
-        new Call(HttpMethod.GET, PATH, locks::list),
-        new Call(HttpMethod.POST, PATH + "/{name}", locks::acquire),
-        new Call(HttpMethod.DELETE, PATH + "/{name}", locks::force),
-        new Call(HttpMethod.PUT, PATH + "/{name}/{lease}", locks::renew),
-        new Call(HttpMethod.DELETE, PATH + "/{name}/{lease}", locks::release));
+        new Call(HttpMethod.GET, PATH, this::list),
+        new Call(HttpMethod.POST, PATH + "/{name}", this::acquire),
+        new Call(HttpMethod.DELETE, PATH + "/{name}", this::force),
+        new Call(HttpMethod.PUT, PATH + "/{name}/{lease}", this::renew),
+        new Call(HttpMethod.DELETE, PATH + "/{name}/{lease}", this::release));
   }
 
   private void list(Exchange exchange) throws InterruptedException {
@@ -159,6 +171,11 @@ final class LocksEndpoint {
     Held held = held(exchange);
     byId.remove(segment(exchange, 1));
     await(held.lease.closeAsync());
+    if (Guard.of(held.lease) != null && !await(held.lease.handedOver())) {
+      throw new ApiError(
+          HttpStatus.NOT_FOUND,
+          "This lease has ended before a majority had confirmed the writes of this node, so they may not count.");
+    }
     exchange.status(HttpStatus.NO_CONTENT);
   }
 

@@ -21,8 +21,11 @@ import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.LeaseScope;
 import dev.starling.swarm.internal.lock.Locks;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +60,9 @@ public final class LockRequests implements ProcessHandler {
   private final Locks locks;
   private final Map<Key, Holder> holders = new HashMap<>();
 
+  /** The leases of these holders, also the lost ones. */
+  private final Map<Pid, List<Lease>> leases = new HashMap<>();
+
   /** Monitors the holders, also after their links have ended. */
   private final LocalProcess watcher;
 
@@ -80,6 +86,22 @@ public final class LockRequests implements ProcessHandler {
             "locks",
             0,
             args -> locks.list().thenApply(LockRequests::list).exceptionally(LockRequests::error));
+  }
+
+  /** Returns a handler whose writes are under the locks that the calling process holds. */
+  public Requests.Handler underLeasesOfCaller(Requests.Handler handler) {
+    return args -> {
+      List<Lease> held = leases.get(args.caller());
+      if (held == null) {
+        return handler.handle(args);
+      }
+      List<LeaseScope> scopes = held.stream().map(LeaseScope::enter).toList();
+      try {
+        return handler.handle(args);
+      } finally {
+        scopes.forEach(LeaseScope::close);
+      }
+    };
   }
 
   /**
@@ -221,7 +243,17 @@ public final class LockRequests implements ProcessHandler {
     if (holder == null) {
       throw new IllegalStateException("this process does not hold that lock");
     }
-    return holder.release().thenApply(done -> Atom.OK);
+    Lease lease = holder.lease;
+    return holder.release().thenCompose(done -> outcome(lease));
+  }
+
+  private static CompletionStage<Term> outcome(@Nullable Lease closed) {
+    if (closed == null || !Guard.hasWrites(closed)) {
+      return CompletableFuture.completedFuture(Atom.OK);
+    }
+    return closed
+        .handedOver()
+        .thenApply(safe -> safe ? Atom.OK : error(Locks.notHandedOver(closed)));
   }
 
   private static Term list(List<HeldLock> all) {
@@ -282,6 +314,9 @@ public final class LockRequests implements ProcessHandler {
 
     private Term hold(Lease granted) {
       lease = granted;
+      if (holders.get(key) == this) {
+        leases.computeIfAbsent(key.pid, first -> new ArrayList<>()).add(granted);
+      }
       process.link(key.pid);
       granted.onLost(this::handleLost);
       return TupleTerm.of(Atom.OK, StarlingRequests.token(granted.token()));
@@ -331,6 +366,10 @@ public final class LockRequests implements ProcessHandler {
     private void forget() {
       if (holders.remove(key, this)) {
         watcher.demonitor(monitor);
+        List<Lease> held = leases.get(key.pid);
+        if (held != null && held.remove(lease) && held.isEmpty()) {
+          leases.remove(key.pid);
+        }
         if (!lost) {
           process.unlink(key.pid);
           process.exit(Atom.of("normal"));

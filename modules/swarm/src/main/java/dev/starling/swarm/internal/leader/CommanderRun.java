@@ -4,6 +4,8 @@ import dev.starling.core.api.Token;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.CommanderTerm;
+import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.LeaseScope;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -14,11 +16,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a task, from its start until the task has returned and its resources are closed. */
-final class CommanderRun implements CommanderTerm, Runnable {
+final class CommanderRun implements CommanderTerm, Runnable, LeaseScope.Derived {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
   private final CommanderTask task;
   private final Token token;
+  private final @Nullable Guard guard;
   private final LongSupplier leftNanos;
   private final Executor closing;
   private final Runnable changed;
@@ -42,9 +45,15 @@ final class CommanderRun implements CommanderTerm, Runnable {
    * @param changed is called when the task has returned, and when its resources are closed
    */
   CommanderRun(
-      CommanderTask task, Token token, LongSupplier leftNanos, Executor closing, Runnable changed) {
+      CommanderTask task,
+      Token token,
+      @Nullable Guard guard,
+      LongSupplier leftNanos,
+      Executor closing,
+      Runnable changed) {
     this.task = task;
     this.token = token;
+    this.guard = guard;
     this.leftNanos = leftNanos;
     this.closing = closing;
     this.changed = changed;
@@ -56,12 +65,15 @@ final class CommanderRun implements CommanderTerm, Runnable {
       thread = Thread.currentThread();
     }
     Throwable thrown = null;
+    LeaseScope scope = LeaseScope.enter(this);
     try {
       if (isCurrent()) {
         task.run(this);
       }
     } catch (Throwable t) {
       thrown = t;
+    } finally {
+      scope.close();
     }
     synchronized (this) {
       returned = true;
@@ -73,6 +85,11 @@ final class CommanderRun implements CommanderTerm, Runnable {
       LOG.log(Level.DEBUG, "a task ended with an exception after its term", thrown);
     }
     changed.run();
+  }
+
+  @Override
+  public @Nullable Guard origin() {
+    return guard;
   }
 
   @Override
@@ -127,7 +144,9 @@ final class CommanderRun implements CommanderTerm, Runnable {
 
   private void closeResources() {
     // Nothing is added after the end.
+    LeaseScope scope = LeaseScope.enter(this);
     resources.forEach(CommanderRun::close);
+    scope.close();
     synchronized (this) {
       closed = true;
     }

@@ -9,6 +9,7 @@ import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.FailureLog;
+import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.JobView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -34,7 +36,17 @@ import org.jspecify.annotations.Nullable;
 public final class CommanderTasks {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
-  private static final long ANY_TERM = -1;
+  /** The last term for which this node has the shared data. */
+  private record Inherited(long term, @Nullable Guard guard) {
+    /** For tasks that need no data. */
+    static final Inherited ANY = new Inherited(-1, null);
+
+    static final Inherited NONE = new Inherited(0, null);
+
+    boolean covers(Commander commander) {
+      return equals(ANY) || term == commander.token().term();
+    }
+  }
 
   /** Tasks whose terms do not follow the command. */
   public interface Duty {
@@ -55,8 +67,10 @@ public final class CommanderTasks {
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
   private final List<Duty> duties = new CopyOnWriteArrayList<>();
 
-  /** The last term for which this node has the shared data; {@link #ANY_TERM} if none is needed. */
-  private final AtomicLong dataTerm = new AtomicLong(ANY_TERM);
+  private final AtomicReference<Inherited> inherited = new AtomicReference<>(Inherited.ANY);
+
+  /** The term that the core passes on once its tasks have returned; 0 if there is none. */
+  private final AtomicLong endingTerm = new AtomicLong();
 
   private volatile boolean ended;
   private volatile boolean timed;
@@ -108,18 +122,20 @@ public final class CommanderTasks {
 
   /** From now on a task waits for {@link #handleData}. Returns whether this is the first call. */
   boolean requireData() {
-    return dataTerm.compareAndSet(ANY_TERM, 0);
+    return inherited.compareAndSet(Inherited.ANY, Inherited.NONE);
   }
 
   /** This node has what the commanders before a term have written. */
-  void handleData(long term) {
-    dataTerm.set(term);
+  void handleData(long term, @Nullable Guard guard) {
+    inherited.set(new Inherited(term, guard));
     changed.run();
   }
 
-  private boolean hasData(Commander commander) {
-    long term = dataTerm.get();
-    return term == ANY_TERM || term == commander.token().term();
+  /** The command will pass on, so the tasks of this term end. */
+  void handleEnding(long term) {
+    inherited.set(Inherited.NONE);
+    endingTerm.set(term);
+    changed.run();
   }
 
   /** Updates further tasks from now on. */
@@ -161,14 +177,21 @@ public final class CommanderTasks {
     TopologySnapshot latest = topology.get();
     long leftNanos = latest.commandLeftNanos(nowNanos);
     Commander commander = latest.commander(nowNanos);
+    long ending = endingTerm.get();
+    Inherited data = inherited.get();
     Token token =
-        leftNanos > 0 && commander != null && !ended && hasData(commander)
+        leftNanos > 0 && commander != null && !ended && data.covers(commander)
             ? commander.token()
             : null;
     for (Registration registration : registrations) {
-      if (registration.update(nowNanos, token) && token != null) {
+      if (registration.update(nowNanos, token, data.guard()) && token != null) {
         inputs.accept((core, now) -> core.topology().handleTokenSpent(now, token));
       }
+    }
+    if (ending != 0
+        && registrations.stream().allMatch(each -> each.slot.isEmpty())
+        && endingTerm.compareAndSet(ending, 0)) {
+      inputs.accept((core, now) -> core.locks().succession(now).handleJobsEnded(now, ending));
     }
     for (Duty duty : duties) {
       long left = duty.update(nowNanos);
@@ -251,8 +274,8 @@ public final class CommanderTasks {
     }
 
     /** Returns whether the task needs another token. */
-    synchronized boolean update(long nowNanos, @Nullable Token token) {
-      slot.update(nowNanos, closed ? null : token);
+    synchronized boolean update(long nowNanos, @Nullable Token token, @Nullable Guard guard) {
+      slot.update(nowNanos, closed ? null : token, guard);
       if (closed && slot.isEmpty()) {
         registrations.remove(this);
       }

@@ -5,6 +5,7 @@ import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.StaleTokenException;
+import dev.starling.swarm.internal.host.Guard;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Arrays;
@@ -89,8 +90,9 @@ public final class TaskSlot {
    * Starts or ends the task.
    *
    * @param token of the present term; null if there is none
+   * @param guard for the writes in that term; null if it carries no data
    */
-  public synchronized void update(long nowNanos, @Nullable Token token) {
+  public synchronized void update(long nowNanos, @Nullable Token token, @Nullable Guard guard) {
     CommanderRun current = run;
     if (current != null) {
       if (!ending && (current.mustEnd() || !current.token().equals(token))) {
@@ -104,7 +106,7 @@ public final class TaskSlot {
       stuck = null;
     }
     if (run == null && token != null && !tasks.hasEnded() && mayStart(nowNanos, token)) {
-      start(nowNanos, token);
+      start(nowNanos, token, guard);
     }
   }
 
@@ -126,11 +128,12 @@ public final class TaskSlot {
     return token.equals(lastToken) ? repeatable && !pausing : ofCommander || !pausing;
   }
 
-  private void start(long nowNanos, Token token) {
+  private void start(long nowNanos, Token token, @Nullable Guard guard) {
     CommanderRun next =
         new CommanderRun(
             this::runTask,
             token,
+            guard,
             () -> leftNanos.applyAsLong(token),
             tasks.closing,
             tasks::changed);

@@ -6,12 +6,15 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Voters;
+import dev.starling.core.lock.Succession;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.KnownJobs;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.JobBoard;
 import dev.starling.swarm.internal.host.JobView;
 import dev.starling.swarm.internal.loop.CoreAccess;
@@ -172,12 +175,22 @@ public final class TopologyView implements Topology, JobBoard {
   private Subscription add(@Nullable String job, CommanderTask task) {
     Objects.requireNonNull(task);
     if (tasks.requireData()) {
-      loop.input(
-          (core, now) ->
-              core.locks()
-                  .inheritCommands(now, term -> loop.afterInput(() -> tasks.handleData(term))));
+      loop.input((core, now) -> core.locks().succession(now).setHeir(new Heir()));
     }
     return tasks.add(job, task);
+  }
+
+  private final class Heir implements Succession.Heir {
+    @Override
+    public void begin(long term, @Nullable Tenure tenure) {
+      loop.afterInput(
+          () -> tasks.handleData(term, tenure == null ? null : new Guard(loop.shared(), tenure)));
+    }
+
+    @Override
+    public void end(long term) {
+      loop.afterInput(() -> tasks.handleEnding(term));
+    }
   }
 
   @Override

@@ -4,8 +4,11 @@ import dev.starling.core.api.Token;
 import dev.starling.core.lock.Claim;
 import dev.starling.core.lock.Deadline;
 import dev.starling.core.lock.LockTerms;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.LeaseScope;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Objects;
@@ -15,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Lease}. A program sees it only once it is granted. */
-final class HeldLease implements Lease, Claim.Holder {
+final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
   private final Locks locks;
   private final LockTerms terms;
 
@@ -23,6 +26,9 @@ final class HeldLease implements Lease, Claim.Holder {
   private final @Nullable Thread thread;
 
   private final CompletableFuture<String> lost;
+
+  private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+  private volatile @Nullable Guard guard;
 
   /** Belongs to the event loop. */
   private @Nullable Claim claim;
@@ -84,6 +90,38 @@ final class HeldLease implements Lease, Claim.Holder {
     if (stop()) {
       locks.core.afterInput(() -> reportLoss(why));
     }
+  }
+
+  @Override
+  public void guards(Tenure tenure) {
+    guard = new Guard(locks.core.shared(), tenure);
+  }
+
+  @Override
+  public @Nullable Guard origin() {
+    return guard;
+  }
+
+  @Override
+  public void secured(boolean safe) {
+    locks.core.afterInput(() -> settle(safe));
+  }
+
+  void settle(boolean safe) {
+    locks.closing.remove(this);
+    outcome.complete(safe);
+  }
+
+  @Override
+  public CompletionStage<Boolean> handedOver() {
+    return locks.publish(outcome);
+  }
+
+  /** Returns whether writes under this closed lease may be lost. Waits until that is known. */
+  boolean mayHaveLostWrites() {
+    return Guard.hasWrites(this)
+        && (outcome.isDone() || locks.waiting.prepare(outcome))
+        && !outcome.join();
   }
 
   /** Ends this lease outside of an input. */
@@ -222,14 +260,20 @@ final class HeldLease implements Lease, Claim.Holder {
       closed = released;
     }
     Claim.Caller caller = locks.caller(released, answer -> null);
-    locks.input(
-        (client, now) -> {
-          if (claim == null) {
-            caller.done(null);
-          } else {
-            client.release(now, claim, used, caller);
-          }
-        });
+    locks.closing.add(this);
+    boolean runs =
+        locks.input(
+            (client, now) -> {
+              if (claim == null) {
+                secured(true);
+                caller.done(null);
+              } else {
+                client.release(now, claim, used, caller);
+              }
+            });
+    if (!runs) {
+      settle(false);
+    }
     return released;
   }
 

@@ -11,6 +11,7 @@ import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.OffloadedFuture;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.loop.CoreAccess;
@@ -55,6 +56,9 @@ public final class Locks {
 
   /** The leases that are granted, and neither closed nor lost. */
   final Set<HeldLease> open = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  /** The leases that are closed, and do not know yet whether their writes are safe. */
+  final Set<HeldLease> closing = Collections.synchronizedSet(new LinkedHashSet<>());
 
   /** What threads hold through {@link NamedLock#asLock}. Each changes only its own entries. */
   final Map<ThreadLock.Key, ThreadLock.Hold> holds = new ConcurrentHashMap<>();
@@ -125,6 +129,15 @@ public final class Locks {
         .toList();
   }
 
+  /** Returns the failure of a release whose writes were not {@linkplain Lease#handedOver safe}. */
+  public static LockException notHandedOver(Lease lease) {
+    return new LockException(
+        LockException.Reason.UNAVAILABLE,
+        "the lock \""
+            + lease.name()
+            + "\" was lost before a majority had confirmed the writes under it, so they may not count");
+  }
+
   /** Adds to the counters of the node. */
   public void addCounters(Map<String, Long> counters) {
     counters.merge("locks_acquired", grants.sum(), Long::sum);
@@ -151,6 +164,7 @@ public final class Locks {
   /** The node has ended. */
   public void end() {
     List.copyOf(open).forEach(lease -> lease.end("its node has ended"));
+    List.copyOf(closing).forEach(lease -> lease.settle(false));
   }
 
   boolean isAcquiredByThisThread(String name) {
@@ -171,8 +185,9 @@ public final class Locks {
     return OffloadedFuture.of(internal, calls.callbacks());
   }
 
-  void input(BiConsumer<LockClient, Now> input) {
-    core.input((swarm, now) -> input.accept(swarm.locks().client(now), now));
+  /** Returns false if the node has ended. */
+  boolean input(BiConsumer<LockClient, Now> input) {
+    return core.input((swarm, now) -> input.accept(swarm.locks().client(now), now));
   }
 
   /** Returns a caller that completes a future after the input. */

@@ -4,7 +4,9 @@ import dev.starling.core.api.Token;
 import dev.starling.core.lock.Ownership;
 import dev.starling.core.lock.ShardClaim;
 import dev.starling.core.lock.ShardClient;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.swarm.ShardTask;
+import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.leader.TaskSlot;
 import java.lang.System.Logger.Level;
@@ -95,7 +97,7 @@ final class OwnedShards implements CommanderTasks.Duty {
   private void handleChanged(ShardClient client, Ownership next) {
     Map<Integer, Token> kept = new TreeMap<>(next.owned());
     kept.entrySet().retainAll(ownership.owned().entrySet());
-    ownership = new Ownership(kept, next.stopping(), next.end());
+    ownership = new Ownership(kept, next.stopping(), next.end(), next.tenures());
     ShardChanges.describe(name, count, announced, next, () -> client.whyLost(locks.clock.get()))
         .forEach(log);
     announced = next;
@@ -142,7 +144,7 @@ final class OwnedShards implements CommanderTasks.Duty {
       stopped = new TreeMap<>(latest.stopping());
       for (Registration registration : registrations) {
         boolean runs = leftNanos > 0 && !registration.closed;
-        update(nowNanos, registration, runs ? latest.owned() : Map.of(), declined);
+        update(nowNanos, registration, runs ? latest : Ownership.NONE, declined);
         stopped.keySet().removeIf(registration::runs);
       }
       registrations.removeIf(
@@ -173,13 +175,11 @@ final class OwnedShards implements CommanderTasks.Duty {
    * declined}.
    */
   private void update(
-      long nowNanos,
-      Registration registration,
-      Map<Integer, Token> owned,
-      Map<Integer, Token> declined) {
+      long nowNanos, Registration registration, Ownership latest, Map<Integer, Token> declined) {
+    Map<Integer, Token> owned = latest.owned();
     Map<Integer, TaskSlot> slots = registration.slots;
     owned.keySet().forEach(shard -> slots.computeIfAbsent(shard, s -> slot(registration.task, s)));
-    slots.forEach((shard, slot) -> slot.update(nowNanos, owned.get(shard)));
+    slots.forEach((shard, slot) -> slot.update(nowNanos, owned.get(shard), guard(latest, shard)));
     slots
         .entrySet()
         .removeIf(slot -> !owned.containsKey(slot.getKey()) && slot.getValue().isBlank(nowNanos));
@@ -200,6 +200,11 @@ final class OwnedShards implements CommanderTasks.Duty {
             declined.put(shard, token);
           }
         });
+  }
+
+  private @Nullable Guard guard(Ownership latest, int shard) {
+    Tenure tenure = latest.tenures().get(shard);
+    return tenure == null ? null : new Guard(locks.core.shared(), tenure);
   }
 
   private TaskSlot slot(ShardTask task, int shard) {

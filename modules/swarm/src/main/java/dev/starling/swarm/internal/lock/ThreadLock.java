@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.lock;
 
 import dev.starling.core.api.LockException;
 import dev.starling.core.message.LockEntry;
+import dev.starling.swarm.internal.host.LeaseScope;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ final class ThreadLock implements Lock {
   record Key(String name, Thread thread) {}
 
   /** A lease, and how often its thread has locked it. */
-  record Hold(HeldLease lease, long count) {}
+  record Hold(HeldLease lease, LeaseScope scope, long count) {}
 
   private final LockRequest request;
   private final Locks locks;
@@ -70,10 +71,14 @@ final class ThreadLock implements Lock {
     }
     boolean current = hold.lease().isCurrent();
     if (hold.count() > 1) {
-      locks.holds.put(key(), new Hold(hold.lease(), hold.count() - 1));
+      locks.holds.put(key(), new Hold(hold.lease(), hold.scope(), hold.count() - 1));
     } else {
       locks.holds.remove(key());
+      hold.scope().close();
       hold.lease().close();
+      if (current && hold.lease().mayHaveLostWrites()) {
+        throw Locks.notHandedOver(hold.lease());
+      }
     }
     if (!current) {
       throw lost(hold);
@@ -93,13 +98,13 @@ final class ThreadLock implements Lock {
     if (!hold.lease().isCurrent()) {
       throw lost(hold);
     }
-    locks.holds.put(key(), new Hold(hold.lease(), hold.count() + 1));
+    locks.holds.put(key(), new Hold(hold.lease(), hold.scope(), hold.count() + 1));
     return true;
   }
 
   private boolean enter(@Nullable HeldLease lease) {
     if (lease != null) {
-      locks.holds.put(key(), new Hold(lease, 1));
+      locks.holds.put(key(), new Hold(lease, LeaseScope.enter(lease), 1));
     }
     return lease != null;
   }

@@ -9,10 +9,12 @@ import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.TypeRef;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.TaskTerm;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -41,6 +43,16 @@ final class MapView<K, V> implements SharedMap<K, V> {
 
   <T> MapView<K, T> withCodec(Codec<T> other) {
     return new MapView<>(data, keyType, other, false);
+  }
+
+  @Override
+  public SharedMap<K, V> guardedBy(Lease lease) {
+    return new MapView<>(data.guardedBy(lease), keyType, codec, byClass);
+  }
+
+  @Override
+  public SharedMap<K, V> guardedBy(TaskTerm term) {
+    return new MapView<>(data.guardedBy(term), keyType, codec, byClass);
   }
 
   @Override

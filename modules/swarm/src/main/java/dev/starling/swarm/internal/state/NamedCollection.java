@@ -42,6 +42,10 @@ record NamedCollection(
     return new NamedCollection(kind, name, loop, index, events, writes.withAck(ack, timeout));
   }
 
+  NamedCollection guardedBy(Object lease) {
+    return new NamedCollection(kind, name, loop, index, events, writes.guardedBy(lease));
+  }
+
   /** Refuses a view whose methods could not tell the outcome that its writes wait for. */
   void checkLocal(String method) {
     if (writes.waitsForOthers()) {

@@ -9,11 +9,13 @@ import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.TaskTerm;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
@@ -54,6 +56,16 @@ public final class OverlayView implements Overlay {
     this.index = index;
     this.events = events;
     this.writes = writes;
+  }
+
+  @Override
+  public Overlay guardedBy(Lease lease) {
+    return new OverlayView(loop, index, events, writes.guardedBy(lease));
+  }
+
+  @Override
+  public Overlay guardedBy(TaskTerm term) {
+    return new OverlayView(loop, index, events, writes.guardedBy(term));
   }
 
   @Override

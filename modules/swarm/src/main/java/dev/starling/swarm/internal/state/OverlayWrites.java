@@ -9,6 +9,7 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.AckCallback;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.internal.loop.CoreAccess;
@@ -46,6 +47,7 @@ final class OverlayWrites {
   private final String target;
   private final Ack ack;
   private final Duration timeout;
+  private final Guards guards;
 
   /**
    * Creates an instance for the core that {@code loop} runs.
@@ -54,7 +56,7 @@ final class OverlayWrites {
    * @param target what is written, for the log
    */
   OverlayWrites(CoreAccess loop, PendingCalls calls, String target) {
-    this(loop, loop.shared(), calls, target, Ack.LOCAL, Duration.ZERO);
+    this(loop, loop.shared(), calls, target, Ack.LOCAL, Duration.ZERO, Guards.OF_THREAD);
   }
 
   private OverlayWrites(
@@ -63,18 +65,20 @@ final class OverlayWrites {
       PendingCalls calls,
       String target,
       Ack ack,
-      Duration timeout) {
+      Duration timeout,
+      Guards guards) {
     this.loop = loop;
     this.index = index;
     this.calls = calls;
     this.target = target;
     this.ack = ack;
     this.timeout = timeout;
+    this.guards = guards;
   }
 
   /** Returns an instance for writes to something else. */
   OverlayWrites to(String other) {
-    return new OverlayWrites(loop, index, calls, other, ack, timeout);
+    return new OverlayWrites(loop, index, calls, other, ack, timeout, guards);
   }
 
   /** Returns an instance whose writes wait for other nodes. */
@@ -83,7 +87,18 @@ final class OverlayWrites {
       throw new IllegalArgumentException(
           "timeout: " + atMost + " is not usable; accepted: at least 1 ms");
     }
-    return new OverlayWrites(loop, index, calls, target, Objects.requireNonNull(wanted), atMost);
+    return new OverlayWrites(
+        loop, index, calls, target, Objects.requireNonNull(wanted), atMost, guards);
+  }
+
+  /** Returns an instance whose writes are also under a lease or a term. */
+  OverlayWrites guardedBy(Object lease) {
+    return new OverlayWrites(loop, index, calls, target, ack, timeout, guards.and(lease, index));
+  }
+
+  /** Returns an instance whose writes are under no lease. */
+  OverlayWrites unguarded() {
+    return new OverlayWrites(loop, index, calls, target, ack, timeout, Guards.NONE);
   }
 
   boolean waitsForOthers() {
@@ -203,11 +218,14 @@ final class OverlayWrites {
   private abstract class PendingWrite<T> implements BiConsumer<SwarmCore, Now>, WriteCallback {
     final long bytes;
     final Outcome<T> outcome;
+    final List<Tenure> tenures = guards.present(index);
     private boolean released;
 
     PendingWrite(long bytes, List<Draft> drafts) {
       this.bytes = bytes;
-      this.outcome = new Outcome<>(drafts);
+      // A later holder on this node must not read a write that is about to be refused.
+      boolean late = !tenures.isEmpty() && tenures.stream().anyMatch(Tenure::hasEnded);
+      this.outcome = new Outcome<>(late ? List.of() : drafts);
     }
 
     /** Only this method runs on the writer's thread. */
@@ -240,7 +258,7 @@ final class OverlayWrites {
           release();
           outcome.endAfterInput();
         } else if (mayWrite(core)) {
-          outcome.result = perform(core.overlay(), now);
+          core.overlay().under(tenures, () -> outcome.result = perform(core.overlay(), now));
           awaitAck(core, now);
         } else {
           refused(
@@ -316,7 +334,7 @@ final class OverlayWrites {
 
     @Override
     public boolean merge(Object next) {
-      if (!(next instanceof Put put)) {
+      if (!(next instanceof Put put) || !put.tenures.equals(tenures)) {
         return false;
       }
       if (group == null) {
@@ -373,7 +391,7 @@ final class OverlayWrites {
         return false;
       }
       try {
-        core.overlay().putAll(now, values, this);
+        core.overlay().under(puts.get(0).tenures, () -> core.overlay().putAll(now, values, this));
         puts.forEach(put -> put.awaitAck(core, now));
       } catch (OverlayException notAccepted) {
         return false;

@@ -5,10 +5,12 @@ import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.TaskTerm;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -25,6 +27,16 @@ final class SetView<E> implements SharedSet<E> {
   SetView(NamedCollection data, Class<E> type) {
     this.data = data;
     this.type = type;
+  }
+
+  @Override
+  public SharedSet<E> guardedBy(Lease lease) {
+    return new SetView<>(data.guardedBy(lease), type);
+  }
+
+  @Override
+  public SharedSet<E> guardedBy(TaskTerm term) {
+    return new SetView<>(data.guardedBy(term), type);
   }
 
   @Override

@@ -68,7 +68,8 @@ public final class SharedData {
     return view;
   }
 
-  private static UnsupportedOperationException unsupported(Object view, String what) {
+  /** Returns the failure of a method that only the views of a node have. */
+  public static UnsupportedOperationException unsupported(Object view, String what) {
     return new UnsupportedOperationException(view.getClass().getName() + " has no " + what);
   }
 
@@ -82,8 +83,10 @@ public final class SharedData {
 
   private NamedCollection collection(SharedKind kind, String name) {
     SharedKey.checkName(name);
+    OverlayWrites own = writes.to(NamedCollection.describe(kind, name));
+    // Additions to a counter hide nothing.
     return new NamedCollection(
-        kind, name, loop, index, events, writes.to(NamedCollection.describe(kind, name)));
+        kind, name, loop, index, events, kind == SharedKind.COUNTER ? own.unguarded() : own);
   }
 
   public SortedSet<String> names(SharedKind kind) {

@@ -4,6 +4,7 @@ import dev.starling.core.message.Legacy;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.ShardSet;
+import dev.starling.core.message.Stamps;
 import dev.starling.crdt.VersionVector;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
 import java.util.List;
@@ -118,6 +119,14 @@ final class LockCodec {
       out.put("failure", legacy.failure());
       OverlayCodec.putVector(out, legacy.writes());
     }
+    Stamps stamps = answer.stamps();
+    if (stamps != null) {
+      out.put("floor", stamps.floor());
+      out.put("ceiling", stamps.ceiling());
+    }
+    if (answer.wanted()) {
+      out.put("wanted", true);
+    }
   }
 
   private static LockMessage.Answer answer(FieldReader in) throws FieldException {
@@ -129,7 +138,9 @@ final class LockCodec {
         locks(in),
         in.get("failure") == null
             ? null
-            : new Legacy(in.integer("failure"), OverlayCodec.readVector(in)));
+            : new Legacy(in.integer("failure"), OverlayCodec.readVector(in)),
+        in.get("floor") == null ? null : new Stamps(in.integer("floor"), in.integer("ceiling")),
+        in.get("wanted") != null && in.bool("wanted"));
   }
 
   private static LockChanges locks(FieldReader in) throws FieldException {

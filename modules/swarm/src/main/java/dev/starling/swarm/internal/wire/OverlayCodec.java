@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.wire;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.Completeness;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.KnownWrite;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
@@ -60,6 +61,9 @@ final class OverlayCodec {
                 out.put("digest", state.digest());
                 out.put("clock", state.clockMillis());
                 putSurvey(out, state.survey());
+                if (state.copy() != Completeness.PARTIAL) {
+                  out.put("copy", state.copy());
+                }
               },
               in ->
                   new OverlayMessage.State(
@@ -67,7 +71,10 @@ final class OverlayCodec {
                       readVector(in),
                       in.integer("digest"),
                       in.integer("clock"),
-                      survey(in))),
+                      survey(in),
+                      Objects.requireNonNullElse(
+                          TopologyCodec.known(Completeness.class, in.get("copy")),
+                          Completeness.PARTIAL))),
           MessageType.of(
               OverlayMessage.Summary.class,
               "overlay_summary",

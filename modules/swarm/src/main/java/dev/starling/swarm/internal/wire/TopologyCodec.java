@@ -304,7 +304,7 @@ final class TopologyCodec {
   }
 
   /** Returns null if the field is absent, or names a constant of a later release. */
-  private static <E extends Enum<E>> @Nullable E known(Class<E> type, @Nullable Term term) {
+  static <E extends Enum<E>> @Nullable E known(Class<E> type, @Nullable Term term) {
     for (E constant : type.getEnumConstants()) {
       if (term != null && FieldWriter.atom(constant).equals(term)) {
         return constant;

@@ -1,0 +1,130 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.message.Completeness;
+import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.Profile;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.Survey;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.VersionVector;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to get all that a majority had at its beginning.
+ *
+ * <p>A majority of {@linkplain Completeness#WHOLE whole} copies proves that, and so do all voters
+ * together. Without either, this node needs the data of every keeper that it hears, and lets the
+ * commander ask those that it does not hear. The commander itself goes on with a majority that is
+ * not loading any more: what only the unreachable voters have may be gone for good.
+ */
+final class CatchUp {
+  private final CommanderLink link;
+  private final Mandate mandate;
+  private final Copies copies;
+  private final Keepers keepers;
+  private final LongSupplier ids;
+  private final Survey survey;
+  private final long sinceNanos;
+  private long askedNanos;
+  private @Nullable Errand errand;
+
+  CatchUp(Now now, CommanderLink link, Copies copies, Keepers keepers, LongSupplier ids) {
+    this.link = link;
+    this.mandate = link.mandate;
+    this.copies = copies;
+    this.keepers = keepers;
+    this.ids = ids;
+    this.survey = copies.beginSurvey();
+    this.sinceNanos = now.nanos();
+    this.askedNanos = now.nanos();
+  }
+
+  /** How long a majority waits for the other keepers, and how often one that loads is asked. */
+  private long stepNanos() {
+    return mandate.leaseNanos() / 5;
+  }
+
+  /**
+   * Asks whom it must, and returns whether this node has caught up.
+   *
+   * @param again whether to repeat the questions that have no answer
+   */
+  boolean advance(Now now, boolean again, Completeness own) {
+    boolean step = untilNextNanos(now) <= 0;
+    askedNanos = step ? now.nanos() : askedNanos;
+    for (String node : keepers.connected()) {
+      Completeness copy = survey.copyOf(node);
+      survey.ask(node, copy == Completeness.LOADING ? step : again && copy != Completeness.WHOLE);
+    }
+    if (!keepers.isAllHeard(survey::isCaughtUpWith)) {
+      return now.nanos() - sinceNanos >= stepNanos() && isProven(now, own) && !awaitsPredecessor();
+    }
+    if (isProven(now, own)) {
+      return true;
+    }
+    Commander commander = link.commanderForErrands();
+    if (commander == null) {
+      if (again) {
+        link.probe(now);
+      }
+      return keepers.isQuorum(true, node -> has(node, Completeness.PARTIAL));
+    }
+    errand = errand == null ? new Errand(link, ids.getAsLong(), null) : errand;
+    errand.ask(now, commander);
+    VersionVector found = errand.result();
+    return found != null && copies.has(found);
+  }
+
+  private boolean isProven(Now now, Completeness own) {
+    Predicate<String> whole = node -> has(node, Completeness.WHOLE);
+    return (keepers.isQuorum(own == Completeness.WHOLE, whole) && keepers.isMajority(now, whole))
+        || (keepers.isEverySeat(survey::isCaughtUpWith)
+            && keepers.isQuorum(true, survey::isCaughtUpWith));
+  }
+
+  private boolean has(String node, Completeness least) {
+    Completeness copy = survey.copyOf(node);
+    return copy != null && copy.compareTo(least) >= 0 && survey.isCaughtUpWith(node);
+  }
+
+  /** Without votes, a commander cannot keep the command until its writes are safe. */
+  private boolean awaitsPredecessor() {
+    String node = link.predecessor();
+    return mandate.mode() == Profile.Mode.SENIORITY
+        && node != null
+        && copies.isSource(node)
+        && keepers.hears(node)
+        && !survey.isCaughtUpWith(node);
+  }
+
+  void handleAnswer(Answer answer) {
+    if (errand != null) {
+      errand.handleAnswer(answer);
+    }
+  }
+
+  boolean hasFoundGap() {
+    return survey.hasFoundGap();
+  }
+
+  /** Returns the connected keepers whose data this node may lack. */
+  List<String> awaited() {
+    return keepers.connected().stream()
+        .filter(node -> !has(node, Completeness.PARTIAL))
+        .sorted()
+        .toList();
+  }
+
+  long untilNextNanos(Now now) {
+    return askedNanos + stepNanos() - now.nanos();
+  }
+
+  void end() {
+    copies.endSurvey(survey);
+  }
+}

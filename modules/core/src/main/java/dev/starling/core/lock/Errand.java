@@ -1,0 +1,60 @@
+package dev.starling.core.lock;
+
+import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.message.Legacy;
+import dev.starling.core.message.LockMessage.Action;
+import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.LockMessage.Request;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.VersionVector;
+import org.jspecify.annotations.Nullable;
+
+/** A request that the commander exchange data with the voters, which this node cannot reach. */
+final class Errand {
+  private final CommanderLink link;
+  private final long id;
+  private final @Nullable VersionVector writes;
+  private long number;
+  private long sentNanos;
+  private @Nullable VersionVector result;
+
+  /**
+   * Sends nothing yet.
+   *
+   * @param writes those that a majority must have; null for a survey
+   */
+  Errand(CommanderLink link, long id, @Nullable VersionVector writes) {
+    this.link = link;
+    this.id = id;
+    this.writes = writes;
+  }
+
+  /** Sends the request, or repeats it if that is due. */
+  void ask(Now now, Commander commander) {
+    long leaseNanos = link.mandate.leaseNanos();
+    if (result == null && (number == 0 || now.nanos() - sentNanos >= leaseNanos / 2)) {
+      sentNanos = now.nanos();
+      Action action = writes == null ? Action.SURVEY : Action.SECURE;
+      long term = commander.token().term();
+      long millis = leaseNanos / NANOS_PER_MILLI;
+      link.send(
+          now,
+          commander,
+          new Request(term, id, ++number, action, "", "", millis, 0, 0, null, writes));
+    }
+  }
+
+  void handleAnswer(Answer answer) {
+    Legacy legacy = answer.legacy();
+    if (answer.claim() == id && result == null && legacy != null) {
+      result = legacy.writes();
+    }
+  }
+
+  /** Returns what the commander has found or secured; null until it has answered. */
+  @Nullable VersionVector result() {
+    return result;
+  }
+}

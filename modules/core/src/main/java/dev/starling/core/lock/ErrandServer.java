@@ -1,0 +1,69 @@
+package dev.starling.core.lock;
+
+import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
+
+import dev.starling.core.message.Legacy;
+import dev.starling.core.message.LockMessage.Action;
+import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.LockMessage.Request;
+import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.VersionVector;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/** Does the {@link Errand}s of members: for each, at most one survey and one release at a time. */
+final class ErrandServer {
+  private record Key(String node, Action action) {}
+
+  /** An errand, which ends unless it is repeated. */
+  private record Open(Request request, long endNanos) {}
+
+  private final GrantData data;
+  private final BiConsumer<String, Answer> send;
+  private final Map<Key, Open> open = new LinkedHashMap<>();
+
+  ErrandServer(GrantData data, BiConsumer<String, Answer> send) {
+    this.data = data;
+    this.send = send;
+  }
+
+  void handleRequest(Now now, String from, Request request) {
+    Key key = new Key(from, request.action());
+    boolean repeated = isOpen(key, request);
+    open.put(key, new Open(request, now.nanos() + 2 * request.leaseMillis() * NANOS_PER_MILLI));
+    if (!repeated && request.action() == Action.SURVEY) {
+      data.survey(now, () -> isOpen(key, request), then -> answer(key, request, data.vector()));
+    }
+  }
+
+  private boolean isOpen(Key key, Request request) {
+    Open errand = open.get(key);
+    return errand != null && errand.request().claim() == request.claim();
+  }
+
+  /** Called after each input. */
+  void update(Now now, boolean commands) {
+    if (open.isEmpty()) {
+      return;
+    }
+    open.values().removeIf(errand -> !commands || now.nanos() - errand.endNanos() >= 0);
+    new LinkedHashMap<>(open)
+        .forEach(
+            (key, errand) -> {
+              VersionVector writes = errand.request().wrote();
+              if (key.action() == Action.SECURE && writes != null && data.passOn(now, writes)) {
+                answer(key, errand.request(), writes);
+              }
+            });
+  }
+
+  private void answer(Key key, Request request, VersionVector writes) {
+    open.remove(key);
+    send.accept(
+        key.node(),
+        LockServer.answer(request, Result.DONE, 0, List.of()).with(new Legacy(0, writes)));
+  }
+}

@@ -1,0 +1,79 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.message.Profile;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.VersionVector;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The nodes on which the writes of holders must be, and which the next holder therefore asks. */
+final class Keepers {
+  private final Mandate mandate;
+  private final LockManager.Effects effects;
+  private final Copies copies;
+
+  Keepers(Mandate mandate, LockManager.Effects effects, Copies copies) {
+    this.mandate = mandate;
+    this.effects = effects;
+    this.copies = copies;
+  }
+
+  /** Returns the connected voters; all connected members unless the voters can spare one. */
+  List<String> connected() {
+    List<String> voters = effects.voters();
+    return (voters.size() < 3 ? copies.members() : voters)
+        .stream().filter(copies::isSource).toList();
+  }
+
+  /**
+   * With a lease store, nobody waits for a node that has been silent for as long as shards last.
+   */
+  boolean hears(String node) {
+    return mandate.hears(node)
+        && (mandate.mode() != Profile.Mode.STORE
+            || copies.silentNanos(node)
+                < Math.max(3 * mandate.leaseNanos() / 2, mandate.silenceNanos()));
+  }
+
+  /** Returns whether these writes would survive the end of this node. */
+  boolean keep(Now now, VersionVector writes) {
+    Predicate<String> has = node -> copies.isConfirmedBy(node, writes);
+    return writes.isEmpty()
+        || (copies.has(writes) && isQuorum(true, has) && (isMajority(now, has) || isAllHeard(has)));
+  }
+
+  /**
+   * Sources alone can keep data, so other voters take nothing away from a quorum.
+   *
+   * @param self whether this node counts, if it votes
+   */
+  boolean isQuorum(boolean self, Predicate<String> has) {
+    return mandate.isQuorum(
+        node -> mandate.isSelf(node) ? self : !copies.isSource(node) || has.test(node));
+  }
+
+  boolean isMajority(Now now, Predicate<String> has) {
+    return copies.isMajority(now, node -> copies.isSource(node) && has.test(node));
+  }
+
+  /** Returns whether {@code has} accepts each keeper that this node hears. */
+  boolean isAllHeard(Predicate<String> has) {
+    return connected().stream().allMatch(node -> has.test(node) || !hears(node));
+  }
+
+  /**
+   * Returns whether there are seats, and {@code has} accepts each other voter that can have data.
+   */
+  boolean isEverySeat(Predicate<String> has) {
+    List<String> voters = effects.voters();
+    return !voters.isEmpty()
+        && voters.stream()
+            .allMatch(
+                node ->
+                    mandate.isSelf(node)
+                        || (mandate.keepsLocks(node)
+                            && (!copies.isSource(node) || has.test(node))));
+  }
+}

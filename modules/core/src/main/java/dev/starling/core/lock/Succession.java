@@ -1,0 +1,198 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.message.Stamps;
+import dev.starling.core.overlay.Tenure;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.HybridClock;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the shared data follow the command: into the jobs of this node, and out of them. */
+public final class Succession {
+  /** The jobs of a program. Its methods run within an input, and must not cause another one. */
+  public interface Heir {
+    /**
+     * This node has what the commanders before a term have written.
+     *
+     * @param tenure for the writes of the jobs; null if grants carry no data
+     */
+    void begin(long term, @Nullable Tenure tenure);
+
+    /** The command will pass on. The jobs must end, and {@link #handleJobsEnded} follow. */
+    void end(long term);
+  }
+
+  private enum Phase {
+    /** This node does not command, or has no jobs. */
+    IDLE,
+    INHERITING,
+    RUNNING,
+    /** The command will pass on, and the jobs may make their last writes. */
+    ENDING,
+    SECURING,
+    PASSED
+  }
+
+  private final Mandate mandate;
+  private final LockManager.Effects effects;
+  private final GrantData data;
+  private @Nullable Heir heir;
+  private @Nullable Tenure tenure;
+  private Phase phase = Phase.IDLE;
+  private long sinceNanos;
+
+  /** The term in which this node commands; 0 if it does not. */
+  private long term;
+
+  private long decisions;
+
+  /** The last term in which the jobs have waited too long; 0 once this node has caught up. */
+  private long behindTerm;
+
+  Succession(CommanderLink link, GrantData data) {
+    this.mandate = link.mandate;
+    this.effects = link.effects;
+    this.data = data;
+  }
+
+  /** From now on this node fetches what earlier commanders have written whenever it commands. */
+  public void setHeir(Heir jobs) {
+    heir = jobs;
+  }
+
+  /** Called after each input. */
+  void update(Now now, long ownTerm) {
+    if (ownTerm != term) {
+      if (phase == Phase.SECURING) {
+        reportUnsafe(now);
+      }
+      if (tenure != null) {
+        tenure.lose();
+        tenure = null;
+      }
+      term = ownTerm;
+      become(now, Phase.IDLE);
+    }
+    if (phase == Phase.IDLE && term != 0 && heir != null) {
+      become(now, Phase.INHERITING);
+      if (!data.inherit(now, 0, null, () -> isIn(ownTerm, Phase.INHERITING), this::begin)) {
+        begin(now);
+      }
+    } else if (phase == Phase.INHERITING
+        && behindTerm != term
+        && now.nanos() - sinceNanos >= mandate.leaseNanos()
+        && data.hasFoundGap()) {
+      behindTerm = term;
+      data.keepPace(now, () -> behindTerm == ownTerm, () -> behindTerm = 0);
+    } else if (untilNextNanos(now) <= 0) {
+      secure(now);
+    } else if (tenure != null && decisions != mandate.decisions()) {
+      decisions = mandate.decisions();
+      tenure.refresh(now);
+    }
+  }
+
+  private void begin(Now now) {
+    become(now, Phase.RUNNING);
+    behindTerm = 0;
+    long first = effects.copies().swarmStamp(now);
+    tenure =
+        data.beginTenure(now, "the command", new Stamps(first, first), then -> stamps(then, first));
+    Objects.requireNonNull(heir).begin(term, tenure);
+  }
+
+  /** The next commander reads other clocks, so the timestamps stop half a lease before the end. */
+  private @Nullable Stamps stamps(Now now, long first) {
+    if (mandate.ownTerm(now) != term) {
+      return null;
+    }
+    long leaseNanos = mandate.leaseNanos();
+    long time = effects.copies().swarmStamp(now);
+    long ceiling =
+        time
+            + LeaseStamps.span(
+                Math.min(mandate.commandLeftNanos(now) - leaseNanos / 2, leaseNanos / 10));
+    boolean corrected = HybridClock.millisOf(first - time) > HybridClock.DEFAULT_BOUND_MILLIS;
+    long floor = Math.max(corrected ? 0 : first, time - LeaseStamps.span(leaseNanos));
+    return new Stamps(floor, Math.max(floor, ceiling));
+  }
+
+  /** See {@link dev.starling.core.topology.LockKeeper#mayPassCommand}. */
+  boolean mayPass(Now now, boolean wanted) {
+    if (term == 0 || mandate.ownTerm(now) != term || !data.isOn() || phase == Phase.INHERITING) {
+      return wanted;
+    }
+    if (wanted && phase == Phase.RUNNING) {
+      become(now, Phase.ENDING);
+      Objects.requireNonNull(heir).end(term);
+    } else if (wanted && phase == Phase.IDLE) {
+      secure(now);
+    }
+    return phase == Phase.PASSED;
+  }
+
+  /** The jobs of a term have returned after {@link Heir#end}. */
+  public void handleJobsEnded(Now now, long ofTerm) {
+    if (isIn(ofTerm, Phase.ENDING)) {
+      secure(now);
+    }
+  }
+
+  private void secure(Now now) {
+    long own = term;
+    become(now, Phase.SECURING);
+    secure(
+        now,
+        () -> isIn(own, Phase.SECURING),
+        then -> {
+          become(then, Phase.PASSED);
+          mandate.decideSoon();
+        });
+  }
+
+  /** Runs an action once the writes of this node are safe, or have not become so in time. */
+  void secure(Now now, BooleanSupplier waits, Consumer<Now> passOn) {
+    if (tenure != null) {
+      tenure.close(now);
+    }
+    GrantData.Secured done =
+        (then, writes) -> {
+          if (writes == null) {
+            reportUnsafe(then);
+          }
+          passOn.accept(then);
+        };
+    if (mandate.ownTerm(now) == 0 || !data.secure(now, waits, done)) {
+      passOn.accept(now);
+    }
+  }
+
+  private void reportUnsafe(Now now) {
+    if (tenure != null) {
+      effects.reportUnsafe(now, "the command");
+    }
+  }
+
+  boolean isBehind() {
+    return behindTerm != 0;
+  }
+
+  private boolean isIn(long ofTerm, Phase expected) {
+    return term == ofTerm && phase == expected;
+  }
+
+  private void become(Now now, Phase next) {
+    phase = next;
+    sinceNanos = now.nanos();
+  }
+
+  /** Jobs get a fifth of a lease to return. */
+  long untilNextNanos(Now now) {
+    return phase == Phase.ENDING
+        ? sinceNanos + mandate.leaseNanos() / 5 - now.nanos()
+        : Long.MAX_VALUE;
+  }
+}

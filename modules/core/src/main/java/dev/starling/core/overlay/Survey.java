@@ -1,0 +1,76 @@
+package dev.starling.core.overlay;
+
+import dev.starling.core.message.Completeness;
+import dev.starling.core.message.Feature;
+import dev.starling.core.message.OverlayMessage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks members for their vectors. Each answer repeats the number of the survey, because a state
+ * that was already on its way may be older than a write that the survey must find. An answer that
+ * has more than this node starts the usual repair.
+ */
+public final class Survey {
+  private final long number;
+  private final OverlayReplica replica;
+  private final TacticalOverlay.Effects effects;
+  private final Set<String> asked = new HashSet<>();
+  private final Map<String, OverlayMessage.State> answers = new HashMap<>();
+  private final Set<String> caughtUp = new HashSet<>();
+
+  Survey(long number, OverlayReplica replica, TacticalOverlay.Effects effects) {
+    this.number = number;
+    this.replica = replica;
+    this.effects = effects;
+  }
+
+  /** Asks a member once on each connection, and otherwise only {@code again}. */
+  public void ask(String member, boolean again) {
+    if (asked.add(member) || again) {
+      effects.send(member, new OverlayMessage.StateRequest(number));
+    }
+  }
+
+  /** Returns how much the answer of a member proves; null if there is none. */
+  public @Nullable Completeness copyOf(String member) {
+    OverlayMessage.State answer = answers.get(member);
+    return answer == null ? null : answer.copy();
+  }
+
+  /** Returns whether this node has all that a member had when it answered. */
+  public boolean isCaughtUpWith(String member) {
+    OverlayMessage.State answer = answers.get(member);
+    if (answer != null && !caughtUp.contains(member) && replica.vector().covers(answer.vector())) {
+      caughtUp.add(member);
+    }
+    return caughtUp.contains(member);
+  }
+
+  /** Returns whether an answer has shown changes that this node still lacks. */
+  public boolean hasFoundGap() {
+    return !answers.keySet().stream().allMatch(this::isCaughtUpWith);
+  }
+
+  /** A further answer counts only if it proves more, so that the goal does not keep moving. */
+  void handleState(String from, OverlayMessage.State state) {
+    Completeness before = copyOf(from);
+    if (asked.contains(from)
+        && state.full()
+        && (state.survey() == number || !effects.supports(from, Feature.SURVEYS))
+        && (before == null || state.copy().compareTo(before) > 0)) {
+      answers.put(from, state);
+      caughtUp.remove(from);
+    }
+  }
+
+  /** What only that process had may be gone, so the next one under its name is asked again. */
+  void handleDisconnected(String node) {
+    asked.remove(node);
+    answers.remove(node);
+    caughtUp.remove(node);
+  }
+}

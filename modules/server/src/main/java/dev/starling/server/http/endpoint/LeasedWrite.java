@@ -1,0 +1,63 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpMethod;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.internal.host.LeaseScope;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the parameter {@code lease} to an endpoint that writes.
+ *
+ * @param leases returns the open lease with an id, or null
+ */
+record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) implements Endpoint {
+  private static final String LEASE = "lease";
+
+  @Override
+  public HttpMethod method() {
+    return write.method();
+  }
+
+  @Override
+  public String path() {
+    return write.path();
+  }
+
+  @Override
+  public List<String> parameters() {
+    return Stream.concat(write.parameters().stream(), Stream.of(LEASE)).toList();
+  }
+
+  @Override
+  public boolean ignoresTrailingSlash() {
+    return write.ignoresTrailingSlash();
+  }
+
+  @Override
+  public void handle(Exchange exchange) throws Exception {
+    String id = exchange.queryParam(LEASE);
+    if (id == null) {
+      write.handle(exchange);
+      return;
+    }
+    Lease lease = leases.apply(id);
+    if (lease == null || !lease.isCurrent()) {
+      throw new ApiError(
+          HttpStatus.CONFLICT,
+          "Nothing was written: this lease has ended, or another node has granted it.");
+    }
+    LeaseScope scope = LeaseScope.enter(lease);
+    try {
+      write.handle(exchange);
+    } finally {
+      scope.close();
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.overlay.Tenure;
+import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.loop.SharedIndex;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The leases under which a view writes.
+ *
+ * @param named those of {@code guardedBy}
+ * @param scoped whether those of the writing thread count, too
+ */
+record Guards(List<Tenure> named, boolean scoped) {
+  static final Guards OF_THREAD = new Guards(List.of(), true);
+  static final Guards NONE = new Guards(List.of(), false);
+
+  /** Adds a lease or a term of the node that has these data. */
+  Guards and(Object lease, SharedIndex node) {
+    Guard guard = Guard.of(lease);
+    if (!(lease instanceof LeaseScope.Derived) || (guard != null && !guard.node().equals(node))) {
+      throw new IllegalArgumentException(
+          "this node has not granted that lease or term; read and write on the node that holds it");
+    }
+    return guard == null ? this : new Guards(with(named, guard), scoped);
+  }
+
+  /** Returns the leases of a write that the calling thread makes now. */
+  List<Tenure> present(SharedIndex node) {
+    List<Tenure> all = named;
+    for (Guard guard : LeaseScope.guards()) {
+      all = scoped && guard.node().equals(node) ? with(all, guard) : all;
+    }
+    return all;
+  }
+
+  private static List<Tenure> with(List<Tenure> tenures, Guard guard) {
+    List<Tenure> all = new ArrayList<>(tenures);
+    all.add(guard.tenure());
+    return all;
+  }
+}

@@ -1,0 +1,185 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.OverlayException;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.SharedSet;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A stale write hides no later value, and a writer whose update may be lost is told. */
+class GuardedWritesTest extends ThreeVoters {
+  private void assertRefused(CompletionStage<?> write) {
+    Throwable why = assertThrows(CompletionException.class, () -> await(write)).getCause();
+    assertEquals(
+        OverlayException.Reason.NOT_ALLOWED,
+        assertInstanceOf(OverlayException.class, why).reason());
+  }
+
+  @Test
+  void aSuspendedThreadReplacesNoLaterValueAndWritesOtherKeys() {
+    Lock lock = lock("c").asLock();
+    lock.lock();
+    swarm.stop("c");
+    add("b", 50);
+    await(swarm.node("b").counter("c").add(1));
+    swarm.resume("c");
+    heal();
+
+    assertRefused(map("c").put("n", 1));
+    assertRefused(map("c").remove("n"));
+    await(map("c").put("other", 1));
+    await(map("c").put("other", 2));
+    assertTrue(await(swarm.node("c").counter("c").remove()));
+    assertThrows(LockException.class, lock::unlock);
+    assertEquals(50, read("c"));
+    write(map("c"), 51);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "c"})
+  void aHolderWhoseClockIsAheadHidesNothingAndIsTold(String holder) {
+    swarm.stepClock(holder, ofSeconds(50));
+    swarm.advance(ofSeconds(10));
+    Lock lock = lock(holder).asLock();
+    lock.lock();
+    isolate(holder);
+    write(map(holder), 1);
+    assertThrows(LockException.class, lock::unlock);
+    add("b", 50);
+    heal();
+    assertEquals(50, read(holder));
+  }
+
+  @Test
+  void theThreadOfAJobIsGuarded() {
+    swarm.stepClock("a", ofSeconds(50));
+    swarm.advance(ofSeconds(10));
+    swarm
+        .node("a")
+        .topology()
+        .whileCommander(
+            term -> {
+              while (true) {
+                var unused = map("a").put("n", 1);
+                term.sleep(ofSeconds(1));
+              }
+            });
+    swarm.advance(ofSeconds(2));
+    isolate("a");
+    swarm
+        .node("b")
+        .topology()
+        .whileCommander(
+            term -> {
+              var unused = map("b").put("n", 50);
+            });
+    swarm.advance(ofSeconds(15));
+    heal();
+    assertEquals(50, read("a"));
+  }
+
+  @Test
+  void aHolderThatIsFreedByForceHidesNothing() throws InterruptedException {
+    Lease lease = lock("c").atMost(Duration.ofHours(1)).acquire(WAIT);
+    isolate("c");
+    assertTrue(await(lock("b").forceRelease(lease.token())));
+    add("b", 50);
+    swarm.advance(ofSeconds(20));
+    assertTrue(lease.isCurrent());
+    write(map("c").guardedBy(lease), 1);
+    heal();
+    assertEquals(50, read("c"));
+  }
+
+  @Test
+  void aConnectedHolderLearnsOfTheForceAtOnce() throws InterruptedException {
+    Lease lease = lock("c").acquire(WAIT);
+    assertTrue(await(lock("b").forceRelease(lease.token())));
+    add("b", 50);
+    assertTrue(swarm.advanceUntil(() -> read("c") == 50, WAIT));
+    assertRefused(map("c").guardedBy(lease).put("n", 1));
+  }
+
+  @Test
+  void aWriteAfterTheReleaseHidesNothing() throws InterruptedException {
+    Lease lease = lock("c").acquire(WAIT);
+    lease.close();
+    isolate("c");
+    add("b", 50);
+    swarm.advance(ofSeconds(1));
+    write(map("c").guardedBy(lease), 1);
+    heal();
+    assertEquals(50, read("c"));
+  }
+
+  @Test
+  void eachOfTwoLeasesGuardsAlsoAgainstAHolderOnTheSameNode() throws InterruptedException {
+    Lease outer = lock("c").atMost(ofSeconds(1)).acquire(WAIT);
+    add("c", 50);
+    try (Lease inner = swarm.node("c").lock("inner").acquire(WAIT)) {
+      assertRefused(map("c").guardedBy(outer).guardedBy(inner).put("n", 1));
+      assertThrows(IllegalArgumentException.class, () -> map("b").guardedBy(inner));
+    }
+  }
+
+  @Test
+  void lateWritesAreRememberedUpToABound() throws InterruptedException {
+    Lease lease = lock("c").acquire(WAIT);
+    lease.close();
+    SharedSet<Integer> set = swarm.node("c").set("s", Integer.class).guardedBy(lease);
+    for (int i = 0; i <= 1_024; i++) {
+      await(set.add(i));
+    }
+    await(set.add(1_023));
+    assertRefused(set.add(1_024));
+  }
+
+  @Test
+  void eachWriteAtTheCeilingHasItsOwnTimeToLive() throws InterruptedException {
+    swarm.stepClock("c", ofSeconds(30));
+    try (Lease lease = lock("c").acquire(WAIT)) {
+      await(map("c").guardedBy(lease).put("n", 1, ofSeconds(1)));
+      await(map("c").guardedBy(lease).put("n", 2, ofSeconds(20)));
+    }
+    swarm.advance(ofSeconds(15));
+    assertEquals(2, read("a"));
+  }
+
+  @Test
+  void closeWaitsNoLongerButTheNodeWarns() throws InterruptedException {
+    Lease lease = lock("c").atMost(ofSeconds(40)).acquire(WAIT);
+    isolate("c");
+    write(map("c"), 1);
+    lease.close();
+    assertFalse(lease.handedOver().toCompletableFuture().isDone());
+    assertFalse(await(lease.handedOver()));
+    assertTrue(hasProblem("c", "writes-not-handed-over"));
+  }
+
+  @Test
+  void unlockSucceedsAfterASlowReleaseOrWithoutWrites() {
+    Lock lock = lock("c").asLock();
+    lock.lock();
+    overload("c", "c");
+    write(map("c"), 1);
+    lock.unlock();
+    assertTrue(read("a") + read("b") > 0);
+    lock.lock();
+    isolate("c");
+    await(swarm.node("c").counter("c").add(1));
+    lock.unlock();
+  }
+}
