@@ -52,8 +52,11 @@ class LockRegistryTest {
     DistributedLock lock = context.getBean(User.class).registry().obtain("report");
     assertTrue(lock.tryLock(PATIENCE, Duration.ofHours(2)));
     lock.lock(Duration.ofHours(2));
-    lock.unlock();
-    assertEquals(1, swarm.lock("report").leaseOfThread().orElseThrow().remaining().toHours());
+    try {
+      assertEquals(1, swarm.lock("report").leaseOfThread().orElseThrow().remaining().toHours());
+    } finally {
+      lock.unlock();
+    }
     lock.unlock();
     assertThrows(IllegalMonitorStateException.class, lock::unlock);
   }

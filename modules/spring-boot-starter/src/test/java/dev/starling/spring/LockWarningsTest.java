@@ -26,7 +26,7 @@ class LockWarningsTest {
 
     @SwarmLock(KEY)
     public void wrongAccount(long id, long to) {
-      credit(id, to);
+      credit((double) id, to);
     }
 
     @SwarmLock(KEY)
@@ -38,7 +38,7 @@ class LockWarningsTest {
 
     @SwarmLock(KEY)
     public void wrongInALambda(long id, List<Long> others) {
-      others.forEach(other -> credit(id, other));
+      others.forEach(other -> credit((double) id, other));
     }
 
     @SwarmLock(KEY)
