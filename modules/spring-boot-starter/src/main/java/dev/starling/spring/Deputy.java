@@ -201,7 +201,9 @@ final class Deputy implements AutoCloseable {
   private void open(Post post, Lease lease, Token token) throws InterruptedException {
     LocalTerm term =
         new LocalTerm(
-            token, () -> mayContinue(post.job, host.view()) ? lease.remaining() : Duration.ZERO);
+            token,
+            () -> mayContinue(post.job, host.view()) ? lease.remaining() : Duration.ZERO,
+            lease);
     post.term = term;
     try {
       post.job.gate.open(term);

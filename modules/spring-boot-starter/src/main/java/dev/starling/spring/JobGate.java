@@ -1,6 +1,7 @@
 package dev.starling.spring;
 
 import dev.starling.swarm.CommanderTerm;
+import dev.starling.swarm.internal.host.LeaseScope;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -87,10 +88,12 @@ final class JobGate {
       }
       isOuter = working.add(thread);
     }
+    LeaseScope writes = LeaseScope.enter(term);
     try {
       CommanderGate.callIn(term, work);
       return true;
     } finally {
+      writes.close();
       if (isOuter) {
         leave(thread);
       }

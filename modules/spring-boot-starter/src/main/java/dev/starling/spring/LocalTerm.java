@@ -2,6 +2,8 @@ package dev.starling.spring;
 
 import dev.starling.core.api.Token;
 import dev.starling.swarm.CommanderTerm;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.internal.host.LeaseScope;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Deque;
@@ -10,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A term that the starter itself ends. */
-final class LocalTerm implements CommanderTerm, AutoCloseable {
+final class LocalTerm implements CommanderTerm, AutoCloseable, LeaseScope.Derived {
   /** The token without a node, which is lower than any real one. */
   static final Token LOWEST = new Token(0, 0, "nonode@nohost");
 
@@ -18,31 +20,39 @@ final class LocalTerm implements CommanderTerm, AutoCloseable {
 
   private final Token token;
   private final Supplier<Duration> limit;
+  private final @Nullable Lease lease;
   private final @Nullable LocalTerm whole;
   private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
   private volatile boolean ended;
 
   /** Creates a term that lasts until it is closed. */
   LocalTerm(Token token) {
-    this(token, () -> Duration.ofDays(1));
+    this(token, () -> Duration.ofDays(1), null, null);
   }
 
-  /** Creates a term that also ends once {@code limit} returns zero. */
-  LocalTerm(Token token, Supplier<Duration> limit) {
-    this(token, limit, null);
+  /** Creates a term under a lease that also ends once {@code limit} returns zero. */
+  LocalTerm(Token token, Supplier<Duration> limit, Lease lease) {
+    this(token, limit, lease, null);
   }
 
-  private LocalTerm(Token token, Supplier<Duration> limit, @Nullable LocalTerm whole) {
+  private LocalTerm(
+      Token token, Supplier<Duration> limit, @Nullable Lease lease, @Nullable LocalTerm whole) {
     this.token = token;
     this.limit = limit;
+    this.lease = lease;
     this.whole = whole;
   }
 
   /** Returns a term that ends with this one at the latest. */
   LocalTerm part() {
-    LocalTerm part = new LocalTerm(token, this::remaining, this);
+    LocalTerm part = new LocalTerm(token, this::remaining, lease, this);
     resources.push(part);
     return part;
+  }
+
+  @Override
+  public @Nullable Object origin() {
+    return lease;
   }
 
   @Override

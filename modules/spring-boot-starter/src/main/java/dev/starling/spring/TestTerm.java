@@ -2,6 +2,7 @@ package dev.starling.spring;
 
 import dev.starling.core.api.Token;
 import dev.starling.swarm.CommanderTerm;
+import dev.starling.swarm.internal.host.LeaseScope;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  */
-public final class TestTerm implements CommanderTerm, AutoCloseable {
+public final class TestTerm implements CommanderTerm, AutoCloseable, LeaseScope.Derived {
   private final LocalTerm term;
   private final Thread thread = Thread.currentThread();
   private @Nullable CommanderTerm outer;
@@ -36,6 +37,12 @@ public final class TestTerm implements CommanderTerm, AutoCloseable {
     TestTerm term = new TestTerm(token);
     term.outer = CommanderGate.swap(term);
     return term;
+  }
+
+  /** Lets {@code guardedBy} accept this term, without effect. */
+  @Override
+  public @Nullable Object origin() {
+    return null;
   }
 
   @Override
