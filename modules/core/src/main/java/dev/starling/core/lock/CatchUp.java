@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * not loading any more: what only the unreachable voters have may be gone for good.
  */
 final class CatchUp {
+  private static final long FIRST_STEP_NANOS = 20 * LockTable.NANOS_PER_MILLI;
+
   private final CommanderLink link;
   private final Mandate mandate;
   private final Copies copies;
@@ -44,8 +46,8 @@ final class CatchUp {
     this.askedNanos = now.nanos();
   }
 
-  /** How long a majority waits for the other keepers, and how often one that loads is asked. */
-  private long stepNanos() {
+  /** How long a majority waits for the other keepers. */
+  private long graceNanos() {
     return mandate.leaseNanos() / 5;
   }
 
@@ -55,14 +57,14 @@ final class CatchUp {
    * @param again whether to repeat the questions that have no answer
    */
   boolean advance(Now now, boolean again, Completeness own) {
-    boolean step = untilNextNanos(now) <= 0;
+    boolean step = untilStepNanos(now) <= 0;
     askedNanos = step ? now.nanos() : askedNanos;
     for (String node : keepers.connected()) {
       Completeness copy = survey.copyOf(node);
       survey.ask(node, copy == Completeness.LOADING ? step : again && copy != Completeness.WHOLE);
     }
     if (!keepers.isAllHeard(survey::isCaughtUpWith)) {
-      return now.nanos() - sinceNanos >= stepNanos() && isProven(now, own) && !awaitsPredecessor();
+      return now.nanos() - sinceNanos >= graceNanos() && isProven(now, own) && !awaitsPredecessor();
     }
     if (isProven(now, own)) {
       return true;
@@ -72,7 +74,9 @@ final class CatchUp {
       if (again) {
         link.probe(now);
       }
-      return keepers.isQuorum(true, node -> has(node, Completeness.PARTIAL));
+      boolean awaitsNext =
+          link.expectsErrands() && now.nanos() - sinceNanos < 2 * mandate.leaseNanos();
+      return !awaitsNext && keepers.isQuorum(true, node -> has(node, Completeness.PARTIAL));
     }
     errand = errand == null ? new Errand(link, ids.getAsLong(), null) : errand;
     errand.ask(now, commander);
@@ -120,8 +124,18 @@ final class CatchUp {
         .toList();
   }
 
+  /**
+   * A keeper that loads is asked again after pauses that double. Usually it needs one round trip.
+   */
+  private long untilStepNanos(Now now) {
+    return askedNanos
+        + Math.min(Math.max(FIRST_STEP_NANOS, askedNanos - sinceNanos), graceNanos())
+        - now.nanos();
+  }
+
   long untilNextNanos(Now now) {
-    return askedNanos + stepNanos() - now.nanos();
+    long graceLeftNanos = sinceNanos + graceNanos() - now.nanos();
+    return Math.min(untilStepNanos(now), graceLeftNanos > 0 ? graceLeftNanos : Long.MAX_VALUE);
   }
 
   void end() {

@@ -87,8 +87,17 @@ final class CommanderLink {
   /** Returns the commander if it is another node, and can ask the voters for this one. */
   @Nullable Commander commanderForErrands() {
     Commander commander = mandate.commander();
-    boolean votes = mandate.mode() == Profile.Mode.SEATS || mandate.mode() == Profile.Mode.OPEN;
-    return votes && commander != null && commander.node().equals(stamping) ? commander : null;
+    return expectsErrands() && commander != null && commander.node().equals(stamping)
+        ? commander
+        : null;
+  }
+
+  /** Returns whether the last commander did errands, and this node has not taken its place. */
+  boolean expectsErrands() {
+    Commander commander = mandate.commander();
+    return (mandate.mode() == Profile.Mode.SEATS || mandate.mode() == Profile.Mode.OPEN)
+        && stamping != null
+        && (commander == null || !mandate.isSelf(commander.node()));
   }
 
   void send(Now now, Commander commander, Request request) {

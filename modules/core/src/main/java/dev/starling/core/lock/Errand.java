@@ -17,6 +17,7 @@ final class Errand {
   private final long id;
   private final @Nullable VersionVector writes;
   private long number;
+  private long term;
   private long sentNanos;
   private @Nullable VersionVector result;
 
@@ -34,10 +35,11 @@ final class Errand {
   /** Sends the request, or repeats it if that is due. */
   void ask(Now now, Commander commander) {
     long leaseNanos = link.mandate.leaseNanos();
-    if (result == null && (number == 0 || now.nanos() - sentNanos >= leaseNanos / 2)) {
+    if (result == null
+        && (term != commander.token().term() || now.nanos() - sentNanos >= leaseNanos / 2)) {
       sentNanos = now.nanos();
       Action action = writes == null ? Action.SURVEY : Action.SECURE;
-      long term = commander.token().term();
+      term = commander.token().term();
       long millis = leaseNanos / NANOS_PER_MILLI;
       link.send(
           now,

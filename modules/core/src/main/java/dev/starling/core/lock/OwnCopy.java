@@ -50,8 +50,7 @@ final class OwnCopy {
     boolean loading =
         switch (phase) {
           case STARTING -> !keepers.isAllHeard(copies::hasDataOf);
-          case SURVEYING ->
-              isConnecting(now) || effects.voters().stream().anyMatch(this::isAwaited);
+          case SURVEYING -> effects.voters().stream().anyMatch(this::isAwaited);
           case SPARE, WHOLE -> false;
         };
     return phase == Phase.WHOLE

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the parameter {@code lease} to an endpoint that writes.
+ * Adds the parameter "lease" to an endpoint that writes.
  *
  * @param leases returns the open lease with an id, or null
  */
