@@ -69,7 +69,8 @@ public interface Lease extends AutoCloseable {
    *
    * @return false if no majority had confirmed them when the lease ended, so that they may be lost.
    *     A lease {@linkplain NamedLock#withoutSharedData without shared data} asks for no such
-   *     confirmation. Never fails
+   *     confirmation, and gives false if the node has written. Also false if a guarded write came
+   *     too late for this lease or another one. Never fails
    */
   default CompletionStage<Boolean> handedOver() {
     throw new UnsupportedOperationException(getClass().getName() + " does not follow its writes");

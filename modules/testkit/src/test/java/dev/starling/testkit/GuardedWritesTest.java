@@ -11,6 +11,7 @@ import dev.starling.core.api.LockException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.SharedSet;
+import dev.starling.testkit.world.LeaseServer;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stale write hides no later value, and a writer whose update may be lost is told. */
+@SuppressWarnings("LockNotBeforeTry") // The outcome of unlock is what is tested.
 class GuardedWritesTest extends ThreeVoters {
   private void assertRefused(CompletionStage<?> write) {
     Throwable why = assertThrows(CompletionException.class, () -> await(write)).getCause();
@@ -132,6 +134,8 @@ class GuardedWritesTest extends ThreeVoters {
     try (Lease inner = swarm.node("c").lock("inner").acquire(WAIT)) {
       assertRefused(map("c").guardedBy(outer).guardedBy(inner).put("n", 1));
       assertThrows(IllegalArgumentException.class, () -> map("b").guardedBy(inner));
+      await(inner.closeAsync());
+      assertFalse(await(inner.handedOver()));
     }
   }
 
@@ -139,6 +143,7 @@ class GuardedWritesTest extends ThreeVoters {
   void lateWritesAreRememberedUpToABound() throws InterruptedException {
     Lease lease = lock("c").acquire(WAIT);
     lease.close();
+    add("c", 1);
     SharedSet<Integer> set = swarm.node("c").set("s", Integer.class).guardedBy(lease);
     for (int i = 0; i <= 1_024; i++) {
       await(set.add(i));
@@ -181,5 +186,48 @@ class GuardedWritesTest extends ThreeVoters {
     isolate("c");
     await(swarm.node("c").counter("c").add(1));
     lock.unlock();
+  }
+
+  @Test
+  void anInnerLockTellsOfAWriteThatAnEndedOuterOnePutsAtRisk() {
+    Lock outer = swarm.node("c").lock("outer").atMost(ofSeconds(1)).asLock();
+    outer.lock();
+    swarm.advance(ofSeconds(5));
+    Lock inner = lock("c").asLock();
+    inner.lock();
+    write(map("c"), 1);
+    assertThrows(LockException.class, inner::unlock);
+    assertThrows(LockException.class, outer::unlock);
+  }
+
+  @Test
+  void withoutASuccessorALateWriterReadsAndReplacesTheWritesOfItsNode()
+      throws InterruptedException {
+    Lease lease = lock("c").acquire(WAIT);
+    lease.close();
+    write(map("c"), 1);
+    swarm.stop("c");
+    var written = map("c").guardedBy(lease).put("n", 2);
+    assertEquals(2, read("c"));
+    swarm.resume("c");
+    await(written);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void withoutVotersAHolderThatIsCutOffIsTold(boolean leaseStore) {
+    VirtualSwarm pods = new VirtualSwarm(1, true);
+    pods.world().setLeases(leaseStore ? new LeaseServer(pods.world(), 1) : null);
+    pods.add("a", "b", "c");
+    for (String pod : pods.nodes()) {
+      pods.start(pod);
+      pods.advance(ofSeconds(10));
+    }
+    Lock lock = pods.node("c").lock("n").asLock();
+    lock.lock();
+    pods.cut("c", "a");
+    pods.cut("c", "b");
+    var unused = pods.node("c").map("m", String.class, Integer.class).put("n", 1);
+    assertThrows(LockException.class, lock::unlock);
   }
 }

@@ -124,6 +124,8 @@ class HandoverDataTest extends ThreeVoters {
     swarm.advance(ofSeconds(1));
     overload("a", "a");
     await(swarm.node("b").topology().promote(role == Role.COMMANDER ? "b" : "a", role));
+    swarm.advance(ofSeconds(5));
+    assertEquals(0, read("a"), "the job runs while the backlog drains");
     assertTrue(swarm.advanceUntil(() -> !begun.isEmpty(), Duration.ofMinutes(2)));
     assertEquals(List.of("b20"), begun);
   }

@@ -2,14 +2,18 @@ package dev.starling.simulator;
 
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
 import dev.starling.testkit.VirtualSwarm;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With a quorum size, a voter has just joined when the commander and another one are cut off. */
 class JoinBeforeCutTest {
@@ -32,6 +36,29 @@ class JoinBeforeCutTest {
     swarm.advance(ofSeconds(15));
 
     assertEquals(Optional.of("c"), swarm.node("e").topology().commander().map(Commander::node));
-    assertTrue(why.contains("have answered or are down"), why);
+    assertTrue(why.contains("Restore the network"), why);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"c", "f"})
+  void aVoterThatHasLostItsLocksWaitsForTheOthers(String replacement) throws InterruptedException {
+    VirtualSwarm swarm = new VirtualSwarm(1, true, new Quorum(3, 0));
+    swarm.add("a", "b", "c", "d", "e", "f");
+    for (String node : List.of("a", "b", "c", "d", "e")) {
+      swarm.start(node);
+      swarm.advance(ofSeconds(10));
+    }
+    for (String node : List.of("d", "e")) {
+      swarm.cut("a", node);
+      swarm.cut("b", node);
+    }
+    swarm.node("a").lock("n").atMost(ofSeconds(3_600)).acquire(ofSeconds(30));
+    swarm.kill("c");
+    swarm.cut("a", replacement);
+    swarm.cut("b", replacement);
+    swarm.start(replacement);
+    swarm.advance(ofSeconds(100));
+
+    assertThrows(LockException.class, () -> swarm.node("d").lock("n").acquire(ofSeconds(30)));
   }
 }

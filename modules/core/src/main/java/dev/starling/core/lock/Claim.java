@@ -376,7 +376,7 @@ public final class Claim {
   void tellOutcome(boolean safe) {
     secureBy = null;
     if (holder != null) {
-      holder.secured(safe);
+      holder.secured(safe && (tenure == null || !tenure.isSpoiled()));
     }
   }
 

@@ -95,7 +95,7 @@ final class CommanderLink {
   /** Returns whether the last commander did errands, and this node has not taken its place. */
   boolean expectsErrands() {
     Commander commander = mandate.commander();
-    return (mandate.mode() == Profile.Mode.SEATS || mandate.mode() == Profile.Mode.OPEN)
+    return mandate.hasVoters()
         && stamping != null
         && (commander == null || !mandate.isSelf(commander.node()));
   }

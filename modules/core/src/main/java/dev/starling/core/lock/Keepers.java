@@ -1,6 +1,6 @@
 package dev.starling.core.lock;
 
-import dev.starling.core.message.Profile;
+import dev.starling.core.api.Commander;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
@@ -27,21 +27,27 @@ final class Keepers {
         .stream().filter(copies::isSource).toList();
   }
 
-  /**
-   * With a lease store, nobody waits for a node that has been silent for as long as shards last.
-   */
+  /** Nobody waits for a node that has been silent for as long as shards last. */
   boolean hears(String node) {
     return mandate.hears(node)
-        && (mandate.mode() != Profile.Mode.STORE
-            || copies.silentNanos(node)
-                < Math.max(3 * mandate.leaseNanos() / 2, mandate.silenceNanos()));
+        && copies.silentNanos(node)
+            < Math.max(3 * mandate.leaseNanos() / 2, mandate.silenceNanos());
   }
 
   /** Returns whether these writes would survive the end of this node. */
   boolean keep(Now now, VersionVector writes) {
     Predicate<String> has = node -> copies.isConfirmedBy(node, writes);
     return writes.isEmpty()
-        || (copies.has(writes) && isQuorum(true, has) && (isMajority(now, has) || isAllHeard(has)));
+        || (copies.has(writes)
+            && isQuorum(true, has)
+            && (isMajority(now, has) || (isAllHeard(has) && isKnownToGrantor(has))));
+  }
+
+  /** Without voters, a node that hears nobody may be the one that is cut off. */
+  private boolean isKnownToGrantor(Predicate<String> has) {
+    Commander commander = mandate.commander();
+    return mandate.hasVoters()
+        || (commander != null && (mandate.isSelf(commander.node()) || has.test(commander.node())));
   }
 
   /**

@@ -38,6 +38,9 @@ public final class LockClient {
   static final int MAX_CLAIMS = 4_096;
   private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
+  /** A queued waiter may learn that its time is over so much later, for each one that is queued. */
+  private static final long SLACK_NANOS = 1_000;
+
   /** An answer with so many locks crosses a radio link before its request is repeated. */
   private static final int PAGE_ENTRIES = 128;
 
@@ -408,7 +411,14 @@ public final class LockClient {
    */
   void update(Now now, boolean changed) {
     if (alarm.take(now) || (!claims.isEmpty() && (changed || mandate.isHopeless()))) {
+      boolean all = changed || mandate.isHopeless();
       for (Claim claim : List.copyOf(claims.values())) {
+        if (!all && claim.is(Phase.QUEUED) && claim.exchange.patienceLeftNanos(now) > 0) {
+          // Many that end one after the other share a pass, which takes time for each of them.
+          alarm.setWithin(
+              now, claim.exchange.patienceLeftNanos(now) + lobby.queued() * SLACK_NANOS);
+          continue;
+        }
         if (changed) {
           claim.exchange.sendAt(now.nanos());
         }

@@ -30,7 +30,9 @@ public final class Succession {
     IDLE,
     INHERITING,
     RUNNING,
-    /** The command will pass on, and the jobs may make their last writes. */
+    /** The command will pass on. The jobs still run while a backlog of writes drains. */
+    DRAINING,
+    /** The jobs may make their last writes. */
     ENDING,
     SECURING,
     PASSED
@@ -126,12 +128,20 @@ public final class Succession {
       return wanted;
     }
     if (wanted && phase == Phase.RUNNING) {
-      become(now, Phase.ENDING);
-      Objects.requireNonNull(heir).end(term);
+      long own = term;
+      become(now, Phase.DRAINING);
+      if (!data.secure(now, () -> isIn(own, Phase.DRAINING), (then, writes) -> endJobs(then))) {
+        endJobs(now);
+      }
     } else if (wanted && phase == Phase.IDLE) {
       secure(now);
     }
     return phase == Phase.PASSED;
+  }
+
+  private void endJobs(Now now) {
+    become(now, Phase.ENDING);
+    Objects.requireNonNull(heir).end(term);
   }
 
   /** The jobs of a term have returned after {@link Heir#end}. */

@@ -19,6 +19,7 @@ public final class Copies {
   private final TacticalOverlay.Effects effects;
 
   private final List<Survey> surveys = new ArrayList<>();
+  private final Tenures tenures = new Tenures();
   private long lastSurvey;
 
   Copies(OverlayReplica replica, Synchronizer synchronizer, TacticalOverlay.Effects effects) {
@@ -110,7 +111,9 @@ public final class Copies {
    */
   public Tenure beginTenure(Now now, String what, Stamps first, Tenure.Source source) {
     replica.stampAbove(now, first.floor());
-    return new Tenure(replica, what, first, source);
+    Tenure tenure = new Tenure(replica, tenures, what, first, source);
+    tenures.handleBegun(what, tenure);
+    return tenure;
   }
 
   /** Returns a survey that gets answers until {@link #endSurvey}. */

@@ -27,6 +27,11 @@ final class LeasedClock {
       long own = tenure.allowed().ceiling();
       ceiling = Math.min(ceiling, tenure.hasEnded() ? own : Math.max(own, floor));
     }
+    for (Tenure tenure : tenures) {
+      if (ceiling < Math.min(tenure.firstFloor(), tenure.allowed().floor())) {
+        tenure.spoil();
+      }
+    }
     long stamp = clock.nextAfter(Math.max(replaced, floor));
     if (stamp < ceiling) {
       return stamp;

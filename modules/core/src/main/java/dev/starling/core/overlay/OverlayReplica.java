@@ -266,7 +266,7 @@ final class OverlayReplica {
       List<Tenure> tenures) {
     readClock(now);
     for (Tenure tenure : tenures) {
-      tenure.check(now, values.keySet());
+      tenure.check(now, values.keySet(), tenures);
     }
     LocalChanges changes =
         new LocalChanges(staged, self, replaced -> leased.next(clock, tenures, replaced));

@@ -7,6 +7,7 @@ import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Stamps} of the lease. Or it could replace that value, so after the end of the lease it may only
  * replace what the node had before, and its own late writes.
  *
- * <p>Belongs to the event loop, apart from {@link #hasEnded} and {@link #hasWrites}.
+ * <p>Belongs to the event loop, apart from {@link #isSucceeded} and {@link #hasWrites}.
  */
 public final class Tenure {
-  /** Beyond this many keys, a second late write of a key is refused. */
+  /** Beyond this many keys, a second late write of a key is refused once the lease is succeeded. */
   static final int MAX_LATE_KEYS = 1_024;
 
   /** Follows the lease. */
@@ -31,31 +32,43 @@ public final class Tenure {
     @Nullable Stamps stamps(Now now);
   }
 
+  private enum Phase {
+    CURRENT,
+    ENDED,
+    /** A later holder may have begun on this node. */
+    SUCCEEDED
+  }
+
   private final OverlayReplica replica;
+  private final Tenures all;
   private final String what;
   private final Source source;
   private final Map<OverlayKey, Dot> late = new HashMap<>();
+  private final long firstFloor;
   private Stamps stamps;
 
   /** What this node had when the lease was last seen to last. */
   private VersionVector seen;
 
-  private volatile boolean ended;
+  private volatile Phase phase = Phase.CURRENT;
   private volatile boolean written;
+  private boolean spoiled;
 
-  Tenure(OverlayReplica replica, String what, Stamps first, Source source) {
+  Tenure(OverlayReplica replica, Tenures all, String what, Stamps first, Source source) {
     this.replica = replica;
+    this.all = all;
     this.what = what;
     this.source = source;
     this.stamps = first;
+    this.firstFloor = first.floor();
     this.seen = replica.staged().vector();
   }
 
   /** Reads the lease again. */
   public void refresh(Now now) {
-    Stamps latest = ended ? null : source.stamps(now);
+    Stamps latest = hasEnded() ? null : source.stamps(now);
     if (latest == null) {
-      ended = true;
+      lose();
     } else {
       stamps = latest;
       seen = replica.staged().vector();
@@ -70,33 +83,69 @@ public final class Tenure {
 
   /** The lease has ended, perhaps a while ago. */
   public void lose() {
-    ended = true;
+    if (phase == Phase.CURRENT) {
+      phase = Phase.ENDED;
+      all.handleEnded(what, this);
+    }
+  }
+
+  void becomeSucceeded() {
+    phase = Phase.SUCCEEDED;
+  }
+
+  /** Returns whether a later holder may have begun on this node. */
+  public boolean isSucceeded() {
+    return phase == Phase.SUCCEEDED;
+  }
+
+  /** A write under this lease was refused, or can lose against one of an earlier holder. */
+  void spoil() {
+    written = true;
+    spoiled = true;
+  }
+
+  /** Returns whether a write may not count, because this lease or another one had ended. */
+  public boolean isSpoiled() {
+    return spoiled;
   }
 
   /** Returns whether the node has noticed the end of the lease. */
-  public boolean hasEnded() {
-    return ended;
+  boolean hasEnded() {
+    return phase != Phase.CURRENT;
   }
 
-  /** Returns whether a write under this lease was accepted. */
+  /** Returns whether a write under this lease was made. */
   public boolean hasWrites() {
     return written;
   }
 
-  /** A late write gets the floor, because the next holder may have begun below the ceiling. */
-  Stamps allowed() {
-    return ended ? new Stamps(stamps.floor(), stamps.floor()) : stamps;
+  /** Returns a timestamp above the writes of earlier holders. */
+  long firstFloor() {
+    return firstFloor;
   }
 
-  /** Throws an {@link OverlayException} if a change of these keys would replace a later write. */
-  void check(Now now, Set<OverlayKey> keys) {
+  /** A late write gets the floor, because the next holder may have begun below the ceiling. */
+  Stamps allowed() {
+    return hasEnded() ? new Stamps(stamps.floor(), stamps.floor()) : stamps;
+  }
+
+  /**
+   * Throws an {@link OverlayException} if a change of these keys would replace a later write. That
+   * spoils all leases of the change.
+   */
+  void check(Now now, Set<OverlayKey> keys, List<Tenure> ofChange) {
     refresh(now);
-    if (!ended) {
+    if (!hasEnded()) {
       return;
     }
     for (OverlayKey key : keys) {
       for (var write : replica.staged().writes(key)) {
-        if (!seen.contains(write.dot()) && !write.dot().equals(late.get(key))) {
+        boolean own =
+            isSucceeded()
+                ? write.dot().equals(late.get(key))
+                : write.dot().replica().equals(replica.self());
+        if (!own && !seen.contains(write.dot())) {
+          ofChange.forEach(Tenure::spoil);
           throw new OverlayException(
               OverlayException.Reason.NOT_ALLOWED,
               "the lease of %s has ended, and this write would replace a later one of %s"
@@ -108,7 +157,7 @@ public final class Tenure {
 
   void handleStaged(Set<OverlayKey> keys) {
     written = true;
-    if (!ended) {
+    if (!hasEnded()) {
       seen = replica.staged().vector();
       return;
     }

@@ -183,4 +183,9 @@ public final class Mandate {
   public long silenceNanos() {
     return electorate.silenceNanos();
   }
+
+  /** Returns whether a quorum of members elects the commander. */
+  public boolean hasVoters() {
+    return mode() == Profile.Mode.SEATS || mode() == Profile.Mode.OPEN;
+  }
 }

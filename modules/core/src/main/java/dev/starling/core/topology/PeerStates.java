@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.Role;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.MemberRecord;
@@ -26,6 +27,9 @@ final class PeerStates {
   private final Map<String, PeerState> states = new LinkedHashMap<>();
   private final Map<String, Long> ended = new LinkedHashMap<>();
 
+  /** The first incarnation of each possible voter that this process has met, up to a bound. */
+  private final Map<String, Long> firstMet = new LinkedHashMap<>();
+
   PeerStates(String self, MembershipView members) {
     this.self = self;
     this.members = members;
@@ -36,6 +40,9 @@ final class PeerStates {
     if (peer == null || peer.incarnation() != state.incarnation()) {
       peer = new PeerState(node, state);
       states.put(node, peer);
+      if (state.role() != Role.OBSERVER && firstMet.size() < MAX_ENDED) {
+        firstMet.putIfAbsent(node, state.incarnation());
+      }
     }
     peer.state = state;
     peer.connected = true;
@@ -79,6 +86,15 @@ final class PeerStates {
 
   Collection<PeerState> all() {
     return states.values();
+  }
+
+  /**
+   * Returns whether a member is the first with its name, and no voter has gone that it may replace.
+   */
+  boolean isAddition(PeerState peer) {
+    return firstMet.size() < MAX_ENDED
+        && Objects.equals(firstMet.get(peer.node), peer.incarnation())
+        && states.keySet().containsAll(firstMet.keySet());
   }
 
   void disconnected(String node) {

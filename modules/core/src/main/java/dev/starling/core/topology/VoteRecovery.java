@@ -7,7 +7,6 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -99,32 +98,10 @@ final class VoteRecovery {
       memory = VoteMemory.KEPT;
     } else if (mayFound && hearsQuorumWithoutVotes()) {
       memory = VoteMemory.FOUNDING;
-    } else if (haveAllLiveVotersAnswered(now)) {
-      recover(now);
+
     } else {
       askOthers(now);
     }
-  }
-
-  /**
-   * Voters that are down do not count, or a node that has joined just before they were cut off
-   * could never vote. Their leases have ended. One that this node has never met gets the same time.
-   */
-  private boolean haveAllLiveVotersAnswered(Now now) {
-    if (answers.isEmpty() || now.nanos() - startNanos < electorate.health.downAfter().toNanos()) {
-      return false;
-    }
-    List<PeerState> voters =
-        electorate.peers.live().stream()
-            .filter(peer -> electorate.isVoter(peer) && peer.votes())
-            .toList();
-    return 1 + voters.size() >= electorate.config.quorum().size()
-        && voters.stream()
-            .allMatch(
-                peer ->
-                    answers.containsKey(peer.node)
-                        || (electorate.peers.isReachable(peer)
-                            && peer.state.memory() != VoteMemory.KEPT));
   }
 
   /**
@@ -136,8 +113,10 @@ final class VoteRecovery {
       nextRequestNanos = now.nanos() + electorate.renewNanos;
       asked.clear();
     }
+    // An answer can name fewer voters once some are down.
+    boolean again = now.nanos() - startNanos >= electorate.health.downAfter().toNanos();
     for (PeerState peer : electorate.peers.reachable()) {
-      if (!answers.containsKey(peer.node) && asked.add(peer.node)) {
+      if ((again || !answers.containsKey(peer.node)) && asked.add(peer.node)) {
         effects.send(peer.node, new VoteMessage.HistoryRequest(electorate.incarnation()));
       }
     }
@@ -170,7 +149,21 @@ final class VoteRecovery {
     for (PeerState peer : electorate.peers.all()) {
       voters += electorate.isVoter(peer) ? 1 : 0;
     }
+    voters -= isNewBesideDownVoters(from) ? 1 : 0;
     effects.send(from, new VoteMessage.History(request.number(), highestTerm, memory, voters));
+  }
+
+  /**
+   * A voter that is new, and replaces nobody, was in no earlier quorum. If it counted, it could not
+   * vote while others stay cut off. Any other may have lost a vote or a lock that only they know.
+   */
+  private boolean isNewBesideDownVoters(String node) {
+    PeerStates peers = electorate.peers;
+    PeerState asker = peers.get(node);
+    return asker != null
+        && electorate.isVoter(asker)
+        && peers.isAddition(asker)
+        && peers.all().stream().anyMatch(peer -> electorate.isVoter(peer) && !peers.isLive(peer));
   }
 
   /** A member answered with the highest term that it voted in. */

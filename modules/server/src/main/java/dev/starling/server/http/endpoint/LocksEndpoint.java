@@ -171,10 +171,10 @@ final class LocksEndpoint {
     Held held = held(exchange);
     byId.remove(segment(exchange, 1));
     await(held.lease.closeAsync());
-    if (Guard.of(held.lease) != null && !await(held.lease.handedOver())) {
+    if (Guard.hasWrites(held.lease) && !await(held.lease.handedOver())) {
       throw new ApiError(
           HttpStatus.NOT_FOUND,
-          "This lease has ended before a majority had confirmed the writes of this node, so they may not count.");
+          "This lease has ended before a majority had confirmed the writes under it, so they may not count.");
     }
     exchange.status(HttpStatus.NO_CONTENT);
   }

@@ -133,9 +133,10 @@ public final class Locks {
   public static LockException notHandedOver(Lease lease) {
     return new LockException(
         LockException.Reason.UNAVAILABLE,
-        "the lock \""
+        "the writes under the lock \""
             + lease.name()
-            + "\" was lost before a majority had confirmed the writes under it, so they may not count");
+            + "\" may not count: it was lost before a majority had confirmed them, or an outer"
+            + " lease had ended");
   }
 
   /** Adds to the counters of the node. */

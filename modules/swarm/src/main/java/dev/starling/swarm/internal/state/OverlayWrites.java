@@ -224,7 +224,7 @@ final class OverlayWrites {
     PendingWrite(long bytes, List<Draft> drafts) {
       this.bytes = bytes;
       // A later holder on this node must not read a write that is about to be refused.
-      boolean late = !tenures.isEmpty() && tenures.stream().anyMatch(Tenure::hasEnded);
+      boolean late = !tenures.isEmpty() && tenures.stream().anyMatch(Tenure::isSucceeded);
       this.outcome = new Outcome<>(late ? List.of() : drafts);
     }
 
