@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Through all deployments and faults a shard has at most one owner, and soon finds the next. */
 @Tag("slow")
@@ -44,11 +46,15 @@ class ShardFaultsTest {
     assertEquals("", String.join("\n", failures));
   }
 
-  /** With a lease store and no majority left, the last owner falls silent. */
-  @Test
-  void nobodyWaitsForTheDataOfASilentOwner() {
-    ShardScenario scenario = new ShardScenario(488, false);
+  /**
+   * The last owner falls silent while no majority is left (488) or a seat is empty (233). A request
+   * reaches the winner of a stored lease before the answer of the store (841).
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {233, 488, 841})
+  void aShardWaitsForNothingThatCannotCome(long seed) {
+    ShardScenario scenario = new ShardScenario(seed, false);
     scenario.run();
-    assertTrue(scenario.hasLeaseStore());
+    assertTrue(scenario.terms() > 0);
   }
 }

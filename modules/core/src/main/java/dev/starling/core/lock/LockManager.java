@@ -101,6 +101,8 @@ public final class LockManager implements Protocol, LockKeeper {
     }
   }
 
+  private static final int MAX_PREMATURE = 256;
+
   private final String self;
   private final Function<Now, Mandate> mandates;
   private final LongSupplier ids;
@@ -118,6 +120,9 @@ public final class LockManager implements Protocol, LockKeeper {
 
   /** The last version of each commander that this input has found on disk. One answer is enough. */
   private final Map<String, LockMessage.Stored> stored = new TreeMap<>();
+
+  /** Requests of members that have read in a lease store that this node commands before it has. */
+  private final Queue<Map.Entry<String, LockMessage.Request>> premature = new ArrayDeque<>();
 
   /** The table from the journal, until the first input gives it a time to count from. */
   private LockChanges kept;
@@ -366,6 +371,11 @@ public final class LockManager implements Protocol, LockKeeper {
         clients(now).errands().handleRequest(now, from, request);
       } else if (server != null) {
         server.handleRequest(from, request);
+      } else if (!request.action().isErrand() && request.term() > table.term()) {
+        if (premature.size() >= MAX_PREMATURE) {
+          premature.remove();
+        }
+        premature.add(Map.entry(from, request));
       }
     }
 
@@ -432,6 +442,9 @@ public final class LockManager implements Protocol, LockKeeper {
               lock -> room.fits(mandate, lock),
               effects::releasesEarly,
               this::send);
+      for (var next = premature.poll(); next != null; next = premature.poll()) {
+        server.handleRequest(next.getKey(), next.getValue());
+      }
     }
     succession(now).update(now, term);
     clients(now).errands().update(now, server != null);
