@@ -157,6 +157,8 @@ part_examples() {
   "$root/starling" --version >/dev/null
   run_classes tests/beam '.*ExampleTest'
   run_classes tests/deployment DeploymentTest --include-methodname '.*#oneOwnerOfEachDevice'
+  # Keeps the history and the logs of its nodes.
+  find "$tree/tests/deployment/target" -name 'deployment-*' -prune -exec cp -R {} "$logs" \;
   for pom in "$built"/examples/*/pom.xml; do run_maven_example "${pom%/*}"; done
 }
 

@@ -9,6 +9,7 @@ defmodule Starling.ApplicationTest do
   end
 
   test "the directory restarts, and subscriptions go on" do
+    crash(Starling.Directory)
     Fake.observe(node(), :subscribe)
     {:ok, _} = Starling.subscribe(node(), :data)
     assert_receive {:asked, _, {:subscribe, :data, _}}
