@@ -73,7 +73,7 @@ isolated() { TEST_JAVA=$1 timeout 3600 "$root/scripts/isolated/bin/java" "${@:2}
 # results NAME REPORT...: prints "passed TEST", "failed TEST" or "skipped TEST" for each test in JUnit's reports.
 results() {
   { cat "${@:2}" || true; } | awk -v run="$1" '
-    function attribute(key, text) { text = $0; sub(".* " key "=\"", "", text); sub(/["(].*/, "", text); return text }
+    function attribute(key, text) { text = $0; sub(".* " key "=\"", "", text); sub(/".*/, "", text); sub(/\(.*\)/, "", text); return text }
     /^ *<testcase / { class = attribute("classname"); sub(/.*\./, "", class); name[++n] = class "#" attribute("name"); result[n] = "passed" }
     /^ *<(failure|error)[ >\/]/ { result[n] = "failed" }
     /^ *<skipped[ >\/]/ { result[n] = "skipped" }
@@ -183,7 +183,7 @@ judge() {
     END {
       for (test in listed) if (!(test in seen)) { print "LISTED, BUT DOES NOT DIFFER: " prefix test; wrong++ }
       printf "%s%d passed, %d differ as listed, %d unexpected\n", prefix, count["passed"], known, wrong
-      exit wrong > 0
+      exit wrong > 0 || !count["passed"]
     }' "$root/tests/compat/differences.txt" "$logs/results.txt"
 }
 

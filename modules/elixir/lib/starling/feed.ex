@@ -161,6 +161,13 @@ defmodule Starling.Feed do
         do: for({pid, _} <- state.subscribers, do: send(pid, missed(state.topic)))
     end
 
+    if not refused? and state.problem == nil and bound?(state.client, state.topic) do
+      Logger.warning(
+        "the subscription to :messages waits for one of #{inspect(state.client.listed)}; " <>
+          "for those of any node, use a client with nodes: :auto"
+      )
+    end
+
     %{state | problem: reason}
   end
 

@@ -82,7 +82,8 @@ defmodule Starling.Lock do
   Calls `fun` with the token while the calling process holds a lock, and returns its result.
 
   If `fun` has written to a map or set, and the node does not confirm that the next holder will see
-  that, the result is `{:error, {:outcome_unknown, text}}`.
+  that, the result is `{:error, {:outcome_unknown, text}}`. `config :starling, confirm_writes: false`
+  turns that off.
   """
   @spec run(Starling.nodes(), String.t(), [option()], (token() -> result)) ::
           {:ok, result} | {:error, Starling.reason()}
@@ -117,7 +118,8 @@ defmodule Starling.Lock do
   end
 
   @spec wrote?(map() | nil) :: boolean()
-  defp wrote?(hold), do: hold[:writes] not in [nil, Request.unsecured_writes()]
+  defp wrote?(hold),
+    do: hold[:writes] != nil and hold.writes != Request.unsecured_writes(hold.client.name)
 
   @spec take(Starling.nodes(), String.t(), [option()], boolean()) ::
           {:ok, t()} | {:error, Starling.reason()}
@@ -155,7 +157,8 @@ defmodule Starling.Lock do
          {:ok, guard} <-
            guard(route, lock, earlier, %{kill: kill?, expires: options[:at_most] != nil}) do
       hold = %{client: client, route: route, guard: guard, links: links_to(node) -- before}
-      writes = if options[:data] != :none, do: Request.unsecured_writes()
+      confirm? = options[:data] != :none and Application.get_env(:starling, :confirm_writes, true)
+      writes = if confirm?, do: Request.unsecured_writes(client.name)
       Process.put({__MODULE__, node, name}, Map.put(hold, :writes, writes))
       {:ok, lock}
     else

@@ -60,15 +60,15 @@ defmodule Starling.Request do
     with :ok <- command(nodes, {:ack, options[:ack], timeout, request}, timeout) do
       if options[:ack] not in [:majority, :all] and
            name(request) not in [:count, :delete_counter],
-         do: Process.put(__MODULE__, unsecured_writes() + 1)
+         do: Process.put({__MODULE__, List.wrap(nodes)}, unsecured_writes(nodes) + 1)
 
       :ok
     end
   end
 
-  @doc "Counts the caller's writes to maps and sets that have not waited for a majority."
-  @spec unsecured_writes() :: non_neg_integer()
-  def unsecured_writes, do: Process.get(__MODULE__, 0)
+  @doc "Counts the caller's writes to a client's maps and sets that have not waited for a majority."
+  @spec unsecured_writes(Starling.nodes()) :: non_neg_integer()
+  def unsecured_writes(nodes), do: Process.get({__MODULE__, List.wrap(nodes)}, 0)
 
   @doc "Returns the value of an option as a time to wait that nodes and timers accept."
   @spec millis(atom(), term()) :: integer()
@@ -207,7 +207,7 @@ defmodule Starling.Request do
   defp exchange(route, request, deadline) do
     id = :erlang.monitor(:process, route.watcher, alias: :reply_demonitor)
 
-    case Process.alive?(route.watcher) && Wire.post(route.node, id, request) do
+    case Process.alive?(route.watcher) && post(route, id, request) do
       :ok ->
         receive do
           {[:alias | ^id], answer} -> translate(answer, request)
@@ -227,6 +227,11 @@ defmodule Starling.Request do
         end
     end
   end
+
+  # Couriers would pile up behind a silent node, one for each caller.
+  @spec post(Peer.route(), reference(), term()) :: :ok | {:error, :noconnection | :busy}
+  defp post(%{state: :silent} = route, id, request), do: Wire.offer(route.node, id, request)
+  defp post(route, id, request), do: Wire.post(route.node, id, request)
 
   @spec unanswered(Peer.route(), reference(), String.t()) :: term()
   defp unanswered(route, id, why) do

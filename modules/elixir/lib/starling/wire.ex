@@ -33,6 +33,10 @@ defmodule Starling.Wire do
     if courier(node), do: {:error, :busy}, else: deliver(node, call(self(), id, request))
   end
 
+  @doc "Same as `post/3`, but only if the connection has room now."
+  @spec offer(node(), reference(), term()) :: :ok | {:error, :noconnection | :busy}
+  def offer(node, id, request), do: send_now(node, call(self(), id, request))
+
   @doc "Drops the answer to a request, whether or not it has arrived."
   @spec cancel(reference()) :: :ok
   def cancel(id) do
@@ -62,18 +66,19 @@ defmodule Starling.Wire do
 
   @spec deliver(node(), tuple()) :: :ok | {:error, :noconnection}
   defp deliver(node, message) do
-    earlier = courier(node)
+    with {:error, :busy} <- send_now(node, message) do
+      earlier = courier(node)
+      Process.put({__MODULE__, node}, spawn(fn -> carry(earlier, node, message) end))
+      :ok
+    end
+  end
 
-    case earlier || :erlang.send({:starling, node}, message, [:nosuspend, :noconnect]) do
-      :ok ->
-        :ok
-
-      :noconnect ->
-        {:error, :noconnection}
-
-      _full ->
-        Process.put({__MODULE__, node}, spawn(fn -> carry(earlier, node, message) end))
-        :ok
+  @spec send_now(node(), tuple()) :: :ok | {:error, :noconnection | :busy}
+  defp send_now(node, message) do
+    case courier(node) || :erlang.send({:starling, node}, message, [:nosuspend, :noconnect]) do
+      :ok -> :ok
+      :noconnect -> {:error, :noconnection}
+      _full -> {:error, :busy}
     end
   end
 

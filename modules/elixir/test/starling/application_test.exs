@@ -43,6 +43,20 @@ defmodule Starling.ApplicationTest do
     assert :application.get_application(Process.whereis(Starling.Directory)) == {:ok, :starling}
   end
 
+  test "with confirm_writes: false, a failed release does not change a result", %{name: name} do
+    Fake.answer(node(), {:unlock, name}, {:error, {:unavailable, "no majority"}})
+    put = fn _ -> Starling.Map.put(node(), "m", "k", 1) end
+    assert {:error, {:outcome_unknown, _}} = Starling.Lock.run(node(), name, put)
+    Application.put_env(:starling, :confirm_writes, false)
+    on_exit(fn -> Application.delete_env(:starling, :confirm_writes) end)
+    assert Starling.Lock.run(node(), name, put) == {:ok, :ok}
+  end
+
+  test "a subscription to messages says that it waits for its node" do
+    subscribe = fn -> {:ok, _} = Starling.subscribe(:"away@127.0.0.1", :messages) end
+    assert ExUnit.CaptureLog.capture_log(subscribe) =~ ~r/away@127.0.0.1.*nodes: :auto/
+  end
+
   test "with follow: false, a client uses only the listed nodes" do
     [a, b] = Fake.nodes()
     Fake.restart(a, status: Fake.status(:ready, [b]))

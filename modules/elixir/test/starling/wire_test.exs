@@ -45,6 +45,7 @@ defmodule Starling.WireTest do
   test "requests wait in order for room, and their sender does not", %{a: a} do
     Fake.observe(a, "order")
     resume = fill(a)
+    assert Wire.offer(a, make_ref(), {:extend, "order", 0}) == {:error, :busy}
     assert {:ok, id} = Wire.post(a, {:extend, "order", 1})
     assert Wire.post(a, {:extend, "order", 2}) == {:error, :busy}
     assert Wire.tell(a, {:unlock, "order"}) == :ok

@@ -169,15 +169,13 @@ defmodule Starling.Lock.Guard do
   end
 
   @spec signal(map()) :: map()
-  defp signal(%{phase: :holding, lock: %{name: name, node: node}} = state) do
+  defp signal(%{phase: :holding, lock: %{node: node}} = state) do
     why =
-      if state.expires,
-        do: "it has reached its maximum holding time",
-        else: "#{node} has not confirmed it in time"
-
-    # A handler may block.
-    if not state.expires,
-      do: spawn(fn -> Telemetry.emit([:lock, :expired], %{name: name, node: node}) end)
+      cond do
+        not state.expires -> "#{node} has not confirmed it in time"
+        Wire.now() < state.deadline -> "it is about to reach its maximum holding time"
+        true -> "it has reached its maximum holding time"
+      end
 
     Process.exit(state.holder, reason(state, why))
     %{state | phase: :warned, warnings: state.warnings + 1}
@@ -191,7 +189,10 @@ defmodule Starling.Lock.Guard do
     if state.kill, do: Process.exit(holder, :kill)
 
     # The node may only be slow, and would renew the lock for a holder that traps exits.
-    if state.phase != :told and not state.expires,
-      do: Wire.tell(lock.node, {:unlock, lock.name}, holder)
+    if state.phase != :told and not state.expires do
+      Wire.tell(lock.node, {:unlock, lock.name}, holder)
+      # A handler may block, and the holder may wait for the end of this process.
+      spawn(fn -> Telemetry.emit([:lock, :expired], %{name: lock.name, node: lock.node}) end)
+    end
   end
 end

@@ -68,6 +68,16 @@ class SilentSubscriberTest {
   }
 
   @Test
+  void aPublisherWaitsAgainBeforeTheQueueForASilentNodeIsFull() {
+    swarm.stop("far");
+    for (int i = 0; i < 20; i++) {
+      publish(100_000);
+    }
+    var receipt = topic("a").publish(new byte[500_000], Priority.HIGH, TIMEOUT);
+    assertFalse(swarm.advanceUntil(receipt.toCompletableFuture()::isDone, ofSeconds(2)));
+  }
+
+  @Test
   void aSlowNodeIsAwaited() {
     for (int i = 0; i < 8; i++) {
       assertEquals(Map.of(), publish(20_000).failed());

@@ -15,10 +15,17 @@ import java.util.function.ToLongFunction;
  *
  * <p>A node is silent if copies have waited for a second, none has left, and no byte has come from
  * it. Only copies that are in a queue are noted here, so the queues bound this state.
+ *
+ * <p>Once much waits for a silent node, receipts wait for it again, or a fast publisher would
+ * overflow its queue.
  */
 final class SilentReaders implements Timed {
   private static final long SILENCE_NANOS = 1_000_000_000;
   private static final long CHECK_NANOS = 100_000_000;
+
+  // Well below the limits of the queue for a node.
+  private static final int MAX_VALUES = 4_096;
+  private static final long MAX_BYTES = 2 << 20;
 
   private final ToLongFunction<String> silentNanos;
   private final Map<String, Backlog> backlogs = new LinkedHashMap<>();
@@ -28,7 +35,8 @@ final class SilentReaders implements Timed {
   private final class Backlog {
     private final String node;
     private final Set<Publication> waiting = new LinkedHashSet<>();
-    private int copies;
+    private int values;
+    private long bytes;
     private long departures;
     private long checkedDepartures;
     private long movedNanos;
@@ -38,15 +46,20 @@ final class SilentReaders implements Timed {
       this.movedNanos = now.nanos();
     }
 
-    void add(Publication message) {
-      copies++;
-      waiting.add(message);
+    void add(Publication message, long size) {
+      values += message.values.size();
+      bytes += size;
+      if (values <= MAX_VALUES && bytes <= MAX_BYTES) {
+        waiting.add(message);
+      }
     }
 
-    void remove(Publication message) {
+    void remove(Publication message, long size) {
       waiting.remove(message);
       departures++;
-      if (--copies == 0) {
+      values -= message.values.size();
+      bytes -= size;
+      if (values == 0) {
         backlogs.remove(node);
       }
     }
@@ -68,15 +81,15 @@ final class SilentReaders implements Timed {
   }
 
   /** Notes a copy that is about to be sent, and returns the callback to use for {@code last}. */
-  Completion watch(Now now, String node, Publication message, Completion last) {
+  Completion watch(Now now, String node, Publication message, long bytes, Completion last) {
     if (backlogs.isEmpty()) {
       checkedNanos = now.nanos();
     }
     Backlog backlog = backlogs.computeIfAbsent(node, none -> new Backlog(now, node));
-    backlog.add(message);
+    backlog.add(message, bytes);
     backlog.check(now);
     return outcome -> {
-      backlog.remove(message);
+      backlog.remove(message, bytes);
       last.complete(outcome);
     };
   }

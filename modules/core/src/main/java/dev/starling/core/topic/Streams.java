@@ -127,7 +127,7 @@ final class Streams implements Timed {
         String node = reader.subscriber.node();
         Completion last = message.copyFor(node, channel.isHealthy(node));
         if (message.skipsSilentNodes()) {
-          last = silent.watch(now, node, message, last);
+          last = silent.watch(now, node, message, load.bytes(), last);
         }
         reader.checks = 0;
         send(now, key, stream, reader, load, key.priority(), last);
