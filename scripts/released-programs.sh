@@ -89,15 +89,17 @@ adapt() {
     cmp -s "$built/$file" "$tree/$file" || files+=("$tree/$file")
   done < <(cd "$built" && find "$1/src/test" -name '*.java')
   [ ${#files[@]} -eq 0 ] ||
-    "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -nowarn -proc:none -parameters -cp "$2" -d "$tree/$1/target/test-classes" "${files[@]}" >&2
+    "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -nowarn -proc:none -parameters -cp "$2" -d "$work/test-classes" "${files[@]}" >&2
 }
 
 # run_classes MODULE CLASSES OPTION...: runs the classes of the release whose simple names match a pattern.
 run_classes() {
-  local tests=$tree/$1/target/test-classes reports=$logs/${1##*/} libraries class_path
+  local tests=$work/test-classes reports=$logs/${1##*/} libraries class_path
   libraries=$(tr : '\n' <"$root/$1/target/test.classpath" |
     sed -e '/\/org\/junit\//d' -e "s|^$root/\(.*\)/target/.*-tests\.jar$|$built/\1/target/test-classes|" | paste -sd : -)
   class_path=$tests:$root/$1/target/classes:$libraries:$out/junit-platform-console-standalone-$junit.jar
+  rm -rf "$tests"
+  cp -R "$built/$1/target/test-classes" "$tests"
   adapt "$1" "$class_path"
   (cd "$tree/$1" && isolated "${JAVA_HOME:+$JAVA_HOME/bin/}java" -ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
     -Dstarling.long=true -Dio.netty.machineId=02:00:00:00:00:01 -cp "$class_path" \
