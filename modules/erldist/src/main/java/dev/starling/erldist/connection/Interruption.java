@@ -47,6 +47,18 @@ final class Interruption {
     var unused = loop.schedule(this::dial, nanos, TimeUnit.NANOSECONDS);
   }
 
+  /** Ends the connection early, unless a handshake is then under way. */
+  void expectHandshakeWithin(Duration time) {
+    Runnable check =
+        () -> {
+          if (!table.hasHandshakeWith(connection.peer().node())) {
+            connection.end(CloseReason.UNREACHABLE);
+          }
+        };
+    Future<?> timer = PatientTimeout.start(loop, time, check);
+    deadline.addListener(over -> timer.cancel(false));
+  }
+
   /** The connection has resumed or ended. */
   void finish() {
     deadline.cancel(false);
@@ -64,7 +76,7 @@ final class Interruption {
     }
     Throwable failure = error.getCause();
     if (mayBeAnotherReset(failure) && ++brokenHandshakes < HANDSHAKES_OF_A_REFUSAL) {
-      dialAfter(0);
+      dialAfter((brokenHandshakes - 1) * PAUSE_NANOS);
     } else if (isRefusal(failure) && !table.hasHandshakeWith(connection.peer().node())) {
       // With a handshake, a peer behind NAT may be about to resume, although its address refuses.
       connection.end(cause);

@@ -173,9 +173,7 @@ final class TcpConnection implements Connection, PacedConnection {
       end(reason);
       return;
     }
-    if (carrier.isSound() && !table.hasHandshakeWith(peer.node())) {
-      leftNanos = Math.min(leftNanos, promptDial().toNanos());
-    }
+    boolean isSudden = carrier.isSound() && !table.hasHandshakeWith(peer.node());
     carrier.abandon();
     long nowNanos = System.nanoTime();
     long waitNanos = Math.min(Math.max(0, nextDialNanos - nowNanos), Interruption.PAUSE_NANOS);
@@ -183,6 +181,9 @@ final class TcpConnection implements Connection, PacedConnection {
     interruption =
         new Interruption(this, table, settings.eventLoop(), reason, Duration.ofNanos(leftNanos));
     interruption.dialAfter(waitNanos);
+    if (isSudden) {
+      interruption.expectHandshakeWithin(promptDial());
+    }
   }
 
   /**

@@ -203,10 +203,18 @@ class ResumeTest {
 
   @Test
   void aSuddenResetWithoutAnAnswerDoesNotWaitForTheTimeLimit() throws IOException {
-    Linked pair = new Linked(options -> options.connectTimeout(Duration.ofSeconds(5)));
-    pair.resetForGood();
+    TestNode a = node(A, USUAL);
+    TestNode b =
+        open(
+            TestNode.startWithResolver(
+                B, node -> new CompletableFuture<>(), options -> options.resumeWithin(LONG)));
+    FaultyPath path = open(new FaultyPath(a, b));
+    Await.result(a.endpoint.connect(B));
+    b.handler.awaitEvent("connected " + A);
 
-    pair.a.handler.awaitEvents("connected " + B, "closed " + B + " UNREACHABLE");
+    path.close();
+
+    b.handler.awaitEvents("connected " + A, "closed " + A + " UNREACHABLE");
   }
 
   @Test
