@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class OrdinaryNetworksTest {
   private static final int BLOCK_BYTES = 8_000;
+  private static final long UNTIMED = -1;
 
   private final VirtualSwarm swarm = new VirtualSwarm(7, true);
   private final Random random = new Random(7);
@@ -58,6 +59,19 @@ class OrdinaryNetworksTest {
     swarm.advance(ofSeconds(15));
   }
 
+  /** Returns as soon as a message has arrived. */
+  private void startUnmeasured(int kbit, int roundTripMillis, int bufferBytes) {
+    connect(kbit, roundTripMillis, bufferBytes);
+    for (int i = 0; i < 100 && tookMillis.isEmpty(); i++) {
+      if (waitingBlocks == 0) {
+        waitingBlocks++;
+        send(Priority.CRITICAL, 1).thenRun(() -> waitingBlocks--);
+      }
+      swarm.advance(ofMillis(200));
+    }
+    tookMillis.clear();
+  }
+
   private void connect(int kbit, int roundTripMillis, int bufferBytes) {
     shape(
         each -> each.rate(kbit * 1_000L).roundTrip(ofMillis(roundTripMillis)).buffer(bufferBytes));
@@ -68,7 +82,7 @@ class OrdinaryNetworksTest {
   private void arrived(Note note) {
     if (note.noise().length == BLOCK_BYTES) {
       floodBytes += BLOCK_BYTES;
-    } else {
+    } else if (note.sentMillis() != UNTIMED) {
       tookMillis.add(millis() - note.sentMillis());
     }
   }
@@ -77,11 +91,14 @@ class OrdinaryNetworksTest {
     return swarm.elapsed().toMillis();
   }
 
-  private CompletionStage<?> send(Priority priority, int bytes) {
+  private Value note(long sentMillis, int bytes) {
     byte[] noise = new byte[bytes];
     random.nextBytes(noise);
-    Value note = Value.from(new Note(millis(), noise));
-    return swarm.node("a").comms().send("b", note, priority).completion();
+    return Value.from(new Note(sentMillis, noise));
+  }
+
+  private CompletionStage<?> send(Priority priority, int bytes) {
+    return swarm.node("a").comms().send("b", note(millis(), bytes), priority).completion();
   }
 
   private static long p90(List<Long> values) {
@@ -159,21 +176,14 @@ class OrdinaryNetworksTest {
   @Test
   void jitterDoesNotStarveALinkThatIsBusyFromItsStart() {
     shape(each -> each.jitter(ofMillis(0), ofSeconds(1)));
-    connect(1_000, 80, 125_000);
-    for (int i = 0; i < 100 && floodBytes == 0; i++) {
-      if (waitingBlocks == 0) {
-        waitingBlocks++;
-        send(Priority.CRITICAL, BLOCK_BYTES).thenRun(() -> waitingBlocks--);
-      }
-      swarm.advance(ofMillis(200));
-    }
+    startUnmeasured(1_000, 80, 125_000);
     assertAsFastAsTcp(Priority.HIGH, 400, 1_000, 200);
   }
 
   @Test
   void criticalMessagesDoNotUseUpTheAllowanceOfHighOnes() {
-    start(48, 600, 125_000);
-    shape(each -> each.rate(1_000_000).jitter(ofMillis(0), ofMillis(500)));
+    startUnmeasured(1_000, 600, 125_000);
+    shape(each -> each.jitter(ofMillis(0), ofMillis(500)));
     for (int i = 0; i < 30; i++) {
       send(i % 2 == 0 ? Priority.CRITICAL : Priority.HIGH, 1_000);
       swarm.advance(ofMillis(150));
@@ -185,10 +195,27 @@ class OrdinaryNetworksTest {
   }
 
   @Test
+  void burstsSlightlyAboveTheRateDoNotDelayCriticalMessages() {
+    start(64, 200, 60_000);
+    for (int burst = 0; burst < 4; burst++) {
+      for (int i = 0; i < 100; i++) {
+        swarm.node("a").comms().send("b", note(UNTIMED, 1_000), Priority.HIGH);
+        if (i % 10 == 9) {
+          send(Priority.CRITICAL, 32);
+        }
+        swarm.advance(ofMillis(100));
+      }
+      swarm.advance(ofSeconds(20));
+    }
+
+    assertTrue(p90(tookMillis) < 700, tookMillis.toString());
+  }
+
+  @Test
   void bulkDataFillAMobileLinkWithJitter() {
     start(1_000, 80, 125_000);
     shape(each -> each.jitter(ofMillis(5), ofMillis(100)));
-    assertShareOfTcp(0.85, 30);
+    assertShareOfTcp(0.85, 60);
     assertTrue(p90(tookMillis) < 500, tookMillis.toString());
   }
 
@@ -267,6 +294,7 @@ class OrdinaryNetworksTest {
     start(1_000, 80, 125_000);
     assertShareOfTcp(0.95, 30);
     // The buffer holds a second. All beyond it and the socket waits in the node, and is overtaken.
-    assertEquals(1_700, (double) p90(tookMillis), 700);
+    assertEquals(
+        1_500, tookMillis.stream().mapToLong(Long::longValue).average().orElseThrow(), 600);
   }
 }

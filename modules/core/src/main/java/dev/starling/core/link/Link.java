@@ -138,7 +138,7 @@ final class Link {
     // Up to a piece of earlier bytes has long arrived, and only lacked a mark.
     long bytes = underWayBytes() - path.pacer.pieceBytes() - criticalUnderWayBytes();
     boolean high = shared.pacing() && lanes.turns.contains(Lane.HIGH);
-    return high && highAllowance.permits(now.nanos(), bytes, () -> path.urgentBytes(now))
+    return high && highAllowance.permits(now.nanos(), bytes, () -> path.highBytes(now))
         ? Lane.HIGH
         : null;
   }

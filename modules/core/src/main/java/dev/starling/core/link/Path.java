@@ -100,12 +100,21 @@ final class Path {
    */
   int urgentBytes(Now now) {
     double seconds = Math.min(LIGHT_GAIN * roundTripSeconds(now), LIGHT_SECONDS);
-    // On a long path, the first rates come too late. Until then, the link has its presumed one.
+    // On a long path, the first rates come too late, so a new link counts on its presumed one.
     long unheardNanos = Math.min(delay.baseNanos() + overdueNanos(now), 2 * delay.baseNanos());
-    double presumed = flight.oldest() == null ? 0 : capacity.bytesPerSecond() * unheardNanos / 1e9;
+    boolean presumes = !pair.isDone() && flight.oldest() != null;
+    double presumed = presumes ? capacity.bytesPerSecond() * unheardNanos / 1e9 : 0;
     double carried = Math.max(bytesPerSecond() * seconds, presumed);
     double bytes = isAlone(now) ? capacity.startBytes() + carried : 0;
     return (int) Math.max(lightBytes(now), Math.min(bytes, Capacity.TCP_START_BYTES));
+  }
+
+  /**
+   * Same as {@link #urgentBytes}, for messages of high priority. Once the link has been full, its
+   * capacity is no guess, and a stream just above it would only delay critical messages.
+   */
+  int highBytes(Now now) {
+    return pair.isDone() && usage.capacityBytesPerSecond() > 0 ? lightBytes(now) : urgentBytes(now);
   }
 
   /** Returns how long marks take at present, for whatever reason. */

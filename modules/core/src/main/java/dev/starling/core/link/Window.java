@@ -43,7 +43,7 @@ final class Window {
 
   /**
    * Proposals are kept for so many steps. A step is a round trip, half of it on a narrow link, and
-   * at least the given time.
+   * normally at least the given time.
    */
   private static final int STEPS = 4;
 
@@ -241,7 +241,7 @@ final class Window {
     if (few || mark.use() == Use.NONE || (mark.use() == Use.PART && own < allowedSeconds())) {
       stepNanos = nowNanos;
     } else {
-      stepIfDue(nowNanos, capacity.isWide() ? steady : steady / 2, mark.use());
+      stepIfDue(nowNanos, stepSeconds(steady, mark), mark.use());
     }
     double proposal = Math.min(rate * steady, MAX_GAIN * mark.bytes());
     propose(Math.max(proposal, mark.alone() ? floorBytes() : 0));
@@ -252,8 +252,19 @@ final class Window {
     return Math.min(SLOW_TARGET * Math.sqrt(capacity.bytesPerSecond()), capacity.startBytes());
   }
 
+  /**
+   * Beside other full links, the rate swings, and its peaks must not keep a long queue standing.
+   */
+  private double stepSeconds(double roundTripSeconds, Sample mark) {
+    if (capacity.isWide()) {
+      return Math.max(MIN_STEP_SECONDS, roundTripSeconds);
+    }
+    boolean crowded = !mark.alone() && mark.ownNanos() > longestQueueNanos();
+    return Math.max(crowded ? 0 : MIN_STEP_SECONDS, roundTripSeconds / 2);
+  }
+
   private void stepIfDue(long nowNanos, double stepSeconds, Use use) {
-    if ((nowNanos - stepNanos) / 1e9 >= Math.max(MIN_STEP_SECONDS, stepSeconds)) {
+    if ((nowNanos - stepNanos) / 1e9 >= stepSeconds) {
       double kept = use == Use.FULL ? 0 : KEPT_IF_NOT_FULL * proposals[step];
       stepNanos = nowNanos;
       step = (step + 1) % STEPS;

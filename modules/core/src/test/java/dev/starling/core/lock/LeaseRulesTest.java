@@ -49,8 +49,10 @@ class LeaseRulesTest implements Claim.Holder {
   void anAnswerToAnotherRequestGrantsNothing() {
     Claim claim = acquire(0);
     LockChanges granted = new LockChanges(0, 0, false, bench.locks.image().entries());
-    bench.receive("a", new Answer(claim.id, claim.exchange.number() + 1, Result.DONE, 9_000, granted));
-    bench.receive("a", new Answer(claim.id + 1, claim.exchange.number(), Result.DONE, 9_000, granted));
+    bench.receive(
+        "a", new Answer(claim.id, claim.exchange.number() + 1, Result.DONE, 9_000, granted));
+    bench.receive(
+        "a", new Answer(claim.id + 1, claim.exchange.number(), Result.DONE, 9_000, granted));
 
     assertNull(end);
   }
@@ -62,7 +64,8 @@ class LeaseRulesTest implements Claim.Holder {
     assertNull(lost);
     assertTrue(leftMillis() > 10_000);
 
-    bench.receive("a", new Answer(claim.id, claim.exchange.number(), Result.GONE, 0, LockChanges.NONE));
+    bench.receive(
+        "a", new Answer(claim.id, claim.exchange.number(), Result.GONE, 0, LockChanges.NONE));
     assertNotNull(lost);
   }
 

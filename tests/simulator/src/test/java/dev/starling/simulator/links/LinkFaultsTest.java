@@ -45,6 +45,11 @@ class LinkFaultsTest {
   }
 
   @Test
+  void floodsInBothDirectionsKeepTheQueueShort() {
+    assertEquals(Map.of(), run(769, false));
+  }
+
+  @Test
   void sameSeedGivesSameRun() {
     RandomLinks first = new RandomLinks(2, true, false);
     RandomLinks second = new RandomLinks(2, true, false);
