@@ -1,6 +1,6 @@
 package dev.starling.core.link;
 
-import java.util.function.IntSupplier;
+import java.util.function.LongToIntFunction;
 
 /**
  * Lets urgent messages pass a window that is full or paused, as long as they are few. So they do
@@ -12,13 +12,24 @@ final class Allowance {
   private static final long RESTORED_NANOS = 2_000_000_000;
 
   private boolean usedUp;
+  private long sinceNanos;
   private long waitedNanos;
 
-  /** Returns whether a message may leave for which the window has no room. */
-  boolean permits(long nowNanos, long underWayBytes, IntSupplier allowedBytes) {
-    usedUp =
-        (usedUp && nowNanos - waitedNanos < RESTORED_NANOS)
-            || underWayBytes >= allowedBytes.getAsInt();
+  Allowance(long nowNanos) {
+    waitedNanos = nowNanos - RESTORED_NANOS;
+  }
+
+  /**
+   * Returns whether a message may leave for which the window has no room.
+   *
+   * @param allowedBytes what may be under way, by the nanoseconds since the first such message
+   */
+  boolean permits(long nowNanos, long underWayBytes, LongToIntFunction allowedBytes) {
+    if (nowNanos - waitedNanos >= RESTORED_NANOS) {
+      usedUp = false;
+      sinceNanos = nowNanos;
+    }
+    usedUp = usedUp || underWayBytes >= allowedBytes.applyAsInt(nowNanos - sinceNanos);
     waitedNanos = nowNanos;
     return !usedUp;
   }

@@ -41,8 +41,8 @@ final class Link {
   private final Shared shared;
   private final Flight flight;
   private final Lanes lanes;
-  private final Allowance criticalAllowance = new Allowance();
-  private final Allowance highAllowance = new Allowance();
+  private final Allowance criticalAllowance;
+  private final Allowance highAllowance;
   private final List<Message> riders = new ArrayList<>(0);
 
   private long criticalBytes;
@@ -77,6 +77,8 @@ final class Link {
     this.writer = writer;
     this.shared = shared;
     this.flight = new Flight(format == Format.BUNDLES ? 0 : FIRST_PING, now.nanos());
+    this.criticalAllowance = new Allowance(now.nanos());
+    this.highAllowance = new Allowance(now.nanos());
     this.path = new Path(now, node, flight, shared);
   }
 
@@ -138,7 +140,7 @@ final class Link {
     // Up to a piece of earlier bytes has long arrived, and only lacked a mark.
     long bytes = underWayBytes() - path.pacer.pieceBytes() - criticalUnderWayBytes();
     boolean high = shared.pacing() && lanes.turns.contains(Lane.HIGH);
-    return high && highAllowance.permits(now.nanos(), bytes, () -> path.highBytes(now))
+    return high && highAllowance.permits(now.nanos(), bytes, nanos -> path.highBytes(now, nanos))
         ? Lane.HIGH
         : null;
   }
@@ -149,9 +151,11 @@ final class Link {
    */
   private boolean criticalMayPass(Now now) {
     long bytes = criticalUnderWayBytes();
-    return bytes < path.pacer.pieceBytes()
+    long beyondPiece = bytes - path.pacer.pieceBytes();
+    return beyondPiece < 0
         || (bytes < path.capacity.startBytes() && lanes.turns.next() == Lane.CRITICAL)
-        || criticalAllowance.permits(now.nanos(), bytes, () -> path.urgentBytes(now));
+        || criticalAllowance.permits(
+            now.nanos(), beyondPiece, nanos -> path.urgentBytes(now, nanos));
   }
 
   private long criticalUnderWayBytes() {

@@ -97,24 +97,32 @@ final class Path {
   /**
    * Returns what urgent messages may have under way. A steady stream of them gets the start window
    * of TCP whatever the capacity seems, since that may be unknown or measured too low.
+   *
+   * @param passingNanos for how long they have used their allowance
    */
-  int urgentBytes(Now now) {
+  int urgentBytes(Now now, long passingNanos) {
     double seconds = Math.min(LIGHT_GAIN * roundTripSeconds(now), LIGHT_SECONDS);
-    // On a long path, the first rates come too late, so a new link counts on its presumed one.
-    long unheardNanos = Math.min(delay.baseNanos() + overdueNanos(now), 2 * delay.baseNanos());
-    boolean presumes = !pair.isDone() && flight.oldest() != null;
-    double presumed = presumes ? capacity.bytesPerSecond() * unheardNanos / 1e9 : 0;
-    double carried = Math.max(bytesPerSecond() * seconds, presumed);
-    double bytes = isAlone(now) ? capacity.startBytes() + carried : 0;
+    double measured = capacity.startBytes() + bytesPerSecond() * seconds;
+    double bytes = isAlone(now) ? Math.max(measured, presumedBytes(passingNanos)) : 0;
     return (int) Math.max(lightBytes(now), Math.min(bytes, Capacity.TCP_START_BYTES));
+  }
+
+  /** On a long path, the first rates come too late, so a new link counts on its presumed one. */
+  private double presumedBytes(long passingNanos) {
+    long mostNanos = 2 * (delay.isMeasured() ? delay.baseNanos() : Prober.LONGEST_PATH_NANOS);
+    double seconds = Math.min(passingNanos, mostNanos) / 1e9;
+    int atOnce = capacity.startBytes() + 2 * Window.MIN_BYTES;
+    return pair.isDone() ? 0 : atOnce + capacity.bytesPerSecond() * seconds;
   }
 
   /**
    * Same as {@link #urgentBytes}, for messages of high priority. Once the link has been full, its
    * capacity is no guess, and a stream just above it would only delay critical messages.
    */
-  int highBytes(Now now) {
-    return pair.isDone() && usage.capacityBytesPerSecond() > 0 ? lightBytes(now) : urgentBytes(now);
+  int highBytes(Now now, long passingNanos) {
+    return pair.isDone() && usage.capacityBytesPerSecond() > 0
+        ? lightBytes(now)
+        : urgentBytes(now, passingNanos);
   }
 
   /** Returns how long marks take at present, for whatever reason. */

@@ -33,7 +33,7 @@ final class Prober {
   private static final long OUTDATED_NANOS = 40_000_000_000L;
 
   /** More than a satellite takes. Such a link began behind its greetings, or behind a download. */
-  private static final long LONGEST_PATH_NANOS = 700_000_000;
+  static final long LONGEST_PATH_NANOS = 700_000_000;
 
   /** A wait of so many times that of the marks beside it comes from a lost packet or a fade. */
   private static final int OUTLIER = 2;
