@@ -139,7 +139,8 @@ final class Link {
     }
     // Up to a piece of earlier bytes has long arrived, and only lacked a mark.
     long bytes = underWayBytes() - path.pacer.pieceBytes() - criticalUnderWayBytes();
-    boolean high = shared.pacing() && lanes.turns.contains(Lane.HIGH);
+    boolean high =
+        shared.pacing() && lanes.turns.contains(Lane.HIGH) && !lanes.turns.contains(Lane.CRITICAL);
     return high && highAllowance.permits(now.nanos(), bytes, nanos -> path.highBytes(now, nanos))
         ? Lane.HIGH
         : null;

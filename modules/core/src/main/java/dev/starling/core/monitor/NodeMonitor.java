@@ -393,8 +393,7 @@ public final class NodeMonitor implements Timed {
     long silentNanos = member.silentNanos(now.nanos());
     if (member.isDown()) {
       if (member.connected && silentNanos >= deadlines.suspectAfterNanos) {
-        disconnected(member);
-        effects.disconnect(now, member.node);
+        disconnectUnlessHeard(now, member);
       }
       if (!member.connected && now.nanos() - member.downSinceNanos >= deadlines.forgetAfterNanos) {
         forget(now, member);
@@ -410,6 +409,24 @@ public final class NodeMonitor implements Timed {
     }
     checkContact(now, member);
     probes.askIfDue(now, member, effects.patienceNanos());
+  }
+
+  /**
+   * A member that was down has connected, but not answered. On a narrow link, its answer may wait
+   * behind its backlog, and would do so again on each new connection.
+   */
+  private void disconnectUnlessHeard(Now now, MonitoredNode member) {
+    long silentNanos = effects.silentNanos(member.node);
+    Long awaitedSince = member.awaitedSinceNanos;
+    if (silentNanos < deadlines.suspectAfterNanos
+        && awaitedSince != null
+        && now.nanos() - awaitedSince < deadlines.downAfterNanos) {
+      member.silentSinceNanos = now.nanos() - silentNanos;
+      schedule.touch(member);
+    } else {
+      disconnected(member);
+      effects.disconnect(now, member.node);
+    }
   }
 
   private void checkContact(Now now, MonitoredNode member) {

@@ -62,6 +62,20 @@ class MembershipTest {
   }
 
   @Test
+  void aDownNodeWhoseBacklogArrivesGetsUntilDownAfterToAnswer() {
+    goDown(B);
+    bench.connect(B, 1);
+    int seconds = 0;
+    for (; seconds < 60 && bench.disconnects.isEmpty(); seconds++) {
+      bench.traffic(B);
+      bench.advance(Duration.ofSeconds(1));
+    }
+
+    assertTrue(seconds >= 30 && seconds <= 35, "closed after " + seconds + " s");
+    assertEquals(NodeStatus.DOWN, bench.status(B));
+  }
+
+  @Test
   void aDownNodeWithoutAConnectionIsNotPinged() {
     goDown(B);
     int pings = bench.pings.size();
