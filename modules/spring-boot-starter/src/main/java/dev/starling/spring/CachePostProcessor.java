@@ -19,7 +19,9 @@ import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcher;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -29,6 +31,7 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.AbstractCacheResolver;
 import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
@@ -44,7 +47,7 @@ final class CachePostProcessor
 
   private interface Viewing extends MethodInterceptor {}
 
-  /** Counts the calls of methods with cache annotations that have not returned. */
+  /** Counts the calls of methods that evict or put, and have not returned. */
   private static final class RunningCalls implements MethodInterceptor {
     private final LongAdder count = new LongAdder();
 
@@ -86,11 +89,23 @@ final class CachePostProcessor
   private void watch(Advised proxy) {
     for (Advisor each : proxy.getAdvisors()) {
       if (each instanceof PointcutAdvisor caching
-          && each.getAdvice() instanceof CacheAspectSupport) {
-        proxy.addAdvisor(
-            proxy.indexOf(each), new DefaultPointcutAdvisor(caching.getPointcut(), running));
+          && each.getAdvice() instanceof CacheAspectSupport aspect) {
+        var changing = new ComposablePointcut(caching.getPointcut()).intersection(changes(aspect));
+        proxy.addAdvisor(proxy.indexOf(each), new DefaultPointcutAdvisor(changing, running));
       }
     }
+  }
+
+  private static StaticMethodMatcher changes(CacheAspectSupport aspect) {
+    return new StaticMethodMatcher() {
+      @Override
+      public boolean matches(Method method, Class<?> type) {
+        var source = aspect.getCacheOperationSource();
+        var operations = source == null ? null : source.getCacheOperations(method, type);
+        return operations != null
+            && !operations.stream().allMatch(CacheableOperation.class::isInstance);
+      }
+    };
   }
 
   /** Returns whether a bean has cache annotations whose evictions reach other instances. */
@@ -103,10 +118,15 @@ final class CachePostProcessor
     return bean instanceof CacheView.Facade || Proxies.hasAdvice(bean, Viewing.class);
   }
 
-  /** The node is about to leave, and Spring starts no further work. */
-  void finish() {
-    if (running.count.sum() == 0) {
+  /** The node is about to leave. Only the named beans may begin further work. */
+  void finish(Set<String> busyBeans) {
+    if (busyBeans.isEmpty() && running.count.sum() == 0 && topic.caches.uncommitted.sum() == 0) {
       topic.finish();
+    } else {
+      LOG.log(
+          Level.INFO,
+          "other instances will clear their caches, because {0} may evict after the node has left",
+          busyBeans.isEmpty() ? "a running method or transaction" : "the beans " + busyBeans);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.starling.spring.Transaction.Outcome;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
@@ -218,7 +219,8 @@ final class CacheView implements Cache {
     }
     long currentAt = caches.times.replace(name, key, since);
     target.evict(key);
-    transaction.afterEnd(
+    changeAfter(
+        transaction,
         outcome -> {
           if (outcome == Outcome.COMMITTED) {
             replace(key, value, currentAt);
@@ -288,8 +290,14 @@ final class CacheView implements Cache {
     if (transaction == null) {
       caches.tellOthers(name, key);
     } else {
-      transaction.afterEnd(outcome -> evictAfter(outcome, key));
+      changeAfter(transaction, outcome -> evictAfter(outcome, key));
     }
+  }
+
+  private void changeAfter(Transaction transaction, Consumer<Outcome> change) {
+    caches.uncommitted.increment();
+    transaction.afterEnd(change);
+    transaction.afterEnd(outcome -> caches.uncommitted.decrement());
   }
 
   private void evictAfter(Outcome outcome, @Nullable Object key) {

@@ -29,6 +29,8 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  * finished; otherwise see {@link Departures}.
  */
 final class EvictionTopic implements AutoCloseable {
+  static final String PREFIX = "caches:";
+
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
   private static final int TOPIC_BYTES = 64;
   private static final int MAX_WORKERS = 8;
@@ -74,7 +76,7 @@ final class EvictionTopic implements AutoCloseable {
 
   void open(Swarm swarm, String group) {
     String self = swarm.self().name();
-    Topic<Notice> topic = swarm.topic(KeyNames.fit("caches:" + group, TOPIC_BYTES), Notice.class);
+    Topic<Notice> topic = swarm.topic(KeyNames.fit(PREFIX + group, TOPIC_BYTES), Notice.class);
     Open opened =
         new Open(topic, topic.listen(event -> handle(event, self)), self, System.nanoTime());
     open = opened;

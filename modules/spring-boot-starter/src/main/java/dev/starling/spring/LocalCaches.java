@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ final class LocalCaches {
   final EvictionTimes times = new EvictionTimes();
   final CacheKeys keys = new CacheKeys();
   final ThreadMisses misses = new ThreadMisses();
+
+  /** The changes that the others learn of when their transaction ends. */
+  final LongAdder uncommitted = new LongAdder();
 
   private final BiConsumer<String, List<String>> others;
   private final Set<String> exempt;

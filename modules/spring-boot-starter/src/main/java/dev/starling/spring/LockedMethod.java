@@ -154,24 +154,4 @@ record LockedMethod(String title, KeyExpression key, Duration waitFor) {
       failure.addSuppressed(e);
     }
   }
-
-  /** Interrupts the thread of a call, but never the next work of that thread. */
-  private static final class Interrupter {
-    private @Nullable Thread thread = Thread.currentThread();
-    private boolean interrupted;
-
-    synchronized void interrupt() {
-      if (thread != null && !thread.isInterrupted()) {
-        interrupted = true;
-        thread.interrupt();
-      }
-    }
-
-    synchronized void end() {
-      thread = null;
-      if (interrupted) {
-        var unused = Thread.interrupted();
-      }
-    }
-  }
 }

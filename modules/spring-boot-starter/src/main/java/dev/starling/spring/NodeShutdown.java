@@ -2,6 +2,12 @@ package dev.starling.spring;
 
 import dev.starling.spring.WorkProperties.Shutdown;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
+import java.lang.System.Logger.Level;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ApplicationListener;
@@ -9,15 +15,18 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 
 /**
- * Gives the node its {@linkplain ShutdownOrder place} among the beans that Spring destroys. Spring
- * begins with the bean that was registered last, after those that depend on it.
+ * Lets the node leave when the web server and the schedulers have stopped, unless {@linkplain
+ * ShutdownOrder later work} needs it. Then only the program's tasks and handlers end at that
+ * moment, so that they meet no stopped bean, and the node leaves when the beans are destroyed.
  */
 final class NodeShutdown implements ApplicationListener<ContextClosedEvent> {
+  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
   private static final String STEP = NodeShutdown.class.getName() + ".step";
 
   private final ConfigurableApplicationContext context;
   private final @Nullable Swarm swarm;
   private final @Nullable Shutdown moment;
+  private final AtomicBoolean left = new AtomicBoolean();
 
   /**
    * Creates the listener.
@@ -43,22 +52,29 @@ final class NodeShutdown implements ApplicationListener<ContextClosedEvent> {
         || !(context.getBeanFactory() instanceof DefaultSingletonBeanRegistry registry)) {
       return;
     }
-    var order = new ShutdownOrder(context.getBeanFactory(), moment == Shutdown.AFTER_BEANS);
-    if (swarm == null && order.mayLock()) {
-      var unused = SoloNode.nodeOf(context); // Spring creates no bean while it destroys others.
-    }
-    var caches = context.getBeansOfType(CachePostProcessor.class, false, false).values();
-    order.early().forEach(name -> registry.registerDependentBean(STEP, name));
+    var order = new ShutdownOrder(context.getBeanFactory());
+    var caches = caches();
+    List<String> early = order.early();
+    // Spring begins with the bean that was registered last, after those that depend on it.
+    early.forEach(name -> registry.registerDependentBean(STEP, name));
     registry.registerDisposableBean(
         STEP,
         () -> {
-          if (swarm != null && !isLeftToParent()) {
-            if (!order.mayStillEvict()) {
-              caches.forEach(CachePostProcessor::finish);
-            }
-            swarm.close();
+          if (!isLeftToParent()) {
+            leave(caches, order.mayStillEvict(early));
           }
         });
+  }
+
+  private Collection<CachePostProcessor> caches() {
+    return context.getBeansOfType(CachePostProcessor.class, false, false).values();
+  }
+
+  private void leave(Collection<CachePostProcessor> caches, Set<String> mayStillEvict) {
+    if (swarm != null && !left.getAndSet(true)) {
+      caches.forEach(each -> each.finish(mayStillEvict));
+      swarm.close();
+    }
   }
 
   /** A parent closes its children first, and may still have tasks. */
@@ -70,8 +86,31 @@ final class NodeShutdown implements ApplicationListener<ContextClosedEvent> {
 
   /** The web server and the schedulers of a closing context have stopped. */
   void handleStopped() {
-    if (swarm != null && moment == Shutdown.BEFORE_TASKS) {
-      swarm.close();
+    if (moment == Shutdown.AFTER_BEANS) {
+      return;
     }
+    var order = new ShutdownOrder(context.getBeanFactory());
+    if (moment != Shutdown.BEFORE_TASKS && swarm instanceof HostedNode node && stays(order)) {
+      node.endCallbacks(topic -> topic.startsWith(EvictionTopic.PREFIX));
+    } else {
+      leave(caches(), order.mayStillEvict(List.of()));
+    }
+  }
+
+  private boolean stays(ShutdownOrder order) {
+    if (!order.needsNode() && !isLeftToParent()) {
+      return false;
+    }
+    List<String> supports = order.supports();
+    if (moment == Shutdown.AFTER_TASKS || supports.isEmpty()) {
+      return true;
+    }
+    LOG.log(
+        Level.WARNING,
+        "the node leaves before awaited tasks and destroy methods have finished, because it may"
+            + " need the beans {0}, which stop next. If it does not, set"
+            + " starling.shutdown=after-tasks; otherwise before-tasks",
+        supports);
+    return false;
   }
 }

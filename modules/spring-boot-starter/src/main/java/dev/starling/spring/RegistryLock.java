@@ -1,7 +1,9 @@
 package dev.starling.spring;
 
 import dev.starling.core.api.LockException;
+import dev.starling.erldist.internal.Throttle;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
 import java.lang.System.Logger.Level;
@@ -19,6 +21,7 @@ import org.springframework.util.ClassUtils;
 class RegistryLock implements Lock {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final Throttle WARNINGS = new Throttle(1, Duration.ofMinutes(1), System::nanoTime);
 
   /** Spring Integration 6 lacks it. */
   private static final boolean HAS_DISTRIBUTED =
@@ -79,7 +82,11 @@ class RegistryLock implements Lock {
         if (e.reason() != LockException.Reason.UNAVAILABLE) {
           throw e;
         }
-        LOG.log(Level.DEBUG, "cannot get the {0}: {1}", named, e.getMessage());
+        LOG.log(
+            WARNINGS.take() ? Level.WARNING : Level.DEBUG,
+            "cannot get the {0}: {1}",
+            named,
+            e.getMessage());
       }
       TimeUnit.NANOSECONDS.sleep(
           Math.min(PAUSE_NANOS, waitNanos - (System.nanoTime() - startNanos)));
@@ -96,8 +103,39 @@ class RegistryLock implements Lock {
     if (waitNanos > 0 || !hasStarted()) {
       return named.asLock().tryLock(waitNanos, TimeUnit.NANOSECONDS);
     }
-    return swarm.topology().commander().isPresent()
-        && named.asLock().tryLock(1, TimeUnit.MILLISECONDS);
+    if (swarm.topology().commander().isEmpty()) {
+      throw nobodyLeads();
+    }
+    return askWhileLed();
+  }
+
+  /** A commander may take its time, as on a slow link. */
+  private boolean askWhileLed() throws InterruptedException {
+    Interrupter interrupter = new Interrupter();
+    Subscription watch =
+        swarm
+            .topology()
+            .watchCommander(
+                commander -> {
+                  if (commander.isEmpty()) {
+                    interrupter.interrupt();
+                  }
+                });
+    try {
+      return named.asLock().tryLock(0, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      if (interrupter.hasInterrupted()) {
+        throw nobodyLeads();
+      }
+      throw e;
+    } finally {
+      interrupter.end();
+      watch.close();
+    }
+  }
+
+  private static LockException nobodyLeads() {
+    return new LockException(LockException.Reason.UNAVAILABLE, "there is no commander");
   }
 
   private boolean hasStarted() {

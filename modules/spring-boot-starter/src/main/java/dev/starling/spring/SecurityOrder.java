@@ -4,17 +4,19 @@ import java.lang.System.Logger.Level;
 import java.util.stream.Stream;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 
 /** Puts the lock of a bean inside of Spring Security, so that a refused caller takes none. */
 final class SecurityOrder {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
   private static final String SECURITY = "org.springframework.security.";
-  private static final String TRANSACTIONS =
-      "org.springframework.transaction.interceptor.TransactionInterceptor";
 
   private SecurityOrder() {}
 
-  /** The lock stays around the transaction, which could otherwise read a state from before it. */
+  /**
+   * The lock stays around transactions, caches and aspects, which could otherwise read a state from
+   * before it.
+   */
   static void apply(Advised proxy, Advisor lock, String beanName) {
     Advisor[] all = proxy.getAdvisors();
     int from = proxy.indexOf(lock);
@@ -22,7 +24,7 @@ final class SecurityOrder {
     for (int i = from + 1; i < all.length; i++) {
       if (isOfSecurity(all[i])) {
         to = i;
-      } else if (Proxies.isA(all[i].getAdvice().getClass(), TRANSACTIONS)) {
+      } else if (!(all[i].getAdvice() instanceof ExposeInvocationInterceptor)) {
         break;
       }
     }
@@ -33,8 +35,8 @@ final class SecurityOrder {
       LOG.log(
           Level.WARNING,
           "@SwarmLock in the bean {0} is taken before Spring Security checks the caller, because"
-              + " transactions begin before that. Give @EnableTransactionManagement an order above"
-              + " that of the check, such as 425",
+              + " a transaction, cache or aspect comes before that. Give it an order above that of"
+              + " the check, such as 425",
           beanName);
     }
   }

@@ -9,16 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.Lifecycle;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
@@ -26,12 +30,10 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.ClassUtils;
 
 /**
- * Decides which beans Spring destroys before the node leaves.
+ * Finds out which beans need the node while the application stops, and which the node needs.
  *
- * <p>Spring waits for work while it destroys beans: for the tasks of executors, and for destroy
- * methods. Those that can reach a lock or a cache need the node. But a bean that injects the {@link
- * Swarm} may have given it tasks and handlers, which run until the node leaves. So that bean, and
- * what it uses, is destroyed afterwards, unless the application asks otherwise.
+ * <p>Spring waits for lifecycle beans, for destroy methods, and for the tasks of some executors.
+ * Those that can reach the swarm, a lock or a cache need the node.
  */
 final class ShutdownOrder {
   private static final List<String> ADAPTERS =
@@ -48,15 +50,8 @@ final class ShutdownOrder {
   /** The latest first, as Spring destroys them. */
   private final Map<String, Object> singletons = new LinkedHashMap<>();
 
-  private final Set<String> early = new LinkedHashSet<>();
-  private final boolean evictsLate;
-
-  /**
-   * Reads the beans that exist now.
-   *
-   * @param outlivesAll whether the node stays for all beans but those that it needs itself
-   */
-  ShutdownOrder(ConfigurableListableBeanFactory beans, boolean outlivesAll) {
+  /** Reads the beans that exist now. */
+  ShutdownOrder(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
     String[] names = beans.getSingletonNames();
     for (int i = names.length - 1; i >= 0; i--) {
@@ -65,48 +60,70 @@ final class ShutdownOrder {
         singletons.put(names[i], bean);
       }
     }
-    Set<String> late = named(Swarm.class::isInstance);
-    Set<String> users = usersOf(late);
-    users.removeAll(named(MethodLifecycle.class::isInstance)); // They have stopped by then.
+  }
+
+  /** Returns the beans to destroy before a node leaves that has stayed, in Spring's own order. */
+  List<String> early() {
+    Set<String> parts = named(ShutdownOrder::isPartOfNode);
+    return singletons.keySet().stream()
+        .filter(name -> hasDestroyMethod(name) && !isNeededBy(parts, name))
+        .toList();
+  }
+
+  /** Returns whether Spring has yet to wait for work that may use the node. */
+  boolean needsNode() {
+    Set<String> users = usersOf(named(bean -> bean instanceof Swarm || isAdapter(bean)));
+    users.addAll(named(SwarmLockPostProcessor::isLocked));
+    users.addAll(evicting());
+    users.removeAll(named(ShutdownOrder::isPartOfNode));
+    return !named(ShutdownOrder::awaitsTasks).isEmpty()
+        || !closedExecutors().isEmpty()
+        || withDependents(users).stream().anyMatch(this::hasLastWork);
+  }
+
+  /** Returns the running lifecycle beans that the node may need, as for a lease store. */
+  List<String> supports() {
+    Set<String> parts = named(ShutdownOrder::isPartOfNode);
+    return named(ShutdownOrder::isRunning).stream()
+        .filter(name -> isNeededBy(parts, name))
+        .toList();
+  }
+
+  /** Returns the beans whose tasks or last work may still evict, after some are destroyed. */
+  Set<String> mayStillEvict(List<String> destroyed) {
+    Set<String> remaining = withDependents(evicting());
+    remaining.removeAll(withDependents(Set.copyOf(destroyed)));
+    remaining.removeIf(name -> !hasLastWork(name));
+    remaining.addAll(named(ShutdownOrder::isBusy));
+    return remaining;
+  }
+
+  private Set<String> evicting() {
     Set<String> evicting = usersOf(named(CachePostProcessor::isSharedCache));
     evicting.addAll(named(CachePostProcessor::isWatched));
-    Set<String> working = usersOf(named(ShutdownOrder::isAdapter));
-    working.addAll(named(SwarmLockPostProcessor::isLocked));
-    working.addAll(evicting);
-    if (outlivesAll) {
-      working.addAll(singletons.keySet());
-    } else {
-      late.addAll(users);
-    }
-
-    early.addAll(named(ShutdownOrder::awaitsTasks));
-    early.addAll(closedExecutors());
-    Set<String> callers = withDependents(working);
-    for (String name : singletons.keySet()) {
-      if (callers.contains(name)
-          && hasDestroyMethod(name)
-          && Collections.disjoint(withDependents(Set.of(name)), late)) {
-        early.add(name);
-      }
-    }
-    Set<String> remaining = withDependents(evicting);
-    remaining.removeAll(withDependents(early));
-    evictsLate = remaining.stream().anyMatch(this::hasDestroyMethod);
+    return evicting;
   }
 
-  /** Returns the beans to destroy before the node leaves, in this order. */
-  Set<String> early() {
-    return early;
+  /** The node needs no executor: it runs rejected tasks itself. */
+  private boolean isNeededBy(Set<String> parts, String name) {
+    return !(singletons.get(name) instanceof Executor)
+        && !Collections.disjoint(withDependents(Set.of(name)), parts);
   }
 
-  /** Returns whether one of the {@linkplain #early early} beans could call a locked method. */
-  boolean mayLock() {
-    return !early.isEmpty() && !named(SwarmLockPostProcessor::isLocked).isEmpty();
+  private boolean hasLastWork(String name) {
+    return hasDestroyMethod(name) || isRunning(singletons.get(name));
   }
 
-  /** Returns whether a destroy method or a task may evict although the early beans are gone. */
-  boolean mayStillEvict() {
-    return evictsLate || !named(ShutdownOrder::isBusy).isEmpty();
+  private static boolean isRunning(@Nullable Object bean) {
+    return bean instanceof Lifecycle lifecycle && lifecycle.isRunning();
+  }
+
+  private static boolean isPartOfNode(Object bean) {
+    return bean instanceof Swarm
+        || bean instanceof SwarmBuilderCustomizer
+        || bean instanceof SoloNode
+        || bean instanceof CommanderJobs
+        || bean instanceof CachePostProcessor;
   }
 
   private Set<String> named(Predicate<Object> test) {
@@ -185,6 +202,7 @@ final class ShutdownOrder {
   private static boolean isBusy(Object bean) {
     return (bean instanceof ThreadPoolTaskExecutor executor && executor.getActiveCount() > 0)
         || (bean instanceof ThreadPoolTaskScheduler scheduler && scheduler.getActiveCount() > 0)
-        || (bean instanceof ThreadPoolExecutor pool && pool.getActiveCount() > 0);
+        || (bean instanceof ThreadPoolExecutor pool && pool.getActiveCount() > 0)
+        || (bean instanceof ForkJoinPool forks && !forks.isQuiescent());
   }
 }

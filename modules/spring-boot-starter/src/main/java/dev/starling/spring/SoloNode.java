@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationNotAllowedException;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -32,9 +33,14 @@ final class SoloNode implements DisposableBean {
   static Swarm nodeOf(ConfigurableApplicationContext context) {
     ObjectProvider<Swarm> bean = context.getBeanProvider(Swarm.class);
     SoloNode solo = context.getBeanProvider(SoloNode.class).getIfAvailable();
-    return solo == null
-        ? bean.getObject()
-        : bean.getIfAvailable(() -> solo.start(context.getEnvironment()));
+    if (solo == null) {
+      return bean.getObject();
+    }
+    try {
+      return bean.getIfAvailable(() -> solo.start(context.getEnvironment()));
+    } catch (BeanCreationNotAllowedException e) {
+      return solo.start(context.getEnvironment()); // Spring is destroying its beans.
+    }
   }
 
   @Override

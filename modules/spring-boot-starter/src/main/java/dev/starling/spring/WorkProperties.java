@@ -8,7 +8,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  *
  * @param deputies Whether a job that the commander lacks runs on another instance. Default: it
  *     does, with a warning if it may be another name for a job that runs already.
- * @param shutdown When the node leaves while the application stops. Default: after-tasks.
+ * @param shutdown When the node leaves while the application stops. Default: after-tasks, or
+ *     before-tasks if the node depends on a lifecycle bean.
  * @param soloBean Whether there is a bean Swarm with starling.enabled=false. Default: true.
  */
 @ConfigurationProperties("starling")

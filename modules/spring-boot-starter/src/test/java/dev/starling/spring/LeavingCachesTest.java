@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,8 +18,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** What the other instances do with their caches when one leaves. */
 class LeavingCachesTest {
@@ -26,6 +29,12 @@ class LeavingCachesTest {
   @RegisterExtension final Warnings warnings = new Warnings();
 
   static class Stock {
+    @Cacheable(cacheNames = "stock", key = "'rice'")
+    public int read(Runnable work) {
+      work.run();
+      return 1;
+    }
+
     @CacheEvict(cacheNames = "stock", key = "'tea'")
     public void change(Runnable work) {
       work.run();
@@ -33,6 +42,10 @@ class LeavingCachesTest {
   }
 
   private AnnotationConfigApplicationContext start(String name) {
+    return start(name, "");
+  }
+
+  private AnnotationConfigApplicationContext start(String name, String moment) {
     return contexts.start(
         name,
         beans ->
@@ -41,6 +54,7 @@ class LeavingCachesTest {
                 Stock.class,
                 SwarmCacheAutoConfiguration.class),
         "starling.cache.evict-everywhere=true",
+        "starling.shutdown=" + moment,
         "starling.cache.exempt=own, other");
   }
 
@@ -74,13 +88,42 @@ class LeavingCachesTest {
 
   @Test
   void anIdleInstanceSaysThatItHasFinished() {
-    Swarm listener = contexts.start("a").getBean(Swarm.class);
+    assertFinishes("", AnnotationConfigApplicationContext::close);
+  }
+
+  @Test
+  void soDoesOneThatLeavesBeforeItsTasks() {
+    assertFinishes("before-tasks", AnnotationConfigApplicationContext::close);
+  }
+
+  @Test
+  void soDoesOneThatOnlyReads() {
+    assertFinishes("", leaves -> leaves.getBean(Stock.class).read(leaves::close));
+  }
+
+  @Test
+  @Tag("slow")
+  void anEvictionThatWaitsForItsCommitMakesTheOthersClear() {
+    var stays = start("a");
     var leaves = start("b");
+    awaitClear(stays, () -> connect(leaves));
+    new TransactionTemplate(new FakeTransactions())
+        .executeWithoutResult(
+            status -> {
+              cache(leaves, "stock").evict("tea");
+              leaves.close();
+            });
+    awaitClear(stays, () -> {});
+  }
+
+  private void assertFinishes(String moment, Consumer<AnnotationConfigApplicationContext> close) {
+    Swarm listener = contexts.start("a").getBean(Swarm.class);
+    var leaves = start("b", moment);
     List<String> heard = new CopyOnWriteArrayList<>();
     String topic = "caches:application";
     listener.topic(topic, EvictionTopic.Notice.class).listen(event -> heard.add(event.toString()));
     awaitClear(leaves, () -> connect(leaves));
-    leaves.close();
+    close.accept(leaves);
     await("its last notice", () -> heard.toString().contains("(finished)"));
   }
 

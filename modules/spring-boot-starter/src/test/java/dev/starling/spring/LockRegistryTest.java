@@ -8,9 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Role;
+import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -82,5 +87,47 @@ class LockRegistryTest {
     assertEquals("ran", waiting.get());
     await("it is free", lock::tryLock);
     lock.unlock();
+  }
+
+  /** Returns a lock whose commander answers too late for any request with a time. */
+  private static Lock slowLock(Swarm swarm, Callable<Boolean> answer) {
+    NamedLock named = swarm.lock("report");
+    Lock slow =
+        replace(
+            named.asLock(),
+            "tryLock",
+            (proxy, method, arguments) -> arguments[0].equals(0L) && answer.call(),
+            Lock.class);
+    NamedLock slowNamed =
+        replace(named, "asLock", (proxy, method, arguments) -> slow, NamedLock.class);
+    return RegistryLock.of(
+        replace(swarm, "lock", (proxy, method, arguments) -> slowNamed, Swarm.class), "report");
+  }
+
+  private static <T> T replace(T real, String name, InvocationHandler other, Class<T> type) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            real.getClass().getInterfaces(),
+            (proxy, method, arguments) ->
+                method.getName().equals(name)
+                    ? other.invoke(proxy, method, arguments)
+                    : method.invoke(real, arguments)));
+  }
+
+  @Test
+  void tryLockWaitsForASlowCommanderUntilThatIsGone() {
+    Swarm swarm = start("starling.discovery-grace=1ms").getBean(Swarm.class);
+    await("it is ready", ((HostedNode) swarm)::keepsServing);
+    await("it commands", () -> swarm.topology().commander().isPresent());
+    assertTrue(slowLock(swarm, () -> true).tryLock());
+
+    Callable<Boolean> resigns =
+        () -> {
+          var unused = swarm.topology().requestRole(Role.OBSERVER);
+          return new CompletableFuture<Boolean>().get(90, TimeUnit.SECONDS);
+        };
+    assertFalse(slowLock(swarm, resigns).tryLock());
+    assertFalse(Thread.interrupted());
   }
 }

@@ -8,10 +8,17 @@ import dev.starling.swarm.Swarm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.authentication.TestingAuthenticationToken;
@@ -87,5 +94,33 @@ class SecuredLockTest {
   void aTransactionAroundTheCheckStaysInsideTheLock() {
     assertLockSurroundsTransaction(start(TransactionsFirst.class));
     assertEquals(1, warnings.with("Vault is taken before Spring Security").size());
+  }
+
+  @EnableMethodSecurity
+  @EnableTransactionManagement
+  static class AspectFirst {
+    final List<Boolean> held = new ArrayList<>();
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    Advisor audit() {
+      MethodInterceptor advice =
+          call -> {
+            held.add(CurrentLock.isCurrent());
+            return call.proceed();
+          };
+      var advisor =
+          new DefaultPointcutAdvisor(
+              AnnotationMatchingPointcut.forMethodAnnotation(SwarmLock.class), advice);
+      advisor.setOrder(1);
+      return advisor;
+    }
+  }
+
+  @Test
+  void soDoesAnAspect() {
+    var context = start(AspectFirst.class);
+    assertLockSurroundsTransaction(context);
+    assertEquals(List.of(true), context.getBean(AspectFirst.class).held);
   }
 }

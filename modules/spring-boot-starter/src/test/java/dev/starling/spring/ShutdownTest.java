@@ -6,14 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.SwarmException;
 import jakarta.annotation.PreDestroy;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /** The node outlives the work that Spring awaits while an application stops. */
@@ -80,10 +89,13 @@ class ShutdownTest {
     }
   }
 
-  private AnnotationConfigApplicationContext start(String property, Class<?> bean) {
+  private AnnotationConfigApplicationContext start(String property, Class<?>... types) {
     return contexts.start(
         "a",
-        beans -> beans.register(bean, Orders.class, SwarmLockAutoConfiguration.class),
+        beans -> {
+          beans.register(types);
+          beans.register(Orders.class, SwarmLockAutoConfiguration.class);
+        },
         "starling.discovery-grace=1ms",
         property);
   }
@@ -142,5 +154,149 @@ class ShutdownTest {
   void aBeanThatInjectsTheSwarmOutlivesItsTasksUnlessTheNodeIsToLeaveLast() {
     assertFalse(leadsAtTheEnd("starling.shutdown="));
     assertTrue(leadsAtTheEnd("starling.shutdown=after-beans"));
+  }
+
+  /** Stops late, as the client of a database does. */
+  static class Connection implements SmartLifecycle {
+    Runnable atStop = () -> {};
+    private boolean running;
+
+    @Override
+    public void start() {
+      running = true;
+    }
+
+    @Override
+    public void stop() {
+      running = false;
+      atStop.run();
+    }
+
+    @Override
+    public boolean isRunning() {
+      return running;
+    }
+
+    @Override
+    public int getPhase() {
+      return 0;
+    }
+  }
+
+  static class Resource implements DisposableBean {
+    Runnable atEnd = () -> {};
+
+    @Override
+    public void destroy() {
+      atEnd.run();
+    }
+  }
+
+  record Controller(Swarm swarm, Flusher flusher) {}
+
+  record Store(Connection connection) implements SwarmBuilderCustomizer {
+    @Override
+    public void customize(SwarmBuilder builder) {}
+  }
+
+  private static <T> T whenConnectionStops(
+      AnnotationConfigApplicationContext context, Callable<T> look) throws Exception {
+    FutureTask<T> seen = new FutureTask<>(look);
+    context.getBean(Connection.class).atStop = seen;
+    context.close();
+    return seen.get(0, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void tasksEndBeforeLifecycleBeansStopAlthoughTheNodeStays() throws Exception {
+    var context = start("starling.shutdown=", Pool.class, Connection.class, Leader.class);
+    Swarm swarm = context.getBean(Swarm.class);
+    Leader leader = context.getBean(Leader.class);
+    AtomicBoolean owns = new AtomicBoolean();
+    swarm
+        .shards("trucks", 1)
+        .whileOwner(
+            (shard, term) -> {
+              term.closeAtEnd(() -> owns.set(false));
+              owns.set(true);
+            });
+    await("both run", () -> owns.get() && leader.leads);
+    assertEquals(
+        List.of(false, false, true),
+        whenConnectionStops(context, () -> List.of(owns.get(), leader.leads, isOpen(swarm))));
+  }
+
+  @Test
+  void soDoHandlersExceptThoseOfCaches() throws Exception {
+    var context = start("starling.shutdown=", Pool.class, Connection.class);
+    Swarm swarm = context.getBean(Swarm.class);
+    swarm.topic("news", String.class).listen(event -> {});
+    swarm.topic("caches:shop", String.class).listen(event -> {});
+    Runnable expose =
+        () -> swarm.expose("shop", "price", (from, arguments) -> new CompletableFuture<>());
+    expose.run();
+    swarm.beam().join("workers", message -> {});
+    await("it has joined", () -> !swarm.beam().members("workers").isEmpty());
+    Callable<Set<String>> topics =
+        () -> {
+          expose.run(); // Throws if the name is still taken.
+          await("it has left the group", () -> swarm.beam().members("workers").isEmpty());
+          return swarm.topics().keySet();
+        };
+    assertEquals(Set.of("caches:shop"), whenConnectionStops(context, topics));
+  }
+
+  private static boolean isOpen(Swarm swarm) {
+    try {
+      swarm.setTag("open", "yes");
+      return true;
+    } catch (SwarmException e) {
+      return false;
+    }
+  }
+
+  private boolean outlivesConnection(String moment, Class<?>... types) throws Exception {
+    var context = start("starling.shutdown=" + moment, types);
+    Swarm swarm = context.getBean(Swarm.class);
+    return whenConnectionStops(context, () -> isOpen(swarm));
+  }
+
+  @Test
+  void aNodeThatNobodyNeedsLeavesBeforeLifecycleBeansStop() throws Exception {
+    assertFalse(outlivesConnection("", Connection.class));
+  }
+
+  @Test
+  void soDoesOneThatMayNeedThemUnlessItIsToldToStay() throws Exception {
+    assertFalse(outlivesConnection("", Connection.class, Store.class, Pool.class));
+    assertTrue(outlivesConnection("after-tasks", Connection.class, Store.class, Pool.class));
+  }
+
+  @Test
+  void aBeanThatInjectsTheSwarmTakesNoLockFromOthers() {
+    var context = start("starling.shutdown=", Flusher.class, Controller.class);
+    Flusher flusher = context.getBean(Flusher.class);
+    context.close();
+    assertTrue(flusher.shipped);
+  }
+
+  @Test
+  void beansAreDestroyedInTheirUsualOrder() {
+    var context = start("starling.shutdown=", Pool.class, Resource.class);
+    Pool pool = context.getBean(Pool.class);
+    AtomicBoolean ran = new AtomicBoolean();
+    context.getBean(Resource.class).atEnd = () -> pool.execute(() -> ran.set(true));
+    context.close();
+    assertTrue(ran.get());
+  }
+
+  @Test
+  void aDestroyMethodCanBeTheFirstToUseTheRegistryWithoutASwarm() throws Exception {
+    var context = start("starling.enabled=false", Resource.class);
+    LockRegistry<?> registry = context.getBean(LockRegistry.class);
+    var last = new FutureTask<>(() -> registry.executeLocked("report", () -> "ran"));
+    context.getBean(Resource.class).atEnd = last;
+    context.close();
+    assertEquals("ran", last.get(0, TimeUnit.SECONDS));
   }
 }

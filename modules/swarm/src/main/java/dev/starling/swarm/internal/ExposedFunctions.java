@@ -9,6 +9,7 @@ import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.internal.events.Subscriptions;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.Set;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The functions of the program that other nodes can call. */
 final class ExposedFunctions {
+  final Subscriptions subscriptions = new Subscriptions();
   private final ErlNode node;
   private final Permissions permissions;
   private final Executor executor;
@@ -47,12 +49,13 @@ final class ExposedFunctions {
       throw e;
     }
     AtomicBoolean ended = new AtomicBoolean();
-    return () -> {
-      if (ended.compareAndSet(false, true)) {
-        node.unregisterFunction(module, function, ErlNode.ANY_ARITY);
-        names.remove(name);
-      }
-    };
+    return subscriptions.add(
+        () -> {
+          if (ended.compareAndSet(false, true)) {
+            node.unregisterFunction(module, function, ErlNode.ANY_ARITY);
+            names.remove(name);
+          }
+        });
   }
 
   private CompletionStage<Term> call(RemoteCall call, RemoteFunction implementation) {

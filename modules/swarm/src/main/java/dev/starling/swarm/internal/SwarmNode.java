@@ -63,6 +63,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -429,6 +430,18 @@ public final class SwarmNode implements Swarm, HostedNode {
   @Override
   public void reportEarlyReads() {
     loop.shared().earlyReads().report();
+  }
+
+  @Override
+  public void endCallbacks(Predicate<String> keptTopics) {
+    // A task that outlasts this time is awaited again, and reported, when the node leaves.
+    parts.commanderWatch.endUnnamed(
+        views.shards::closeAll, settings.deployment().leaveTimeout().toNanos() / 2);
+    views.topics.detachSubscribers(keptTopics);
+    views.events.close();
+    parts.inbox.subscriptions.closeAll();
+    functions.subscriptions.closeAll();
+    beam.closeSubscriptions();
   }
 
   @Override

@@ -141,7 +141,8 @@ public final class BeamView implements Beam {
 
   @Override
   public Presence presence(String source, String module, String pubSub) {
-    return new PhoenixPresence(node, connect, executor, source, module, pubSub);
+    return new PhoenixPresence(
+        node, connect, executor, source, module, pubSub, receivers.subscriptions);
   }
 
   private <T> CompletionStage<T> result(String what, CompletionStage<T> stage) {
@@ -166,6 +167,7 @@ public final class BeamView implements Beam {
   private Subscription watch(
       String to, Consumer<LocalProcess> start, Consumer<? super Value> ended) {
     AtomicBoolean closed = new AtomicBoolean();
+    Subscription open = receivers.subscriptions.add(() -> closed.set(true));
     LocalProcess watcher =
         node.spawn(
             new ProcessHandler() {
@@ -177,6 +179,7 @@ public final class BeamView implements Beam {
                 Runnable call =
                     () -> {
                       if (!closed.get()) {
+                        open.close();
                         receivers.guard(() -> ended.accept(ValueCodec.fromMessage(reason)));
                       }
                     };
@@ -186,7 +189,7 @@ public final class BeamView implements Beam {
             });
     var unused = connect.apply(to).whenComplete((done, error) -> start.accept(watcher));
     return () -> {
-      closed.set(true);
+      open.close();
       watcher.exit(Atom.of("normal"));
     };
   }
@@ -202,7 +205,7 @@ public final class BeamView implements Beam {
     Receiver receiver = receivers.open(name, handler, missed);
     try {
       LocalProcess process = node.spawn(name, receiver);
-      return () -> end(process, receiver);
+      return receivers.subscriptions.add(() -> end(process, receiver));
     } catch (RuntimeException e) {
       receiver.close();
       throw e;
@@ -223,10 +226,11 @@ public final class BeamView implements Beam {
     Receiver receiver = receivers.open(group, handler, missed);
     LocalProcess process = node.spawn(receiver);
     groups.join(name, process);
-    return () -> {
-      groups.leave(name, process);
-      end(process, receiver);
-    };
+    return receivers.subscriptions.add(
+        () -> {
+          groups.leave(name, process);
+          end(process, receiver);
+        });
   }
 
   private static void end(LocalProcess process, Receiver receiver) {
@@ -250,6 +254,11 @@ public final class BeamView implements Beam {
     return pubSubs.computeIfAbsent(
         name.startsWith("Elixir.") ? name : "Elixir." + name,
         key -> new PhoenixPubSub(node, key, receivers, events, connectToAll));
+  }
+
+  /** Ends the handlers, servers and monitors of the program. */
+  public void closeSubscriptions() {
+    receivers.subscriptions.closeAll();
   }
 
   private ProcessGroups groups() {

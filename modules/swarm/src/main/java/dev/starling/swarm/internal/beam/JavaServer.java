@@ -12,6 +12,7 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.BeamServer;
+import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.beam.Receivers.Receiver;
 import dev.starling.swarm.internal.events.FailureLog;
 import dev.starling.swarm.internal.security.Permissions;
@@ -46,6 +47,13 @@ final class JavaServer implements GenServer {
 
   BeamServer.Running start(ErlNode node) {
     LocalProcess process = node.spawn(this);
+    Subscription open =
+        receivers.subscriptions.add(
+            () -> {
+              receiver.close();
+              process.unregister(name);
+              process.exit(Atom.of("normal"));
+            });
     BeamServer.Running running =
         new BeamServer.Running() {
           @Override
@@ -55,9 +63,7 @@ final class JavaServer implements GenServer {
 
           @Override
           public void close() {
-            receiver.close();
-            process.unregister(name);
-            process.exit(Atom.of("normal"));
+            open.close();
           }
         };
     try {

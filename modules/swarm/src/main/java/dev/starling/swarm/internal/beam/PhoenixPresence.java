@@ -18,6 +18,7 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.FailureLog;
 import dev.starling.swarm.internal.events.ListenerExecutor;
+import dev.starling.swarm.internal.events.Subscriptions;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -81,6 +82,7 @@ final class PhoenixPresence implements Presence {
       end)
       """;
 
+  private final Subscriptions subscriptions;
   private final ErlNode node;
   private final Function<String, CompletionStage<Void>> connect;
   private final ListenerExecutor executor;
@@ -96,7 +98,9 @@ final class PhoenixPresence implements Presence {
       ListenerExecutor executor,
       String source,
       String module,
-      String pubSub) {
+      String pubSub,
+      Subscriptions subscriptions) {
+    this.subscriptions = subscriptions;
     this.node = node;
     this.connect = connect;
     this.executor = executor;
@@ -141,7 +145,7 @@ final class PhoenixPresence implements Presence {
       subscription.close();
       throw e;
     }
-    return subscription;
+    return subscriptions.add(subscription);
   }
 
   /** Receives the changes of a topic, and replaces a relay that has ended. */

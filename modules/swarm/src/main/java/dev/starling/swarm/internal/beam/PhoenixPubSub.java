@@ -82,7 +82,7 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
           return subscribers;
         });
     groups.awaitMembers();
-    return () -> unsubscribe(topic, receiver);
+    return receivers.subscriptions.add(() -> unsubscribe(topic, receiver));
   }
 
   private synchronized void start() {

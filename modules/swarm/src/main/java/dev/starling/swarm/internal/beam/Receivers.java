@@ -15,6 +15,7 @@ import dev.starling.erldist.term.TermMemory;
 import dev.starling.erldist.term.Terms;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.FailureLog;
+import dev.starling.swarm.internal.events.Subscriptions;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.lang.System.Logger;
@@ -45,6 +46,8 @@ public final class Receivers {
 
   /** A handler that spends so long on one message may be waiting for a monitor. */
   private static final long STALL_SECONDS = 5;
+
+  final Subscriptions subscriptions = new Subscriptions();
 
   private final Executor executor;
   private final ScheduledExecutorService timer;

@@ -25,6 +25,9 @@ public final class EventHub {
 
   private static final Logger LOG = BackgroundLogger.of("dev.starling.events");
 
+  /** The listeners that follow a {@linkplain #coalescing signal}. */
+  public final Subscriptions watches = new Subscriptions();
+
   private final Executor executor;
   private final long maxBytes;
   private final LongAdder dropped = new LongAdder();
@@ -113,6 +116,7 @@ public final class EventHub {
   /** Removes all listeners. They may still receive the events in their queues. */
   public void close() {
     subscribers.clear();
+    watches.closeAll();
   }
 
   private sealed interface Entry extends SerialQueue.Item {}

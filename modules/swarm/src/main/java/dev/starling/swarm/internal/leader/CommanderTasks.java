@@ -219,6 +219,13 @@ public final class CommanderTasks {
         new TaskReports.State(List.copyOf(jobs), List.copyOf(movable), cannotRun, problems));
   }
 
+  /** Closes the commander's tasks that are no named jobs, and returns them. They may still run. */
+  List<TaskSlot> closeUnnamed() {
+    List<Registration> unnamed = registrations.stream().filter(each -> !each.movable).toList();
+    unnamed.forEach(Registration::close);
+    return unnamed.stream().map(each -> each.slot).toList();
+  }
+
   /** Ends all tasks, and starts no more. */
   public void end() {
     ended = true;

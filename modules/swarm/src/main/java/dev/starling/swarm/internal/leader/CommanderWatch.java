@@ -6,10 +6,13 @@ import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.BackgroundLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -94,8 +97,30 @@ public final class CommanderWatch {
   boolean end(long waitNanos) {
     closed = true;
     wake();
+    endAndAwait(tasks::end, tasks::runsElsewhere, waitNanos);
+    tasks.update();
+    return !tasks.runsElsewhere();
+  }
+
+  /**
+   * Ends the tasks that are no named jobs, and waits for them.
+   *
+   * @param closeShards closes tasks of shards, and returns them
+   */
+  public void endUnnamed(Supplier<List<TaskSlot>> closeShards, long waitNanos) {
+    List<TaskSlot> slots = new ArrayList<>();
+    Runnable end =
+        () -> {
+          slots.addAll(closeShards.get());
+          slots.addAll(tasks.closeUnnamed());
+          tasks.update();
+        };
+    endAndAwait(end, () -> slots.stream().anyMatch(TaskSlot::runsElsewhere), waitNanos);
+  }
+
+  private void endAndAwait(Runnable end, BooleanSupplier runs, long waitNanos) {
     boolean interrupted = Thread.currentThread().isInterrupted();
-    tasks.end();
+    end.run();
     if (!interrupted) {
       // A task that closes the node has just interrupted itself. The handover must still happen.
       Thread.interrupted();
@@ -104,7 +129,7 @@ public final class CommanderWatch {
     synchronized (this) {
       try {
         for (long left = waitNanos;
-            left > 0 && tasks.runsElsewhere();
+            left > 0 && runs.getAsBoolean();
             left = endNanos - System.nanoTime()) {
           TimeUnit.NANOSECONDS.timedWait(this, left);
         }
@@ -112,7 +137,5 @@ public final class CommanderWatch {
         Thread.currentThread().interrupt();
       }
     }
-    tasks.update();
-    return !tasks.runsElsewhere();
   }
 }

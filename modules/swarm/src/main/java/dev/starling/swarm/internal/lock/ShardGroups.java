@@ -7,7 +7,9 @@ import dev.starling.core.message.ShardSet;
 import dev.starling.swarm.ShardTask;
 import dev.starling.swarm.Shards;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.internal.events.Subscriptions;
 import dev.starling.swarm.internal.leader.CommanderTasks;
+import dev.starling.swarm.internal.leader.TaskSlot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +35,7 @@ public final class ShardGroups {
   private final Consumer<String> log;
 
   private final Map<String, OwnedShards> joined = new HashMap<>();
+  private final Subscriptions subscriptions = new Subscriptions();
 
   /**
    * Creates the groups of one node.
@@ -106,7 +109,17 @@ public final class ShardGroups {
       own.join();
     }
     tasks.changed();
-    return () -> close(name, own, registration);
+    return subscriptions.add(() -> close(name, own, registration));
+  }
+
+  /** Leaves all groups, and returns their tasks, which may still run. */
+  public List<TaskSlot> closeAll() {
+    List<OwnedShards> groups;
+    synchronized (this) {
+      groups = List.copyOf(joined.values());
+    }
+    subscriptions.closeAll();
+    return groups.stream().flatMap(group -> group.slots().stream()).toList();
   }
 
   private void close(String name, OwnedShards own, OwnedShards.Registration registration) {

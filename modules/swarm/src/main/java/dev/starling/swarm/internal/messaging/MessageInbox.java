@@ -7,6 +7,7 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.events.FailureLog;
 import dev.starling.swarm.internal.events.SerialQueue;
+import dev.starling.swarm.internal.events.Subscriptions;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -32,6 +33,8 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   private static final long LONG_RUN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Logger LOG = BackgroundLogger.of("dev.starling.messages");
+
+  public final Subscriptions subscriptions = new Subscriptions();
 
   private final Outcomes outcomes;
   private final long maxWaitNanos;
@@ -111,7 +114,7 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
       handlers = List.copyOf(more);
     }
     wake();
-    return () -> remove(handler);
+    return subscriptions.add(() -> remove(handler));
   }
 
   private synchronized void remove(Handler handler) {

@@ -87,6 +87,12 @@ public final class TopicHub implements TopicManager.Subscribers {
   }
 
   synchronized void remove(SubscriberQueue<?> queue) {
+    detach(queue);
+    queue.close();
+  }
+
+  /** The subscriber gets no further messages, but still those in its queue. */
+  synchronized void detach(SubscriberQueue<?> queue) {
     List<SubscriberQueue<?>> rest = new ArrayList<>(of(queue.topic));
     if (rest.remove(queue)) {
       subscriptions--;
@@ -96,7 +102,6 @@ public final class TopicHub implements TopicManager.Subscribers {
       } else {
         queues.put(queue.topic, rest);
       }
-      queue.close();
     }
   }
 

@@ -40,12 +40,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Implements {@link Topic} for one group of users. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
@@ -55,6 +57,7 @@ public final class Topics {
   private final Executor executor;
   private final PendingCalls calls;
   private final Consumer<CompletableFuture<?>> waiter;
+  private final Set<SubscriberQueue<?>> queues = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates the topics of the core that {@code loop} runs.
@@ -248,9 +251,21 @@ public final class Topics {
     call.completeExceptionally(refusal);
   }
 
+  /** Takes no further messages for the present subscribers, except for the kept topics. */
+  public void detachSubscribers(Predicate<String> kept) {
+    queues.stream().filter(queue -> !kept.test(queue.topic)).forEach(hub::detach);
+  }
+
   private Opened open(SubscriberQueue<?> queue) {
     hub.add(queue);
-    Opened opened = new Opened(calls.open(), () -> hub.remove(queue));
+    queues.add(queue);
+    Opened opened =
+        new Opened(
+            calls.open(),
+            () -> {
+              queues.remove(queue);
+              hub.remove(queue);
+            });
     if (!loop.input((core, now) -> announce(core, now, queue.topic, opened))) {
       calls.fail(opened.announced());
     }
