@@ -56,10 +56,10 @@ final class LockEffects extends NodeEffects implements LockManager.Effects {
   @Override
   public void reportUnsafe(Now now, String what) {
     String text =
-        "the lease of "
+        "the writes under "
             + what
-            + " has ended before its release had secured what this node wrote, so the next"
-            + " holder may have begun without it. Check its disk, and its links to the voters";
+            + " may not count: its lease, or an outer one, ended before they were safe. Check"
+            + " whether this node was paused, its disk, and its links to the voters";
     core.problems().occurred(now, UNSAFE, what, 1, text);
   }
 

@@ -197,20 +197,21 @@ class GuardedWritesTest extends ThreeVoters {
     inner.lock();
     write(map("c"), 1);
     assertThrows(LockException.class, inner::unlock);
+    assertTrue(hasProblem("c", "writes-not-handed-over"));
     assertThrows(LockException.class, outer::unlock);
   }
 
   @Test
-  void withoutASuccessorALateWriterReadsAndReplacesTheWritesOfItsNode()
-      throws InterruptedException {
+  void withoutASuccessorALateWriterReadsItsOwnWrites() throws InterruptedException {
     Lease lease = lock("c").acquire(WAIT);
     lease.close();
-    write(map("c"), 1);
     swarm.stop("c");
     var written = map("c").guardedBy(lease).put("n", 2);
     assertEquals(2, read("c"));
     swarm.resume("c");
     await(written);
+    write(map("c"), 50);
+    assertRefused(map("c").guardedBy(lease).put("n", 3));
   }
 
   @ParameterizedTest
@@ -229,5 +230,21 @@ class GuardedWritesTest extends ThreeVoters {
     pods.cut("c", "b");
     var unused = pods.node("c").map("m", String.class, Integer.class).put("n", 1);
     assertThrows(LockException.class, lock::unlock);
+  }
+
+  @Test
+  void aNewHolderDoesNotReadALateWriteThatWaitsForItsRefusal() throws InterruptedException {
+    Lease old = lock("c").acquire(WAIT);
+    old.close();
+    add("b", 50);
+    swarm.advance(ofSeconds(1));
+    var seen = lock("c").acquireAsync(WAIT).thenApply(lease -> read("c"));
+    swarm.advance(Duration.ofNanos(1));
+    swarm.stop("c");
+    swarm.advance(Duration.ofMillis(100));
+    var late = map("c").guardedBy(old).put("n", 1);
+    swarm.resume("c");
+    assertEquals(50, await(seen));
+    assertRefused(late);
   }
 }

@@ -61,4 +61,21 @@ class JoinBeforeCutTest {
 
     assertThrows(LockException.class, () -> swarm.node("d").lock("n").acquire(ofSeconds(30)));
   }
+
+  @Test
+  void aNodeThatJoinsDuringAPartitionMayHaveRunOnTheOtherSide() {
+    VirtualSwarm swarm = new VirtualSwarm(1, true, new Quorum(3, 0));
+    swarm.add("a", "b", "c", "d", "e");
+    swarm.start("a", "b", "d", "e");
+    swarm.advance(ofSeconds(20));
+    for (String node : List.of("c", "d", "e")) {
+      swarm.cut("a", node);
+      swarm.cut("b", node);
+    }
+    swarm.advance(ofSeconds(10));
+    swarm.start("c");
+    swarm.advance(ofSeconds(100));
+
+    assertEquals(Optional.empty(), swarm.node("d").topology().commander());
+  }
 }

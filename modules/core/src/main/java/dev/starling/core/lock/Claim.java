@@ -369,6 +369,10 @@ public final class Claim {
     return tenure != null && tenure.hasWrites();
   }
 
+  boolean isSpoiled() {
+    return tenure != null && tenure.isSpoiled();
+  }
+
   boolean owesOutcome() {
     return secureBy != null;
   }
@@ -376,7 +380,7 @@ public final class Claim {
   void tellOutcome(boolean safe) {
     secureBy = null;
     if (holder != null) {
-      holder.secured(safe && (tenure == null || !tenure.isSpoiled()));
+      holder.secured(safe && !isSpoiled());
     }
   }
 

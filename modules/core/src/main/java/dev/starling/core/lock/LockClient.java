@@ -220,7 +220,7 @@ public final class LockClient {
     Deadline leaseEnd = claim.isCurrent(now) ? claim.end() : null;
     claim.becomeReturning(now, how, leaseMillis());
     leaveLobby(now, claim);
-    if (leaseEnd == null && claim.hasGuardedWrites()) {
+    if (claim.isSpoiled() || (leaseEnd == null && claim.hasGuardedWrites())) {
       link.effects.reportUnsafe(now, claim.what());
     }
     if (!wrote || !claim.terms().carriesData() || !data.isOn()) {

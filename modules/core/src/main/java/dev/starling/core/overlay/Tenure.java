@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Belongs to the event loop, apart from {@link #isSucceeded} and {@link #hasWrites}.
  */
 public final class Tenure {
-  /** Beyond this many keys, a second late write of a key is refused once the lease is succeeded. */
+  /** Beyond this many keys, a second late write of a key is refused. */
   static final int MAX_LATE_KEYS = 1_024;
 
   /** Follows the lease. */
@@ -140,10 +140,7 @@ public final class Tenure {
     }
     for (OverlayKey key : keys) {
       for (var write : replica.staged().writes(key)) {
-        boolean own =
-            isSucceeded()
-                ? write.dot().equals(late.get(key))
-                : write.dot().replica().equals(replica.self());
+        boolean own = write.dot().equals(late.get(key));
         if (!own && !seen.contains(write.dot())) {
           ofChange.forEach(Tenure::spoil);
           throw new OverlayException(

@@ -41,7 +41,9 @@ final class PeerStates {
       peer = new PeerState(node, state);
       states.put(node, peer);
       if (state.role() != Role.OBSERVER && firstMet.size() < MAX_ENDED) {
-        firstMet.putIfAbsent(node, state.incarnation());
+        // Behind a partition, an earlier process may have run that this node has never met.
+        firstMet.computeIfAbsent(
+            node, first -> hearsAllVotersBut(node) ? state.incarnation() : Long.MIN_VALUE);
       }
     }
     peer.state = state;
@@ -95,6 +97,13 @@ final class PeerStates {
     return firstMet.size() < MAX_ENDED
         && Objects.equals(firstMet.get(peer.node), peer.incarnation())
         && states.keySet().containsAll(firstMet.keySet());
+  }
+
+  private boolean hearsAllVotersBut(String node) {
+    return states.values().stream()
+        .allMatch(
+            peer ->
+                peer.node.equals(node) || peer.state.role() == Role.OBSERVER || isReachable(peer));
   }
 
   void disconnected(String node) {

@@ -193,7 +193,7 @@ final class QuorumReport {
   private String justStarted() {
     if (recovery.awaitsAnswers()) {
       return "this node has no stored vote, and the missing voters may know votes or locks that it"
-          + " has lost. Restore the network, or start them. A node that is new and replaces none"
+          + " has lost. Restore the network, or start them. A node that was added before the cut"
           + " also votes once they are down";
     }
     return "this node has just started, and waits before it votes";

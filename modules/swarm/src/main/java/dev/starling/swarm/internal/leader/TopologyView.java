@@ -183,6 +183,7 @@ public final class TopologyView implements Topology, JobBoard {
   private final class Heir implements Succession.Heir {
     @Override
     public void begin(long term, @Nullable Tenure tenure) {
+      loop.afterInput(loop.shared()::dropSucceeded);
       loop.afterInput(
           () -> tasks.handleData(term, tenure == null ? null : new Guard(loop.shared(), tenure)));
     }

@@ -95,6 +95,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
   @Override
   public void guards(Tenure tenure) {
     guard = new Guard(locks.core.shared(), tenure);
+    locks.core.afterInput(locks.core.shared()::dropSucceeded);
   }
 
   @Override

@@ -103,6 +103,7 @@ final class OwnedShards implements CommanderTasks.Duty {
     announced = next;
     locks.core.afterInput(
         () -> {
+          locks.core.shared().dropSucceeded();
           ownership = announced;
           tasks.changed();
         });

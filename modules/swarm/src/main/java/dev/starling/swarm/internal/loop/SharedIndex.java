@@ -11,6 +11,7 @@ import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,6 +63,9 @@ public final class SharedIndex {
       this.stored = stored;
     }
   }
+
+  /** The shown drafts of writes under leases. */
+  private final IdentityHashMap<List<Draft>, List<Tenure>> leased = new IdentityHashMap<>();
 
   private final CollectionIndex collections = new CollectionIndex();
   private final Map<String, CounterTotal> counters = new ConcurrentHashMap<>();
@@ -161,7 +166,7 @@ public final class SharedIndex {
           setStored(new OverlayKey(change.kind(), change.id()), change.after());
         }
       }
-      ended.forEach(SharedIndex::dropAll);
+      ended.forEach(this::dropAll);
       ended.clear();
       for (SwarmEvent event : changed) {
         if (event instanceof SharedChanged share) {
@@ -178,8 +183,18 @@ public final class SharedIndex {
    * @return the result of {@code submit}
    */
   public boolean show(List<Draft> drafts, BooleanSupplier submit) {
+    return show(drafts, List.of(), submit);
+  }
+
+  /** The same for a write under leases. It is not shown once one of them has a successor here. */
+  public boolean show(List<Draft> drafts, List<Tenure> tenures, BooleanSupplier submit) {
     synchronized (writers) {
       synchronized (this) {
+        if (isSucceeded(tenures)) {
+          drafts.clear();
+        } else if (!tenures.isEmpty()) {
+          leased.put(drafts, tenures);
+        }
         drafts.forEach(Draft::show);
         overlay.publish(overlay.stored());
       }
@@ -193,7 +208,27 @@ public final class SharedIndex {
     overlay.publish(overlay.stored());
   }
 
-  private static void dropAll(List<Draft> drafts) {
+  /** A holder begins, and must not read a write of an earlier one that is about to be refused. */
+  public synchronized void dropSucceeded() {
+    if (!leased.isEmpty()) {
+      new IdentityHashMap<>(leased)
+          .forEach(
+              (drafts, tenures) -> {
+                if (isSucceeded(tenures)) {
+                  drop(drafts);
+                }
+              });
+    }
+  }
+
+  private static boolean isSucceeded(List<Tenure> tenures) {
+    return !tenures.isEmpty() && tenures.stream().anyMatch(Tenure::isSucceeded);
+  }
+
+  private void dropAll(List<Draft> drafts) {
+    if (!leased.isEmpty()) {
+      leased.remove(drafts);
+    }
     drafts.forEach(Draft::drop);
     drafts.clear();
   }

@@ -223,9 +223,7 @@ final class OverlayWrites {
 
     PendingWrite(long bytes, List<Draft> drafts) {
       this.bytes = bytes;
-      // A later holder on this node must not read a write that is about to be refused.
-      boolean late = !tenures.isEmpty() && tenures.stream().anyMatch(Tenure::isSucceeded);
-      this.outcome = new Outcome<>(late ? List.of() : drafts);
+      this.outcome = new Outcome<>(drafts);
     }
 
     /** Only this method runs on the writer's thread. */
@@ -234,7 +232,7 @@ final class OverlayWrites {
         outcome.drafts.clear(); // The node is closing.
       } else {
         loop.backlog().enter(bytes);
-        if (!index.show(outcome.drafts, () -> loop.input(this))) {
+        if (!index.show(outcome.drafts, tenures, () -> loop.input(this))) {
           loop.backlog().leave(bytes);
           calls.fail(outcome.call);
         }
