@@ -287,7 +287,7 @@ final class Path {
     boolean full = usage.wasFullSince(mark.sentNanos());
     boolean idle = !full && !usage.carriesData();
     boolean alone = isAlone(now);
-    prober.handleConfirmed(now.nanos(), mark, alone);
+    prober.handleConfirmed(now.nanos(), mark, alone, full);
     if (!idle && mayProbe() && alone) {
       boolean backlogged = usage.isBacklogged(now.nanos());
       prober.beginIfSudden(now.nanos(), mark, backlogged, isLight(now));

@@ -237,10 +237,10 @@ final class Prober {
   }
 
   /** A mark was confirmed, and the {@link PathDelay} has its times. */
-  void handleConfirmed(long nowNanos, Flight.Mark mark, boolean isAlone) {
+  void handleConfirmed(long nowNanos, Flight.Mark mark, boolean isAlone, boolean wasFull) {
     alone = isAlone;
     if (probe != null && probe.endsWith(mark.number())) {
-      finish(probe, mark);
+      finish(probe, mark, wasFull);
       probe = null;
       interrupted = false;
       probedNanos = nowNanos;
@@ -253,7 +253,7 @@ final class Prober {
     interrupted &= isLong || probe != null;
   }
 
-  private void finish(Probe ended, Flight.Mark mark) {
+  private void finish(Probe ended, Flight.Mark mark, boolean wasFull) {
     long waitNanos = Math.min(delay.waitNanos(), OUTLIER * ended.leastWaitNanos());
     long nanos = Math.max(0, waitNanos - capacity.nanosFor(ended.aheadBytes(mark)));
     if (ended.kind() != Probe.Kind.PARTIAL || mark.underWayBytes() < Window.MIN_BYTES) {
@@ -271,7 +271,9 @@ final class Prober {
     boolean filled = own && ended.waitBeforeNanos() > halfTargetNanos;
     boolean jammed = !interrupted && ended.waitBeforeNanos() > Math.max(JAM_NANOS, 3 * nanos);
     filledProbes = filled ? filledProbes + 1 : 0;
-    if (filledProbes >= PROBES_OF_A_FALL || (jammed && !window.competes())) {
+    // On a wide link where nothing waits, jitter is the likelier cause, and the window is no rate.
+    boolean fell = filledProbes >= PROBES_OF_A_FALL && (wasFull || !capacity.isWide());
+    if (fell || (jammed && !window.competes())) {
       capacity.lowerTo(window.bytesPerSecond());
     }
   }

@@ -50,6 +50,11 @@ class LinkFaultsTest {
   }
 
   @Test
+  void jitterDoesNotLowerTheCapacityOfALinkWithRoom() {
+    assertEquals(Map.of(), run(880, false));
+  }
+
+  @Test
   void sameSeedGivesSameRun() {
     RandomLinks first = new RandomLinks(2, true, false);
     RandomLinks second = new RandomLinks(2, true, false);
