@@ -152,11 +152,9 @@ final class Link {
    */
   private boolean criticalMayPass(Now now) {
     long bytes = criticalUnderWayBytes();
-    long beyondPiece = bytes - path.pacer.pieceBytes();
-    return beyondPiece < 0
+    return bytes < path.pacer.pieceBytes()
         || (bytes < path.capacity.startBytes() && lanes.turns.next() == Lane.CRITICAL)
-        || criticalAllowance.permits(
-            now.nanos(), beyondPiece, nanos -> path.urgentBytes(now, nanos));
+        || criticalAllowance.permits(now.nanos(), bytes, nanos -> path.urgentBytes(now, nanos));
   }
 
   private long criticalUnderWayBytes() {
