@@ -98,7 +98,6 @@ final class VoteRecovery {
       memory = VoteMemory.KEPT;
     } else if (mayFound && hearsQuorumWithoutVotes()) {
       memory = VoteMemory.FOUNDING;
-
     } else {
       askOthers(now);
     }
@@ -178,23 +177,17 @@ final class VoteRecovery {
       return;
     }
     answers.put(from.node, answer);
-
+    long highest = 0;
     int voters = 0;
     for (VoteMessage.History each : answers.values()) {
-
+      highest = Math.max(highest, each.promised());
       voters = Math.max(voters, each.voters());
     }
     if (answers.size() >= voters - electorate.config.quorum().size() + 1) {
-      recover(now);
+      memory = VoteMemory.KEPT;
+      answers.clear();
+      electorate.voter.recover(now, highest);
     }
-  }
-
-  private void recover(Now now) {
-    long highest =
-        answers.values().stream().mapToLong(VoteMessage.History::promised).max().orElse(0);
-    memory = VoteMemory.KEPT;
-    answers.clear();
-    electorate.voter.recover(now, highest);
   }
 
   /** Returns whether it has waited for all leases, and only lacks the answers of further voters. */
