@@ -91,6 +91,11 @@ final class PacketPair {
     }
   }
 
+  /** Returns false once late timers have spoiled two pairs, since they will spoil the next, too. */
+  boolean isWorthAPause() {
+    return !isDone() && attempts - pairs < 2;
+  }
+
   boolean isDone() {
     return phase == Phase.DONE;
   }

@@ -291,7 +291,7 @@ final class Path {
     if (!idle && mayProbe() && alone) {
       boolean backlogged = usage.isBacklogged(now.nanos());
       prober.beginIfSudden(now.nanos(), mark, backlogged, isLight(now));
-      if (backlogged && !pair.isDone() && !capacity.isWide() && !window.isGrowing()) {
+      if (backlogged && pair.isWorthAPause() && !capacity.isWide() && !window.isGrowing()) {
         prober.beginOutOfTurn(now.nanos()); // A link that is never idle needs a pause for its pair.
       }
     }
