@@ -16,6 +16,7 @@ import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -178,7 +179,7 @@ public final class CommanderTasks {
     long leftNanos = latest.commandLeftNanos(nowNanos);
     Commander commander = latest.commander(nowNanos);
     long ending = endingTerm.get();
-    Inherited data = inherited.get();
+    Inherited data = Objects.requireNonNull(inherited.get());
     Token token =
         leftNanos > 0 && commander != null && !ended && data.covers(commander)
             ? commander.token()
