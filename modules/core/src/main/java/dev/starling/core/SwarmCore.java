@@ -30,6 +30,7 @@ import dev.starling.core.overlay.WriteMajority;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
+import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
@@ -101,7 +102,7 @@ public final class SwarmCore implements Timed {
   // For the subclasses of NodeEffects.
   final Transport transport;
   final EventSink events;
-  final Sessions peers = new Sessions();
+  final Sessions peers;
   final LinkScheduler links;
   final LinkSampler sampler;
   final OwnIncarnation incarnation;
@@ -146,9 +147,12 @@ public final class SwarmCore implements Timed {
     String self = config.node();
     this.transport = transport;
     this.events = events;
-    this.links = new LinkScheduler(self, config.pacing(), transport, problems, this::busyNanos);
+    this.peers = new Sessions(self, config.rights(), transport);
+    this.punctuality = new Punctuality(config.health(), problems, node -> topology().isSlow(node));
+    this.links =
+        new LinkScheduler(self, config.pacing(), transport, problems, punctuality::busyNanos);
+    ProtocolEffects output = new Output(links, events);
     this.vote = kept.vote();
-    this.punctuality = new Punctuality(config.health(), problems);
     this.discovery = new DiscoveryStatus(problems, events);
     this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
     this.connector =
@@ -197,8 +201,7 @@ public final class SwarmCore implements Timed {
             random::nextLong,
             new LockEffects(this));
     this.labels =
-        new LabelExchange(
-            self, config.creation(), config.health(), monitor.members(), new NodeEffects(this));
+        new LabelExchange(self, config.creation(), config.health(), monitor.members(), output);
     this.topics =
         new TopicManager(
             comms.topics(), labels, monitor.members(), new TopicEffects(this), random::nextLong);
@@ -237,7 +240,6 @@ public final class SwarmCore implements Timed {
     this.sessions =
         new SessionManager(
             self,
-            config.rights(),
             config.health(),
             swarm,
             links,
@@ -293,10 +295,6 @@ public final class SwarmCore implements Timed {
         .add(problems)
         .add(links, LinkMessage.class, links::handleMessage)
         .requireAllReaders();
-  }
-
-  private long busyNanos(String node) {
-    return punctuality.busyNanos(topology.isSlow(node));
   }
 
   private static List<String> announcedFeatures(CoreConfig config) {

@@ -27,7 +27,7 @@ final class ViewEffects extends NodeEffects implements PartialView.Effects {
 
   @Override
   public long patienceNanos(String node) {
-    return core.punctuality.patienceNanos(core.topology().isSlow(node));
+    return core.punctuality.patienceNanos(node);
   }
 
   /** Only the commander collects confirmations. The others adopt what it has retired. */

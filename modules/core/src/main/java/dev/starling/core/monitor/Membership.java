@@ -19,7 +19,7 @@ public final class Membership implements MembershipView {
     this.deadlines = deadlines;
   }
 
-  /** Returns whether the node is in the list of members. */
+  @Override
   public boolean isMember(String node) {
     return members.get(node) != null;
   }
@@ -36,11 +36,7 @@ public final class Membership implements MembershipView {
     return member != null && member.isReachable();
   }
 
-  /**
-   * Like {@link #isReachable}, but for decisions that other nodes rely on. The node must have
-   * answered a ping that was sent recently: an answer may have been delayed, and the node may have
-   * failed since it sent it.
-   */
+  @Override
   public boolean hasAnsweredRecently(Now now, String node) {
     MonitoredNode member = members.get(node);
     return member != null
@@ -85,7 +81,7 @@ public final class Membership implements MembershipView {
     return member != null && member.creation != creation && hasJoinedAfter(node, nanos);
   }
 
-  /** Returns whether a member is down, and as many of its kind are live as before that. */
+  @Override
   public boolean isReplaced(String node) {
     MonitoredNode member = members.get(node);
     return member != null && member.isDown() && isReplaced(member);
@@ -112,7 +108,7 @@ public final class Membership implements MembershipView {
     return member != null && member.creation == creation;
   }
 
-  /** Returns the highest incarnation known for the name of a member. */
+  @Override
   public OptionalLong incarnation(String node) {
     MonitoredNode member = members.get(node);
     return member == null ? OptionalLong.empty() : member.highestIncarnation();

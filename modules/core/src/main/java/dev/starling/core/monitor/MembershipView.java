@@ -3,6 +3,7 @@ package dev.starling.core.monitor;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.port.Now;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** What the node monitor knows about members. */
 public interface MembershipView {
@@ -14,4 +15,20 @@ public interface MembershipView {
 
   /** Returns all other members, sorted by name, including those that are down. */
   List<NodeHealth> snapshot(Now now);
+
+  /** Returns whether the node is in the list of members. */
+  boolean isMember(String node);
+
+  /**
+   * Like {@link #isReachable}, but for decisions that other nodes rely on. The node must have
+   * answered a ping that was sent recently: an answer may have been delayed, and the node may have
+   * failed since it sent it.
+   */
+  boolean hasAnsweredRecently(Now now, String node);
+
+  /** Returns whether a member is down, and as many of its kind are live as before that. */
+  boolean isReplaced(String node);
+
+  /** Returns the highest incarnation known for the name of a member. */
+  OptionalLong incarnation(String node);
 }

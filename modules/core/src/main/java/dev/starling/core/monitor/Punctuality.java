@@ -3,7 +3,9 @@ package dev.starling.core.monitor;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.SlownessView;
 import dev.starling.core.problem.Problems;
+import java.util.function.Predicate;
 
 /**
  * Measures whether this node keeps its timers. A node that lacks processor time cannot tell late
@@ -12,7 +14,7 @@ import dev.starling.core.problem.Problems;
  *
  * <p>Source: the local health of Lifeguard (Dadgar et al. 2018). Not thread-safe.
  */
-public final class Punctuality {
+public final class Punctuality implements SlownessView {
   private static final Problems.Cause LATE =
       new Problems.Cause(Problem.Kind.PROCESS, "timers-late");
 
@@ -33,6 +35,7 @@ public final class Punctuality {
   private static final int TURNS_OF_A_MESSAGE = 3;
 
   private final Problems problems;
+  private final Predicate<String> saysItIsSlow;
   private final long intervalNanos;
 
   /** A timer is late if it runs this much after its time. */
@@ -41,10 +44,7 @@ public final class Punctuality {
   /** A series of late timers is a problem once it is this long. It ends after twice this time. */
   private final long lastingNanos;
 
-  /** When the next timer should run; valid if {@link #expectsTimer}. */
-  private long dueNanos;
-
-  private boolean expectsTimer;
+  private final WakeTime wake;
 
   /** The smoothed delay in the current series of late timers; 0 if there is no series. */
   private long lagNanos;
@@ -58,51 +58,45 @@ public final class Punctuality {
   private long resumedNanos;
 
   /** Creates the measure of a node that starts. */
-  public Punctuality(HealthConfig health, Problems problems) {
+  public Punctuality(HealthConfig health, Problems problems, Predicate<String> saysItIsSlow) {
+    this.saysItIsSlow = saysItIsSlow;
     this.problems = problems;
     this.intervalNanos = health.pingInterval().toNanos();
     this.lateNanos = Math.max(MIN_LATE_NANOS, health.suspectAfter().toNanos() / 10);
     this.lastingNanos = 10 * lateNanos;
+    this.wake = new WakeTime(lateNanos);
   }
 
-  /** Returns whether a timer has been late recently. */
+  @Override
   public boolean isLagging() {
     return lagNanos > 0;
   }
 
-  /** Returns whether timers have been late repeatedly. A single pause does not count. */
+  @Override
   public boolean isSlow() {
     return isLagging() && lastLateNanos != firstLateNanos;
   }
 
-  /** Returns how long this node has just stood still; 0 once it has run for a while again. */
+  @Override
   public long pauseNanos(Now now) {
     return pauseNanos > 0 && now.nanos() - resumedNanos < Math.min(pauseNanos, lastingNanos)
         ? pauseNanos
         : 0;
   }
 
-  /** Returns how much longer than usual to wait for other nodes; 0 unless this node is slow. */
+  @Override
   public long patienceNanos() {
-    return patienceNanos(false);
+    return TURNS * turnNanos(false);
   }
 
-  /**
-   * Returns how much longer than usual to wait for a certain node.
-   *
-   * @param isPeerSlow whether it has said that it is slow
-   */
-  public long patienceNanos(boolean isPeerSlow) {
-    return TURNS * turnNanos(isPeerSlow);
+  @Override
+  public long patienceNanos(String node) {
+    return TURNS * turnNanos(saysItIsSlow.test(node));
   }
 
-  /**
-   * Returns how much of the delay of a message is due to the processes at both ends of a link.
-   *
-   * @param isPeerSlow whether the other node has said that it is slow
-   */
-  public long busyNanos(boolean isPeerSlow) {
-    return TURNS_OF_A_MESSAGE * turnNanos(isPeerSlow);
+  @Override
+  public long busyNanos(String node) {
+    return TURNS_OF_A_MESSAGE * turnNanos(saysItIsSlow.test(node));
   }
 
   private long turnNanos(boolean isPeerSlow) {
@@ -116,24 +110,23 @@ public final class Punctuality {
    * @return how long the node can sleep
    */
   public long expectTimer(Now now, long untilNanos) {
-    if (expectsTimer && dueNanos - now.nanos() < 0) {
+    if (wake.untilDueNanos(now) < 0) {
       return Math.min(untilNanos, 0); // The old time stays, so that the delay can be measured.
     }
     long sleepNanos = isLagging() ? Math.min(untilNanos, untilEndNanos(now)) : untilNanos;
-    expectsTimer = sleepNanos != Long.MAX_VALUE;
-    dueNanos = now.nanos() + Math.max(sleepNanos, 0);
+    wake.expect(now, sleepNanos);
     return sleepNanos;
   }
 
   /** An input begins. After a delay, other inputs can run before the timer that is overdue. */
   public void handleInput(Now now) {
-    if (expectsTimer && now.nanos() - dueNanos >= lateNanos) {
-      if (now.nanos() - dueNanos > pauseNanos(now)) {
-        pauseNanos = now.nanos() - dueNanos;
-        resumedNanos = now.nanos();
-      }
-      handleLate(now, Math.min(now.nanos() - dueNanos, lastingNanos));
-      dueNanos = now.nanos();
+    long delayNanos = wake.takeDelayNanos(now);
+    if (delayNanos > pauseNanos(now)) {
+      pauseNanos = delayNanos;
+      resumedNanos = now.nanos();
+    }
+    if (delayNanos > 0) {
+      handleLate(now, Math.min(delayNanos, lastingNanos));
     }
   }
 
@@ -144,8 +137,7 @@ public final class Punctuality {
       problems.solved(LATE, SUBJECT);
     }
     // Provisional, so that a delay within this turn of the loop counts, too.
-    expectsTimer = true;
-    dueNanos = now.nanos() + intervalNanos;
+    wake.expect(now, intervalNanos);
   }
 
   private void handleLate(Now now, long delayNanos) {

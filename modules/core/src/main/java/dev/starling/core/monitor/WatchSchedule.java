@@ -48,10 +48,7 @@ final class WatchSchedule {
   /** The time at which {@link #queue} evaluates deadlines. */
   private long asOfNanos;
 
-  /** When this process should wake next; valid if {@link #wakeSet}. */
-  private long wakeNanos;
-
-  private boolean wakeSet;
+  private final WakeTime wake = new WakeTime(LATE_NANOS + 1);
 
   WatchSchedule(String self, Deadlines deadlines) {
     this.self = self;
@@ -196,15 +193,14 @@ final class WatchSchedule {
 
   /** Returns the nanoseconds until a member has to be checked, as {@code Timed} does. */
   long untilNextNanos(Now now) {
-    if (wakeSet && wakeNanos - now.nanos() < 0) {
+    if (wake.untilDueNanos(now) < 0) {
       // Overdue. Keep the old time, so that the delay can be measured.
       return 0;
     }
     asOfNanos = now.nanos();
     Long first = queue.firstNanos();
-    wakeSet = first != null;
-    wakeNanos = first == null ? 0 : later(first, now.nanos());
-    return wakeSet ? wakeNanos - now.nanos() : Long.MAX_VALUE;
+    wake.expect(now, first == null ? Long.MAX_VALUE : first - now.nanos());
+    return wake.untilDueNanos(now);
   }
 
   /**
@@ -212,15 +208,10 @@ final class WatchSchedule {
    * delay is returned once.
    */
   long takeDelayNanos(Now now) {
-    if (!wakeSet || wakeNanos - now.nanos() > deadlines.intervalNanos) {
+    if (wake.untilDueNanos(now) > deadlines.intervalNanos) {
       expectWakeWithinInterval(now);
     }
-    long lateNanos = now.nanos() - wakeNanos;
-    if (lateNanos <= LATE_NANOS) {
-      return 0;
-    }
-    wakeNanos = now.nanos();
-    return lateNanos;
+    return wake.takeDelayNanos(now);
   }
 
   /**
@@ -228,8 +219,7 @@ final class WatchSchedule {
    * begins before that call would not be measured.
    */
   private void expectWakeWithinInterval(Now now) {
-    wakeSet = true;
-    wakeNanos = now.nanos() + deadlines.intervalNanos;
+    wake.expect(now, deadlines.intervalNanos);
   }
 
   /** Returns the members that have to be checked now, sorted by name. */

@@ -2,13 +2,13 @@ package dev.starling.core.session;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
-import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.Problems;
 import org.jspecify.annotations.Nullable;
 
@@ -18,21 +18,13 @@ import org.jspecify.annotations.Nullable;
  * themselves, such as links and forwarded changes, are refused silently.
  */
 final class Admission {
-  private Rights rights;
+  private final PeerView peers;
   private final Problems problems;
   private long refusals;
 
-  Admission(Rights rights, Problems problems) {
-    this.rights = rights;
+  Admission(PeerView peers, Problems problems) {
+    this.peers = peers;
     this.problems = problems;
-  }
-
-  Rights rights() {
-    return rights;
-  }
-
-  void changeRights(Rights changed) {
-    rights = changed;
   }
 
   /** Returns how often a member was refused what one of its users did. */
@@ -64,7 +56,9 @@ final class Admission {
       if (!session.rights.contains(Right.SEND)) {
         return sender;
       }
-      return right == null || rights.allows(relayed.origin(), right) ? null : relayed.origin();
+      return right == null || peers.rights().allows(relayed.origin(), right)
+          ? null
+          : relayed.origin();
     }
     return right == null || session.rights.contains(right) ? null : sender;
   }

@@ -68,13 +68,11 @@ public final class SessionManager implements Timed {
   private final long intervalNanos;
   private final long downAfterNanos;
   private final String self;
-  private Set<Right> ownRights;
   private boolean left;
 
   /** Creates the sessions of a node that starts. */
   public SessionManager(
       String self,
-      Rights rights,
       HealthConfig health,
       SwarmName swarm,
       LinkScheduler links,
@@ -103,8 +101,7 @@ public final class SessionManager implements Timed {
     this.topology = topology;
     this.view = view;
     this.protocols = protocols;
-    this.admission = new Admission(rights, problems);
-    this.ownRights = rights.of(self);
+    this.admission = new Admission(sessions, problems);
     this.twins = new Twins(self, monitor.members(), sessions, links, problems);
     this.forgetting = new Forgetting(sessions, monitor, connector, links);
     this.intervalNanos = health.pingInterval().toNanos();
@@ -233,8 +230,7 @@ public final class SessionManager implements Timed {
    * disconnected, and connect again: the protocols consider rights when a member connects.
    */
   public void handleRights(Rights changed) {
-    admission.changeRights(changed);
-    ownRights = changed.of(self);
+    sessions.changeRights(changed);
     protocols.handleRightsChanged();
     for (Session session : sessions.all()) {
       Set<Right> before = session.rights;
@@ -247,12 +243,12 @@ public final class SessionManager implements Timed {
 
   /** Returns the rights of all members. */
   public Rights rights() {
-    return admission.rights();
+    return sessions.rights();
   }
 
   /** Returns the rights of this node itself. */
   public Set<Right> ownRights() {
-    return ownRights;
+    return sessions.ownRights();
   }
 
   /** This node refused a request or a message of a BEAM node, which lacks the right for it. */
@@ -511,7 +507,7 @@ public final class SessionManager implements Timed {
     if (node.equals(self)) {
       throw new IllegalStateException(node + " is this node");
     }
-    if (!ownRights.contains(Right.LEAD)) {
+    if (!ownRights().contains(Right.LEAD)) {
       throw new IllegalStateException("this node lacks the right lead");
     }
     forgetting.forget(now, node);

@@ -1,9 +1,14 @@
 package dev.starling.core.session;
 
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
 import dev.starling.core.message.Feature;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.Transport;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the answer to a ping without one. A hidden peer becomes a member only by a hello, since hidden
  * BEAM nodes are tools such as remote shells.
  */
-public final class Sessions {
+public final class Sessions implements PeerView {
   private final Map<String, Session> sessions = new LinkedHashMap<>();
 
   /** Visible peers that are not members yet, in the order of their connections. */
@@ -19,6 +24,29 @@ public final class Sessions {
 
   /** Those that have been pending for a ping interval, and that nothing waits for any more. */
   private final Map<String, Session> overdue = new LinkedHashMap<>();
+
+  private final String self;
+  private final Transport transport;
+  private Rights rights;
+  private Set<Right> ownRights;
+  private @Nullable String twinRefusal;
+
+  /** Creates the empty table of a node that starts. */
+  public Sessions(String self, Rights rights, Transport transport) {
+    this.self = self;
+    this.transport = transport;
+    this.rights = rights;
+    this.ownRights = rights.of(self);
+  }
+
+  void changeRights(Rights changed) {
+    rights = changed;
+    ownRights = changed.of(self);
+  }
+
+  void setTwinRefusal(@Nullable String why) {
+    twinRefusal = why;
+  }
 
   /** Adds a session. It replaces an earlier one with the same node. */
   void add(Session session) {
@@ -44,10 +72,46 @@ public final class Sessions {
     return sessions.containsKey(node);
   }
 
-  /** Returns whether a node is connected and has announced a feature. */
+  @Override
   public boolean supports(String node, Feature feature) {
     Session session = sessions.get(node);
     return session != null && session.supports(feature);
+  }
+
+  @Override
+  public boolean isConnected(String node) {
+    return sessions.containsKey(node);
+  }
+
+  @Override
+  public boolean may(String node, Right right) {
+    Session session = sessions.get(node);
+    return session != null && session.may(right);
+  }
+
+  @Override
+  public long silentNanos(String node) {
+    return transport.silentNanos(node);
+  }
+
+  @Override
+  public boolean isAnyoneJoining() {
+    return !pending.isEmpty();
+  }
+
+  @Override
+  public Rights rights() {
+    return rights;
+  }
+
+  @Override
+  public Set<Right> ownRights() {
+    return ownRights;
+  }
+
+  @Override
+  public @Nullable String twinRefusal() {
+    return twinRefusal;
   }
 
   public Collection<Session> all() {

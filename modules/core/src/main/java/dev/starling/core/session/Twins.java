@@ -127,6 +127,7 @@ final class Twins implements Timed {
       refusers.add(by);
     }
     refusedUntilNanos = now.nanos() + REFUSED_NANOS;
+    sessions.setTwinRefusal(refusal());
     problems.report(now.epochMillis(), Problem.Kind.PEER, self, refusal());
   }
 
@@ -139,6 +140,7 @@ final class Twins implements Timed {
 
   private void admitted() {
     refusers.clear();
+    sessions.setTwinRefusal(null);
     problems.solved(Problem.Kind.PEER, self);
   }
 

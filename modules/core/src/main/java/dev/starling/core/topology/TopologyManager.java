@@ -21,6 +21,7 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.ElectionView;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.port.Now;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #decide} is due after each input, and after {@link #untilNextNanos}. Not thread-safe.
  */
-public final class TopologyManager implements Protocol {
+public final class TopologyManager implements Protocol, ElectionView {
   /** Effects on the outside, and what the election has to know about the rest of the node. */
   public interface Effects extends ProtocolEffects {
     /**
@@ -512,7 +513,7 @@ public final class TopologyManager implements Protocol {
     return new MemberRecord.Seniority(run.joinOrder.birth(), config.role(), term);
   }
 
-  /** Returns whether this node votes in elections with a quorum above 1. */
+  @Override
   public boolean votes() {
     Running run = running;
     return run != null
@@ -522,13 +523,13 @@ public final class TopologyManager implements Protocol {
             : run.electorate.hasSeat());
   }
 
-  /** Returns the names of the voters; empty unless the swarm has a set of them. */
+  @Override
   public List<String> voterNames() {
     VoterSet voters = running == null ? null : running.electorate.voters();
     return voters == null ? List.of() : voters.names();
   }
 
-  /** Returns the voters after the last decision. */
+  @Override
   public Voters voters() {
     return running == null ? Voters.NONE : running.participation.status().voters();
   }
@@ -652,7 +653,7 @@ public final class TopologyManager implements Protocol {
     return run == null ? null : run.shown.commander();
   }
 
-  /** Returns whether this node is the {@link #commander}. */
+  @Override
   public boolean commands() {
     Commander shown = commander();
     return shown != null && shown.node().equals(self);

@@ -16,7 +16,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
-import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.monitor.FakeMembers;
 import dev.starling.core.port.Now;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ final class TopologyBench implements TopologyManager.Effects {
     }
   }
 
-  private final class Connected implements MembershipView {
+  private final class Connected extends FakeMembers {
     @Override
     public boolean isLive(String node) {
       return connected.contains(node);

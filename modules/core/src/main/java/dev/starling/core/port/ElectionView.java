@@ -1,0 +1,22 @@
+package dev.starling.core.port;
+
+import dev.starling.core.api.Voters;
+import java.util.List;
+
+/**
+ * What any protocol may read about the election. Those that are created before it get a {@code
+ * Supplier} of this view.
+ */
+public interface ElectionView {
+  /** Returns whether this node is the commander. */
+  boolean commands();
+
+  /** Returns whether this node takes part in votes. */
+  boolean votes();
+
+  /** Returns the names of the voters; empty unless they are a fixed set. */
+  List<String> voterNames();
+
+  /** Returns the voters as users see them. */
+  Voters voters();
+}

@@ -1,0 +1,37 @@
+package dev.starling.core.port;
+
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
+import dev.starling.core.message.Feature;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What any protocol may read about connected nodes, and about rights. */
+public interface PeerView {
+  /** Returns whether there is a connection to a node. It need not be a member yet. */
+  boolean isConnected(String node);
+
+  /** Returns whether a node is connected and has announced a feature. */
+  boolean supports(String node, Feature feature);
+
+  /** Returns whether a node is connected and has a right on this node. */
+  boolean may(String node, Right right);
+
+  /** See {@link Transport#silentNanos}. */
+  long silentNanos(String node);
+
+  /** Returns whether a connected node has not become a member yet. */
+  boolean isAnyoneJoining();
+
+  /** Returns the rights of all nodes, connected or not. */
+  Rights rights();
+
+  /** Returns the rights of this node itself. */
+  Set<Right> ownRights();
+
+  /**
+   * Returns why the members refuse this process, as an older one runs under its name; null if they
+   * do not.
+   */
+  @Nullable String twinRefusal();
+}
