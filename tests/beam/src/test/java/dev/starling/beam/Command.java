@@ -30,7 +30,7 @@ public final class Command {
    */
   static String run(ProcessBuilder program, Duration bound) {
     Result result = result(program, bound);
-    assertEquals(0, result.exitCode(), describe(program.command(), result.output()));
+    assertEquals(0, result.exitCode(), () -> describe(program.command(), result.output()));
     return result.output();
   }
 
@@ -51,7 +51,7 @@ public final class Command {
           process.destroyForcibly();
         }
         String text = Files.readString(output);
-        assertTrue(ended, "not ended within " + bound + ": " + describe(command, text));
+        assertTrue(ended, () -> "not ended within " + bound + ": " + describe(command, text));
         return new Result(process.exitValue(), text);
       } finally {
         Files.delete(output);

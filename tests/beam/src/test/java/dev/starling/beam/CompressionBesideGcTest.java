@@ -39,6 +39,7 @@ class CompressionBesideGcTest {
       CompletableFuture<Void> exchanging = CompletableFuture.runAsync(() -> exchange(300));
       do {
         System.gc();
+        // Waits for nothing: it lets the other thread compress between two collections.
         Thread.sleep(10);
       } while (!exchanging.isDone());
       exchanging.join();

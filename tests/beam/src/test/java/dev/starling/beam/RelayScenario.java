@@ -1,5 +1,7 @@
 package dev.starling.beam;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.starling.beam.OverlayProcess.Arrival;
 import java.time.Duration;
 import java.util.List;
@@ -93,10 +95,9 @@ final class RelayScenario {
     for (String priority : List.of("normal", "low")) {
       check(from, send + priority + " not-" + text, "dropped:not_connected");
     }
-    // The first outcome is "queued" while a busy relay has not confirmed the last window.
-    from.ask(send + "critical c-" + text);
+    assertAccepted(from.ask(send + "critical c-" + text));
     check(from, "became c-" + text, "delivered");
-    from.ask(send + "high h-" + text);
+    assertAccepted(from.ask(send + "high h-" + text));
     check(from, "became h-" + text, "sent");
     Await.until(
         "exactly the two messages arrived",
@@ -141,5 +142,10 @@ final class RelayScenario {
     if (!answer.equals(expected)) {
       throw new AssertionError(node.name() + ", " + command + ": " + answer + ", not " + expected);
     }
+  }
+
+  /** The first outcome is "queued" while a busy relay has not confirmed the last window. */
+  private static void assertAccepted(String outcome) {
+    assertTrue(List.of("sent", "queued").contains(outcome), outcome);
   }
 }

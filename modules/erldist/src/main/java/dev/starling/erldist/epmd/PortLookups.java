@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * hundred nodes that start on one host at the same time would open ten thousand sockets to one
  * EPMD, which would answer only after the callers have timed out. Must be used on the event loop.
  *
- * <p>Results are not cached: each lookup is answered by a request that was sent after the lookup
- * was made. If a request fails, the lookups queued behind it fail, too. A lookup therefore waits at
- * most for the rest of the current request and for one more.
+ * <p>Results are not cached: a name in {@link OwnTables} is answered at once, and each other lookup
+ * by a request that was sent after the lookup was made. If a request fails, the lookups queued
+ * behind it fail, too. A lookup therefore waits at most for the rest of the current request and for
+ * one more.
  */
 final class PortLookups {
   /**

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +30,28 @@ class OwnTablesTest {
   }
 
   @Test
-  void theTableOfAnEpmdThatHasEndedIsNotRead() throws IOException {
+  void theTableOfAnEpmdThatHasEndedIsNotRead() {
+    // No connection holds this name, so it is still in the table after the end.
+    EpmdRegistry table = new EpmdRegistry(1, 0);
+    table.register(NodeEntry.of("a", 5001, false), true);
+    InetSocketAddress address = InetSocketAddress.createUnresolved("ended.invalid", 4369);
+    EmbeddedChannel listener =
+        new EmbeddedChannel() {
+          @Override
+          public SocketAddress localAddress() {
+            return address;
+          }
+        };
+    OwnTables.add(listener, table);
+    assertEquals(OptionalInt.of(5001), OwnTables.port(address, "a"));
+
+    listener.close().syncUninterruptibly();
+
+    assertEquals(OptionalInt.empty(), OwnTables.port(address, "a"));
+  }
+
+  @Test
+  void anEpmdThatHasEndedIsUnreachable() throws IOException {
     try (Host host = new Host()) {
       host.member(EpmdPolicy.AUTO).register("a", 5001).leave();
       EpmdService other = host.member(EpmdPolicy.AUTO).service();
