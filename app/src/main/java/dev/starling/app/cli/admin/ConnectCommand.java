@@ -5,11 +5,9 @@ import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.node.JsonNodeFactory;
 
 @Command(
     name = "connect",
@@ -25,8 +23,7 @@ public final class ConnectCommand extends AppCommand {
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    String body = JsonNodeFactory.instance.objectNode().put("node", node).toString();
-    client.client().send("POST", "/api/v1/connect", body.getBytes(StandardCharsets.UTF_8));
+    client.client().send("POST", "/api/v1/connect", NodeRequest.body(node));
     return ExitCode.DONE;
   }
 }

@@ -6,11 +6,9 @@ import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.node.JsonNodeFactory;
 
 @Command(
     name = "forget",
@@ -27,11 +25,10 @@ public final class ForgetCommand extends AppCommand {
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    String body = JsonNodeFactory.instance.objectNode().put("node", node).toString();
     String warning =
         client
             .client()
-            .request("POST", "/api/v1/forget", body.getBytes(StandardCharsets.UTF_8))
+            .request("POST", "/api/v1/forget", NodeRequest.body(node))
             .header("Starling-Warning");
     if (!warning.isEmpty()) {
       err().println("starling forget: " + Printable.of(warning));

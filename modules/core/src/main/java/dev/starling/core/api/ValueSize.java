@@ -68,7 +68,10 @@ final class ValueSize {
 
   /** Returns the size of an integer on the wire. */
   static long wireBytes(long number) {
-    int bitLength = Long.SIZE - Long.numberOfLeadingZeros(number < 0 ? ~number : number);
+    return integerWireBytes(Long.SIZE - Long.numberOfLeadingZeros(number < 0 ? ~number : number));
+  }
+
+  private static long integerWireBytes(int bitLength) {
     return INTEGER_WIRE_BYTES + bitLength / Byte.SIZE;
   }
 
@@ -113,9 +116,9 @@ final class ValueSize {
     } else if (value instanceof Value.Real) {
       wireBytes += 9;
     } else if (value instanceof Value.Int integer) {
-      int bytes = integer.value().bitLength() / Byte.SIZE;
-      wireBytes += INTEGER_WIRE_BYTES + bytes;
-      heapBytes += INTEGER_BYTES + bytes;
+      int bitLength = integer.value().bitLength();
+      wireBytes += integerWireBytes(bitLength);
+      heapBytes += INTEGER_BYTES + bitLength / Byte.SIZE;
     } else if (value instanceof Value.Sequence list) {
       addElements(6, list.elements(), level);
     } else if (value instanceof Value.Tuple tuple) {

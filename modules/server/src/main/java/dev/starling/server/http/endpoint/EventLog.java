@@ -119,10 +119,6 @@ public final class EventLog {
     }
   }
 
-  Batch after(long position, Duration timeout) throws InterruptedException {
-    return after(position, timeout, () -> false);
-  }
-
   /**
    * Returns events after {@code position}. Waits up to {@code timeout} for the first one.
    *

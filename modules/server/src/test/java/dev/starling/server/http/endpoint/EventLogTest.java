@@ -27,7 +27,7 @@ class EventLogTest {
   void keepsTheLastTenThousand() throws Exception {
     append(1, 10_001);
 
-    assertInstanceOf(EventLog.Batch.FellBehind.class, log.after(0, NO_WAIT));
+    assertInstanceOf(EventLog.Batch.FellBehind.class, log.after(0, NO_WAIT, () -> false));
     assertEquals("2", read(1).get(0));
     assertNull(log.position("77-0"));
     assertNull(log.position("0"));
@@ -53,7 +53,7 @@ class EventLogTest {
       log.append(i + large);
     }
 
-    assertInstanceOf(EventLog.Batch.FellBehind.class, log.after(4, NO_WAIT));
+    assertInstanceOf(EventLog.Batch.FellBehind.class, log.after(4, NO_WAIT, () -> false));
     assertNull(log.position("77-4"));
     assertEquals(5L, log.position("77-5"));
     assertEquals(List.of(6 + large), read(5), "batches are limited by size");
@@ -63,7 +63,7 @@ class EventLogTest {
     log.append("y".repeat(20 << 20));
     assertEquals(1, read(22).size(), "an event above the limit is kept until the next one");
     append(24, 24);
-    assertInstanceOf(EventLog.Batch.FellBehind.class, log.after(22, NO_WAIT));
+    assertInstanceOf(EventLog.Batch.FellBehind.class, log.after(22, NO_WAIT, () -> false));
     assertEquals(List.of("24"), read(23));
   }
 
@@ -85,7 +85,8 @@ class EventLogTest {
     Thread closer = new Thread(log::close);
     closer.start();
 
-    assertInstanceOf(EventLog.Batch.Closed.class, log.after(0, Duration.ofSeconds(30)));
+    assertInstanceOf(
+        EventLog.Batch.Closed.class, log.after(0, Duration.ofSeconds(30), () -> false));
     closer.join();
   }
 
@@ -94,7 +95,7 @@ class EventLogTest {
   }
 
   private List<String> read(long position) throws InterruptedException {
-    EventLog.Batch batch = log.after(position, NO_WAIT);
+    EventLog.Batch batch = log.after(position, NO_WAIT, () -> false);
     return assertInstanceOf(EventLog.Batch.Events.class, batch).json();
   }
 }
