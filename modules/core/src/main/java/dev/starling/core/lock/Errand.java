@@ -3,10 +3,10 @@ package dev.starling.core.lock;
 import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.message.Legacy;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
+import dev.starling.core.message.NamedWrites;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +49,9 @@ final class Errand {
   }
 
   void handleAnswer(Answer answer) {
-    Legacy legacy = answer.legacy();
-    if (answer.claim() == id && result == null && legacy != null) {
-      result = legacy.writes();
+    NamedWrites named = answer.named();
+    if (answer.claim() == id && result == null && named != null) {
+      result = named.writes();
     }
   }
 

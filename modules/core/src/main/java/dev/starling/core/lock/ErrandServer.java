@@ -2,11 +2,11 @@ package dev.starling.core.lock;
 
 import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
 
-import dev.starling.core.message.Legacy;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.message.NamedWrites;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashMap;
@@ -64,6 +64,6 @@ final class ErrandServer {
     open.remove(key);
     send.accept(
         key.node(),
-        LockServer.answer(request, Result.DONE, 0, List.of()).with(new Legacy(0, writes)));
+        LockServer.answer(request, Result.DONE, 0, List.of()).with(new NamedWrites(0, writes)));
   }
 }

@@ -4,8 +4,8 @@ import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.message.Completeness;
-import dev.starling.core.message.Legacy;
 import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.NamedWrites;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.Copies;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * they released, and all that a majority had acknowledged before they failed.</b> A release waits
  * until a majority has the writes of its node ({@link #secure}). So both kinds are on a majority
  * before the next grant, and a survey of a majority that begins after the grant finds them ({@link
- * #inherit}). A {@link Legacy} only saves that survey.
+ * #inherit}). {@link NamedWrites} only save that survey.
  */
 final class GrantData {
   /** A release waits for at most this many leases of the commander. Then its holder has failed. */
@@ -151,15 +151,15 @@ final class GrantData {
   /**
    * Waits until a holder that has just got its grant may begin.
    *
-   * @param legacy what the commander of {@code term} has named; null to catch up with a majority
+   * @param named what the commander of {@code term} has named; null to catch up with a majority
    * @param waits whether the holder is still interested
    * @param begin runs in a later {@link #update}
    * @return false if there is nothing to wait for, and {@code begin} will not run
    */
   boolean inherit(
-      Now now, long term, @Nullable Legacy legacy, BooleanSupplier waits, Consumer<Now> begin) {
-    Mark mark = legacy == null ? null : new Mark(term, legacy.failure());
-    VersionVector writes = legacy == null ? VersionVector.EMPTY : legacy.writes();
+      Now now, long term, @Nullable NamedWrites named, BooleanSupplier waits, Consumer<Now> begin) {
+    Mark mark = named == null ? null : new Mark(term, named.failure());
+    VersionVector writes = named == null ? VersionVector.EMPTY : named.writes();
     Reader reader = new Reader(mark, writes, begun + 1, now.nanos(), waits, begin);
     return !off && !mayBegin(reader) && readers.add(reader);
   }

@@ -346,7 +346,7 @@ public final class LockClient {
         && data.inherit(
             now,
             claim.exchange.term(),
-            grant.legacy(),
+            grant.named(),
             () -> claim.lacksData() && claims.containsKey(claim.id),
             then -> handleData(then, claim, grant));
   }

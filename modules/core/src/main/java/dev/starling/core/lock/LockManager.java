@@ -110,7 +110,7 @@ public final class LockManager implements Protocol, LockKeeper {
   private final LockTable table = new LockTable();
   private final TableJournal journal;
   private final Transfers transfers;
-  private final Room room;
+  private final TableLimit limit;
 
   /** The connected members that know locks. */
   private final Set<String> members = new TreeSet<>();
@@ -152,7 +152,7 @@ public final class LockManager implements Protocol, LockKeeper {
     this.effects = effects;
     this.journal = new TableJournal(table, durability);
     this.transfers = new Transfers(effects);
-    this.room = new Room(table, members, effects);
+    this.limit = new TableLimit(table, members, effects);
   }
 
   /** Returns the leases and requests of this node. */
@@ -279,7 +279,7 @@ public final class LockManager implements Protocol, LockKeeper {
   public void handleGreeted(Now now, Greeting greeting) {
     if (greeting.supports(Feature.LOCKS)) {
       handleConnected(now, greeting.node());
-      room.handleGreeted(greeting.node(), greeting.supports(Feature.LARGE_TABLES));
+      limit.handleGreeted(greeting.node(), greeting.supports(Feature.LARGE_TABLES));
     }
   }
 
@@ -323,7 +323,7 @@ public final class LockManager implements Protocol, LockKeeper {
     } else if (fetch.term() != 0
         && !transfers.isUnderWay(now, from, fetch.term(), mandates.apply(now).leaseNanos())
         && !transfers.send(now, from, fetch.term(), table.remainder(now))) {
-      room.handleWithheld(fetch.term());
+      limit.handleWithheld(fetch.term());
     }
   }
 
@@ -439,7 +439,7 @@ public final class LockManager implements Protocol, LockKeeper {
               replication,
               table,
               new LeaseStamps(now, effects.copies(), mandate.leaseNanos()),
-              lock -> room.fits(mandate, lock),
+              lock -> limit.fits(mandate, lock),
               effects::releasesEarly,
               this::send);
       for (var next = premature.poll(); next != null; next = premature.poll()) {
@@ -460,12 +460,12 @@ public final class LockManager implements Protocol, LockKeeper {
       }
       clients(now).data().update(now);
     } while (!local.isEmpty());
-    room.report(now, mandate, server != null);
+    limit.report(now, mandate, server != null);
   }
 
   /** Returns how much of the room for locks is taken; 0 unless this node commands. */
   public int usedPercent() {
-    return server == null || clients == null ? 0 : room.usedPercent(clients.link().mandate);
+    return server == null || clients == null ? 0 : limit.usedPercent(clients.link().mandate);
   }
 
   /** Returns the nanoseconds until {@link #settle} is due. */

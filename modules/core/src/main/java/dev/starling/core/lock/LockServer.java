@@ -51,7 +51,7 @@ final class LockServer {
   private final ShardServer shards;
   private final LeaseStamps stamps;
   private final LockQueues queues = new LockQueues();
-  private final Legacies legacies = new Legacies();
+  private final ReleasedWrites releasedWrites = new ReleasedWrites();
   private final Queue<Received> received = new ArrayDeque<>();
   private final Queue<Decided> decided = new ArrayDeque<>();
   private final Alarm expiry = new Alarm();
@@ -107,7 +107,7 @@ final class LockServer {
     }
     if (!begun) {
       begun = true;
-      table.locks(now).forEach(entry -> legacies.handleGranted(entry.name()));
+      table.locks(now).forEach(entry -> releasedWrites.handleGranted(entry.name()));
       shards.handleAway(now, node -> !replication.reaches(node));
     }
     boolean expired = expiry.take(now);
@@ -199,7 +199,9 @@ final class LockServer {
     if (valid > 0) {
       answer = answer.with(stamps.next(now, valid), queues.isWanted(request.name()));
     }
-    return acquires && result == Result.DONE ? answer.with(legacies.of(request.name())) : answer;
+    return acquires && result == Result.DONE
+        ? answer.with(releasedWrites.of(request.name()))
+        : answer;
   }
 
   private Result acquire(Now now, String from, @Nullable LockEntry entry, Request request) {
@@ -228,7 +230,7 @@ final class LockServer {
     if (!fits.test(granted)) {
       return Result.FULL;
     }
-    legacies.handleGranted(request.name());
+    releasedWrites.handleGranted(request.name());
     queues.handleGranted(request.name());
     return hold(now, granted, request);
   }
@@ -257,7 +259,7 @@ final class LockServer {
     if (entry == null) {
       return Result.DONE;
     }
-    legacies.handleReleased(request.name(), request.wrote());
+    releasedWrites.handleReleased(request.name(), request.wrote());
     long min = request.action() == Action.RELEASE ? entry.minMillis() : 0;
     LockEntry released = entry.changedBy(request.number(), 0, 0, min);
     // If both nodes fail before it is stored, the lock stays taken. A maximum may be hours.
@@ -275,7 +277,7 @@ final class LockServer {
       return Result.GONE;
     }
     write(now, entry.changedBy(entry.number(), 0, 0, 0));
-    legacies.handleEnded(entry.name());
+    releasedWrites.handleEnded(entry.name());
     stamps.handleCutShort(now, 0);
     queue(
         now, entry.token().node(), new Answer(entry.claim(), 0, Result.GONE, 0, LockChanges.NONE));
@@ -335,7 +337,7 @@ final class LockServer {
     List<LockEntry> over = table.runOut(now, most);
     if (!over.isEmpty()) {
       replication.write(now, over);
-      over.forEach(entry -> legacies.handleEnded(entry.name()));
+      over.forEach(entry -> releasedWrites.handleEnded(entry.name()));
     }
   }
 

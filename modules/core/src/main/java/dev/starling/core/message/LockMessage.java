@@ -213,7 +213,7 @@ public sealed interface LockMessage extends Message {
    *
    * @param validMillis how long the lease lasts, counted from when the request was sent
    * @param locks the lock that was asked for, if somebody has it; or all, for a list
-   * @param legacy with a grant, what its holder needs; null if the commander does not say
+   * @param named with a grant, what its holder needs; null if the commander does not say
    * @param stamps with a grant, a renewal or a ping; null if the commander does not say
    * @param wanted with these, whether somebody else would take the lock or the shards
    */
@@ -223,7 +223,7 @@ public sealed interface LockMessage extends Message {
       Result result,
       long validMillis,
       LockChanges locks,
-      @Nullable Legacy legacy,
+      @Nullable NamedWrites named,
       @Nullable Stamps stamps,
       boolean wanted)
       implements LockMessage {
@@ -233,13 +233,13 @@ public sealed interface LockMessage extends Message {
     }
 
     /** Returns this answer as a grant. */
-    public Answer with(Legacy left) {
+    public Answer with(NamedWrites left) {
       return new Answer(claim, number, result, validMillis, locks, left, stamps, wanted);
     }
 
     /** Returns this answer as one that begins or prolongs a lease. */
     public Answer with(Stamps allowed, boolean byOthers) {
-      return new Answer(claim, number, result, validMillis, locks, legacy, allowed, byOthers);
+      return new Answer(claim, number, result, validMillis, locks, named, allowed, byOthers);
     }
 
     @Override
@@ -256,9 +256,9 @@ public sealed interface LockMessage extends Message {
     public void check(MessageCheck check) {
       check.count("seq", number);
       check.range("valid", validMillis, 0, LockEntry.MAX_MILLIS);
-      if (legacy != null) {
-        check.count("failure", legacy.failure());
-        check.vector(legacy.writes());
+      if (named != null) {
+        check.count("failure", named.failure());
+        check.vector(named.writes());
       }
       if (stamps != null) {
         check.stamp("ceiling", stamps.ceiling());

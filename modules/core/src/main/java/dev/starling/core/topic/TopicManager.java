@@ -56,7 +56,7 @@ public final class TopicManager implements Protocol {
   private final Confirmations confirmations;
   private final TopicChannel channel;
   private final Gaps gaps;
-  private final Meetings meetings;
+  private final JoinGaps joinGaps;
 
   /** The last number of each received stream. Those that were used last come last. */
   private final Map<Received, Long> received = new LinkedHashMap<>(16, 0.75f, true);
@@ -139,7 +139,7 @@ public final class TopicManager implements Protocol {
     this.streams = new Streams(channel, audience, silent, random);
     this.channel = channel;
     this.gaps = new Gaps(members, peers::maySubscribe);
-    this.meetings = new Meetings(audience);
+    this.joinGaps = new JoinGaps(audience);
     this.confirmations =
         new Confirmations(
             channel,
@@ -244,7 +244,7 @@ public final class TopicManager implements Protocol {
 
   private void makeCopies(Now now, Publication message) {
     updateJoined(now);
-    meetings.handlePublished(now, message.topic);
+    joinGaps.handlePublished(now, message.topic);
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
       boolean taken = subscribers.take(message.topic, self, message.priority, message.values);
@@ -284,8 +284,8 @@ public final class TopicManager implements Protocol {
   }
 
   private void updateJoined(Now now) {
-    if (!meetings.hasJoined() && peers.hasJoined(now)) {
-      meetings.handleJoined(now);
+    if (!joinGaps.hasJoined() && peers.hasJoined(now)) {
+      joinGaps.handleJoined(now);
     }
   }
 
@@ -301,9 +301,9 @@ public final class TopicManager implements Protocol {
       }
     }
     named.clear();
-    if (meetings.hasPublished()) {
+    if (joinGaps.hasPublished()) {
       updateJoined(now);
-      meetings.tellNew(now, channel);
+      joinGaps.tellNew(now, channel);
     }
   }
 
@@ -315,7 +315,7 @@ public final class TopicManager implements Protocol {
       subscribers.mayHaveMissed(null, why);
     }
     if (event instanceof SwarmEvent.NodeUp up) {
-      meetings.handleUp(now, up.node());
+      joinGaps.handleUp(now, up.node());
       if (peers.supports(up.node(), Feature.TOPICS)) {
         newcomers.put(up.node(), now.nanos());
       }
@@ -332,7 +332,7 @@ public final class TopicManager implements Protocol {
 
   private void handleGone(Now now, String node) {
     newcomers.remove(node);
-    meetings.handleDown(node);
+    joinGaps.handleDown(node);
     confirmations.handleGone(now, node);
   }
 
@@ -344,7 +344,7 @@ public final class TopicManager implements Protocol {
   /** Labels, members or their rights have changed. */
   public void handleAudienceChanged() {
     audience.changed();
-    meetings.handleAudienceChanged();
+    joinGaps.handleAudienceChanged();
     streams.handleAudienceChanged();
   }
 

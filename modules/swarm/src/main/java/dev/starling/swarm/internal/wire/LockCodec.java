@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal.wire;
 
-import dev.starling.core.message.Legacy;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.NamedWrites;
 import dev.starling.core.message.ShardSet;
 import dev.starling.core.message.Stamps;
 import dev.starling.crdt.VersionVector;
@@ -114,10 +114,10 @@ final class LockCodec {
     out.put("result", answer.result());
     out.put("valid", answer.validMillis());
     put(out, answer.locks());
-    Legacy legacy = answer.legacy();
-    if (legacy != null) {
-      out.put("failure", legacy.failure());
-      OverlayCodec.putVector(out, legacy.writes());
+    NamedWrites named = answer.named();
+    if (named != null) {
+      out.put("failure", named.failure());
+      OverlayCodec.putVector(out, named.writes());
     }
     Stamps stamps = answer.stamps();
     if (stamps != null) {
@@ -138,7 +138,7 @@ final class LockCodec {
         locks(in),
         in.get("failure") == null
             ? null
-            : new Legacy(in.integer("failure"), OverlayCodec.readVector(in)),
+            : new NamedWrites(in.integer("failure"), OverlayCodec.readVector(in)),
         in.get("floor") == null ? null : new Stamps(in.integer("floor"), in.integer("ceiling")),
         in.get("wanted") != null && in.bool("wanted"));
   }

@@ -1,6 +1,6 @@
 package dev.starling.core.lock;
 
-import dev.starling.core.message.Legacy;
+import dev.starling.core.message.NamedWrites;
 import dev.starling.crdt.VersionVector;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -14,28 +14,28 @@ import org.jspecify.annotations.Nullable;
  * time, if it counts a failure in their place: the next holder then catches up with a majority.
  * Names share a fixed number of slots, which at worst makes a holder wait for more than it needs.
  */
-final class Legacies {
+final class ReleasedWrites {
   private static final int SLOTS = 256;
 
   /** Keeps each grant small. */
   static final int MAX_WRITERS = 16;
 
-  private final Legacy[] slots = new Legacy[SLOTS];
+  private final NamedWrites[] slots = new NamedWrites[SLOTS];
 
   /** The locks whose last lease has not been released. */
   private final Set<String> open = new HashSet<>();
 
   private long failures;
 
-  Legacies() {
-    Arrays.fill(slots, new Legacy(0, VersionVector.EMPTY));
+  ReleasedWrites() {
+    Arrays.fill(slots, new NamedWrites(0, VersionVector.EMPTY));
   }
 
   private static int slot(String name) {
     return Math.floorMod(name.hashCode(), SLOTS);
   }
 
-  Legacy of(String name) {
+  NamedWrites of(String name) {
     return slots[slot(name)];
   }
 
@@ -59,16 +59,16 @@ final class Legacies {
    */
   void handleReleased(String name, @Nullable VersionVector wrote) {
     open.remove(name);
-    Legacy before = of(name);
+    NamedWrites before = of(name);
     VersionVector writes = wrote == null ? null : before.writes().join(wrote);
     if (writes == null || writes.size() > MAX_WRITERS) {
       forget(name);
     } else {
-      slots[slot(name)] = new Legacy(before.failure(), writes);
+      slots[slot(name)] = new NamedWrites(before.failure(), writes);
     }
   }
 
   private void forget(String name) {
-    slots[slot(name)] = new Legacy(++failures, VersionVector.EMPTY);
+    slots[slot(name)] = new NamedWrites(++failures, VersionVector.EMPTY);
   }
 }

@@ -9,4 +9,4 @@ import dev.starling.crdt.VersionVector;
  *     stands for all before its term. The next holder must have caught up with a majority since
  * @param writes those that releases have named since then
  */
-public record Legacy(long failure, VersionVector writes) {}
+public record NamedWrites(long failure, VersionVector writes) {}

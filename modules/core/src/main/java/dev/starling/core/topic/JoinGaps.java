@@ -16,7 +16,7 @@ import java.util.Set;
  * Tells subscribers of the messages that this process published before the two had met, because one
  * of them had not joined the swarm yet. No stream counts those messages.
  */
-final class Meetings {
+final class JoinGaps {
   /** Beyond this, the topic that was used least recently is forgotten. */
   private static final int MAX_TOPICS = 1_024;
 
@@ -43,7 +43,7 @@ final class Meetings {
   private long joinedNanos;
   private boolean changed;
 
-  Meetings(Audience audience) {
+  JoinGaps(Audience audience) {
     this.audience = audience;
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * depend on it: a voter of an earlier release never gets a large version, and so never confirms
  * one.
  */
-final class Room {
+final class TableLimit {
   /** The table is reported from the first share of its room, until it is below the second. */
   private static final int CROWDED_PERCENT = 80;
 
@@ -42,7 +42,7 @@ final class Room {
    *
    * @param members the connected members that know locks
    */
-  Room(LockTable table, Set<String> members, LockManager.Effects effects) {
+  TableLimit(LockTable table, Set<String> members, LockManager.Effects effects) {
     this.table = table;
     this.members = members;
     this.effects = effects;
