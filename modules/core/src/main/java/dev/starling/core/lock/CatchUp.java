@@ -3,7 +3,6 @@ package dev.starling.core.lock;
 import dev.starling.core.api.Commander;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.LockMessage.Answer;
-import dev.starling.core.message.Profile;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Survey;
 import dev.starling.core.port.Now;
@@ -99,7 +98,7 @@ final class CatchUp {
   /** Without votes, a commander cannot keep the command until its writes are safe. */
   private boolean awaitsPredecessor() {
     String node = link.predecessor();
-    return mandate.mode() == Profile.Mode.SENIORITY
+    return !mandate.hasLease()
         && node != null
         && copies.isSource(node)
         && keepers.hears(node)

@@ -4,7 +4,6 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
-import dev.starling.core.message.Profile;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import java.util.Objects;
@@ -117,7 +116,12 @@ final class CommanderLink {
   }
 
   String whyUnanswered(Now now) {
-    String pause = ownPause(now, mandate.leaseNanos());
+    return whyUnanswered(now, mandate.leaseNanos());
+  }
+
+  /** As above, for a wait that a shorter pause of this node than a lease can explain. */
+  String whyUnanswered(Now now, long minPauseNanos) {
+    String pause = ownPause(now, Math.min(minPauseNanos, mandate.leaseNanos()));
     if (pause != null) {
       return pause;
     }
@@ -148,7 +152,8 @@ final class CommanderLink {
     if (commander != null && effects.lacksLocks(commander.node())) {
       return "the commander " + commander.node() + " runs a release without locks; upgrade it";
     }
-    return mandate.mode() == Profile.Mode.OPEN
+    return mandate.hasVoters()
+            && !mandate.usesSeats()
             && mandate.isQuorum(node -> true)
             && !mandate.isQuorum(node -> !effects.lacksLocks(node))
         ? "too many voters run a release without locks; upgrade them"

@@ -6,7 +6,6 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.NamedWrites;
-import dev.starling.core.message.Profile;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Tenure;
@@ -339,7 +338,7 @@ final class GrantData {
 
   /** A node can take a stored lease before it has met those whom it should ask. */
   private boolean isNewcomer() {
-    return mandate.mode() == Profile.Mode.STORE && effects.lacksData();
+    return mandate.hasStore() && effects.lacksData();
   }
 
   private void endSurvey() {

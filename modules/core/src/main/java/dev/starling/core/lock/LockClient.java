@@ -503,14 +503,12 @@ public final class LockClient {
       return withoutData(claim, "the time to wait is over");
     }
     // A wait can be shorter than a lease, and so can the pause in which it has ended.
-    String pause =
-        claim.exchange.patienceLeftNanos(now) <= -MIN_PATIENCE_NANOS
-            ? link.ownPause(now, MIN_PATIENCE_NANOS)
-            : null;
+    boolean overdue = claim.exchange.patienceLeftNanos(now) <= -MIN_PATIENCE_NANOS;
+    long minPauseNanos = overdue ? MIN_PATIENCE_NANOS : mandate.leaseNanos();
     String taken = claim.is(Phase.QUEUED) ? lobby.taken(claim.terms().name()) : claim.taken();
     return claim.action() == Action.WAIT && taken != null && !mandate.isHopeless()
         ? new LockException(Reason.TAKEN, taken)
-        : new LockException(Reason.UNAVAILABLE, pause != null ? pause : link.whyUnanswered(now));
+        : new LockException(Reason.UNAVAILABLE, link.whyUnanswered(now, minPauseNanos));
   }
 
   private LockException withoutData(Claim claim, String why) {

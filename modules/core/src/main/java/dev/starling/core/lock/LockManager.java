@@ -5,7 +5,6 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.MessageCheck;
-import dev.starling.core.message.Profile;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Greeting;
@@ -184,7 +183,7 @@ public final class LockManager implements Protocol, LockKeeper {
               new ErrandServer(data, this::send));
       if (kept.term() > 0 && isPlausible(now, kept)) {
         // A lease store would refuse each record with a large table from the time of voters.
-        if (link.mandate.mode() != Profile.Mode.STORE || kept.bytes() <= LockChanges.MAX_BYTES) {
+        if (!link.mandate.hasStore() || kept.bytes() <= LockChanges.MAX_BYTES) {
           table.apply(now, kept);
         }
         // The next term must be higher, even if the wall clock was set back.
@@ -258,21 +257,11 @@ public final class LockManager implements Protocol, LockKeeper {
 
   /** Returns once why locks are not exclusive with the settings of this node; otherwise null. */
   public @Nullable String takeWarning(Now now) {
-    Mandate mandate = mandates.apply(now);
-    boolean first = !warned;
+    String why = warned ? null : mandates.apply(now).whyLocksAreUnsafe();
     warned = true;
-    String cure = "; set Quorum.majorityOf (--voters) or a lease store (--leases)";
-    return !first
+    return why == null
         ? null
-        : switch (mandate.mode()) {
-          case SENIORITY ->
-              "this swarm has no voters, so each side of a partition grants the same lock" + cure;
-          case OPEN ->
-              mandate.isDurable()
-                  ? null
-                  : "with quorumSize and no data directory, a restart can free a held lock" + cure;
-          case SEATS, STORE -> null;
-        };
+        : why + "; set Quorum.majorityOf (--voters) or a lease store (--leases)";
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.message.Completeness;
-import dev.starling.core.message.Profile;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Survey;
 import dev.starling.core.port.Now;
@@ -81,7 +80,7 @@ final class OwnCopy {
 
   private void followSeats(Now now) {
     int seats = effects.voters().size();
-    if (mandate.mode() != Profile.Mode.SEATS) {
+    if (!mandate.usesSeats()) {
       if (phase == Phase.STARTING
           && !isConnecting(now)
           && !effects.lacksData()

@@ -3,7 +3,6 @@ package dev.starling.core.lock;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
-import dev.starling.core.message.Profile;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import java.util.ArrayList;
@@ -104,7 +103,7 @@ final class Replication {
     this.retryNanos = now.nanos() + mandate.leaseNanos() / 4;
     own.fetched = true;
     // The election has asked before this term had its locks.
-    awaited = mandate.mode() == Profile.Mode.SEATS;
+    awaited = mandate.usesSeats();
   }
 
   /** Returns whether the table has all that earlier commanders have confirmed. */
@@ -233,7 +232,7 @@ final class Replication {
 
   private void spread(Now now, LockChanges changes) {
     table.apply(now, changes);
-    if (mandate.mode() == Profile.Mode.STORE) {
+    if (mandate.hasStore()) {
       mandate.handleLocksChanged(now);
       return;
     }
@@ -286,11 +285,11 @@ final class Replication {
     if (!recovered && hasReadEnough()) {
       recover(now);
     }
-    if (mandate.mode() != Profile.Mode.STORE) {
+    if (!mandate.hasStore()) {
       while (table.term() == term && confirmed < table.version() && isStored(confirmed + 1)) {
         confirmed++;
         // Without seats, a change may count before any member has it.
-        boolean seats = mandate.mode() == Profile.Mode.SEATS;
+        boolean seats = mandate.usesSeats();
         copies.values().forEach(copy -> copy.spare = seats && copy.stored < confirmed);
       }
     }
@@ -340,13 +339,11 @@ final class Replication {
     return stuck;
   }
 
+  /** With a lease store no member has a copy, so there is nothing to wait for. */
   private boolean hasReadEnough() {
-    return switch (mandate.mode()) {
-      case STORE -> true;
-      case SEATS, OPEN -> mandate.isQuorum(node -> copyOf(node).fetched);
-      case SENIORITY ->
-          copies.keySet().stream().allMatch(node -> copyOf(node).fetched || !mandate.hears(node));
-    };
+    return mandate.hasVoters()
+        ? mandate.isQuorum(node -> copyOf(node).fetched)
+        : copies.keySet().stream().allMatch(node -> copyOf(node).fetched || !mandate.hears(node));
   }
 
   private void recover(Now now) {

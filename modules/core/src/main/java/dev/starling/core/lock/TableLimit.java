@@ -4,7 +4,6 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
-import dev.starling.core.message.Profile;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import java.util.Objects;
@@ -70,15 +69,11 @@ final class TableLimit {
     return (int) Math.min(100, 100L * table.lockBytes() / bytes(mandate));
   }
 
+  /** Without voters, every member has a copy, or a lease store does. */
   private int bytes(Mandate mandate) {
-    return hasVoters(mandate) && earlierVoter(mandate) == null
+    return mandate.hasVoters() && earlierVoter(mandate) == null
         ? LockChanges.LARGE_LOCK_BYTES
         : LockChanges.SMALL_LOCK_BYTES;
-  }
-
-  /** Without voters, every member has a copy, or a lease store does. */
-  private static boolean hasVoters(Mandate mandate) {
-    return mandate.mode() == Profile.Mode.SEATS || mandate.mode() == Profile.Mode.OPEN;
   }
 
   private @Nullable String earlierVoter(Mandate mandate) {
@@ -104,7 +99,7 @@ final class TableLimit {
     String text =
         "the table of locks is nearly full, and then refuses new locks; take fewer at once, or"
             + " shorten their minimum holding times";
-    if (!hasVoters(mandate)) {
+    if (!mandate.hasVoters()) {
       return text + ". With voters (Quorum.majorityOf, --voters), it has 40 times the room";
     }
     String voter = earlierVoter(mandate);

@@ -1,6 +1,5 @@
 package dev.starling.core.topology;
 
-import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
@@ -206,7 +205,7 @@ final class Candidacy {
 
   /** Returns the nanoseconds until the quorum is lost if no lease is renewed. */
   long untilQuorumLostNanos(Now now) {
-    if (electorate.mode == Profile.Mode.SEATS && proposal == null && !electorate.hasSeat()) {
+    if (electorate.usesSeats() && proposal == null && !electorate.hasSeat()) {
       return 0;
     }
     if (quorum() == 1) {

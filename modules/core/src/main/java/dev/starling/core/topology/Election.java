@@ -1,13 +1,45 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.api.StoredLease;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.Now;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** How the members choose their commander. */
+/**
+ * How the members choose their commander: by seniority, by vote, or through a lease store. Other
+ * classes ask here for what differs between the three.
+ */
 interface Election {
+  /** Starts the election that this node is configured for. */
+  static Election start(
+      Now now, Electorate electorate, RandomGenerator random, TopologyManager.Effects effects) {
+    return switch (electorate.mode) {
+      case SENIORITY -> new SeniorityElection(electorate, effects);
+      case OPEN, SEATS -> new QuorumElection(now, electorate, random, effects);
+      case STORE ->
+          new LeaseElection(
+              now,
+              electorate,
+              Objects.requireNonNull(electorate.options.leases()),
+              random,
+              effects);
+    };
+  }
+
+  /** Returns whether members cast votes, which they store on their disks. */
+  default boolean hasVoters() {
+    return false;
+  }
+
+  /** Returns whether the others wait for the commander's lease to end, or to be released. */
+  default boolean hasLease() {
+    return true;
+  }
+
   /** A member sent a message about votes. */
   void handleMessage(Now now, String from, VoteMessage message);
 
@@ -31,6 +63,16 @@ interface Election {
   default void handleVoteNotStored(Now now, Vote vote) {}
 
   /**
+   * The lease store has answered.
+   *
+   * @param lease null if it has refused a write because it has another version
+   */
+  default void handleLeaseAnswer(Now now, @Nullable StoredLease lease) {}
+
+  /** The store could not be reached, or has refused. A write may have happened nevertheless. */
+  default void handleLeaseFailure(Now now, String why) {}
+
+  /**
    * Detects whether this process was suspended. Called first for each input.
    *
    * @return whether this node lost its command because of that
@@ -49,6 +91,21 @@ interface Election {
    * @param commanded whether this node shows a commander
    */
   ElectionStatus status(Now now, boolean commanded);
+
+  /** Returns the holder of a stored lease that is no member or is down; otherwise null. */
+  default @Nullable String missingHolder() {
+    return null;
+  }
+
+  /** Returns that this node is apart from that holder, once that lasts; otherwise null. */
+  default @Nullable String holderProblem() {
+    return null;
+  }
+
+  /** Returns whether this node, if it commands, must become an observer to pass the command on. */
+  default boolean mustStepAside() {
+    return false;
+  }
 
   /** Returns whether this node leaves, and should command until its successor has a seat. */
   default boolean preparesSuccessor() {
@@ -70,4 +127,18 @@ interface Election {
 
   /** Nanoseconds until {@link #advance} is due. */
   long untilNextNanos(Now now);
+
+  /** Returns whether the table of locks is part of the record in a lease store. */
+  default boolean storesLocks() {
+    return false;
+  }
+
+  /** Returns whether a connected member keeps a copy of the table of locks. */
+  boolean keepsLocks(PeerState peer);
+
+  /** {@link LockKeeper} has another answer than before. */
+  default void handleLocksChanged(Now now) {}
+
+  /** Returns how two nodes can get the same lock with these settings; null if they cannot. */
+  @Nullable String whyLocksAreUnsafe();
 }

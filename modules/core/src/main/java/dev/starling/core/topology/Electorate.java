@@ -90,6 +90,11 @@ final class Electorate {
     return quorum.seats() > 0 ? Profile.Mode.SEATS : Profile.Mode.OPEN;
   }
 
+  /** Returns whether the voters are a {@link VoterSet}, also while this node knows none yet. */
+  boolean usesSeats() {
+    return mode == Profile.Mode.SEATS;
+  }
+
   /** Returns the lease that a message names. With 0 it is the time until a node is suspect. */
   long leaseNanos(long millis) {
     long named = millis > 0 ? millis : Math.max(1, health.suspectAfter().toMillis());
@@ -116,7 +121,7 @@ final class Electorate {
   }
 
   Profile profile() {
-    int number = mode == Profile.Mode.SEATS ? config.quorum().seats() : config.quorum().size();
+    int number = usesSeats() ? config.quorum().seats() : config.quorum().size();
     Vote vote = voter.lastVote();
     long leaseMillis = Math.max(leaseNanos / 1_000_000, vote.leaseMillis());
     return new Profile(

@@ -44,7 +44,7 @@ final class LeaseElection implements Election {
   private final Vacancy vacancy;
   private final MachineSuspension suspension;
   private final Isolation isolation;
-  final HolderContact contact;
+  private final HolderContact contact;
 
   /** The latest version, and when it was first seen; null before the first answer. */
   private @Nullable StoredLease seen;
@@ -100,12 +100,8 @@ final class LeaseElection implements Election {
     this.paidNanos = now.nanos() - BURST_NANOS;
   }
 
-  /**
-   * The store has answered.
-   *
-   * @param lease null if it has refused a write because it has another version
-   */
-  void handleAnswer(Now now, @Nullable StoredLease lease) {
+  @Override
+  public void handleLeaseAnswer(Now now, @Nullable StoredLease lease) {
     StoredLease written = writing;
     writing = null;
     busy = false;
@@ -149,15 +145,16 @@ final class LeaseElection implements Election {
   }
 
   /** The locks have changed, and cannot wait for the next renewal. */
-  void writeSoon(Now now) {
+  @Override
+  public void handleLocksChanged(Now now) {
     if (failure == null) {
       long waitNanos = Math.min(paidNanos - now.nanos(), nextNanos - now.nanos());
       nextNanos = now.nanos() + Math.max(0, waitNanos);
     }
   }
 
-  /** The store could not be reached, or has refused. A write may have happened nevertheless. */
-  void handleFailure(Now now, String why) {
+  @Override
+  public void handleLeaseFailure(Now now, String why) {
     failedToWrite = writing != null;
     failure = store.name() + ": " + why;
     held = confirmed ? held : null;
@@ -339,6 +336,31 @@ final class LeaseElection implements Election {
     return electorate.peers.isEnded(other)
         ? LeaderView.NOBODY
         : new LeaderView(other, List.of(other.node()));
+  }
+
+  @Override
+  public boolean storesLocks() {
+    return true;
+  }
+
+  @Override
+  public boolean keepsLocks(PeerState peer) {
+    return false;
+  }
+
+  @Override
+  public @Nullable String whyLocksAreUnsafe() {
+    return null;
+  }
+
+  @Override
+  public @Nullable String missingHolder() {
+    return contact.missing();
+  }
+
+  @Override
+  public @Nullable String holderProblem() {
+    return contact.problem();
   }
 
   @Override

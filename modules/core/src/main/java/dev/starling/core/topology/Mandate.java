@@ -2,7 +2,6 @@ package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Token;
-import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import java.util.HashSet;
@@ -46,14 +45,24 @@ public final class Mandate {
     return decisions;
   }
 
-  /** Returns how this node elects. */
-  public Profile.Mode mode() {
-    return electorate.mode;
+  /** Returns whether the voters are a fixed set, which the commander changes. */
+  public boolean usesSeats() {
+    return electorate.usesSeats();
   }
 
-  /** Returns whether this node has a data directory. */
-  public boolean isDurable() {
-    return electorate.durable;
+  /** Returns whether a commander keeps the command until it releases it, or its lease ends. */
+  public boolean hasLease() {
+    return election.hasLease();
+  }
+
+  /** Returns whether a lease store keeps the commander's lease and the table of locks. */
+  public boolean hasStore() {
+    return election.storesLocks();
+  }
+
+  /** Returns how two nodes can get the same lock with these settings; null if they cannot. */
+  public @Nullable String whyLocksAreUnsafe() {
+    return election.whyLocksAreUnsafe();
   }
 
   /** Returns whether the timers of this node keep running late. */
@@ -104,13 +113,7 @@ public final class Mandate {
   /** Returns whether a connected member keeps a copy of the locks. */
   public boolean keepsLocks(String node) {
     PeerState peer = electorate.peers.get(node);
-    return peer != null
-        && peer.connected
-        && switch (electorate.mode) {
-          case SEATS -> electorate.isSeated(peer);
-          case OPEN, SENIORITY -> electorate.isVoter(peer);
-          case STORE -> false;
-        };
+    return peer != null && peer.connected && election.keepsLocks(peer);
   }
 
   /** Returns whether a member answers. */
@@ -130,7 +133,7 @@ public final class Mandate {
     if (has.test(electorate.self) && (voters == null || electorate.hasSeat())) {
       found.add(voters == null ? electorate.self : electorate.voter.id());
     }
-    if (electorate.mode == Profile.Mode.SENIORITY) {
+    if (!election.hasLease()) {
       return !found.isEmpty();
     }
     for (PeerState peer : electorate.peers.all()) {
@@ -154,9 +157,7 @@ public final class Mandate {
 
   /** {@link LockKeeper} has another answer than before. */
   public void handleLocksChanged(Now now) {
-    if (election instanceof LeaseElection stored) {
-      stored.writeSoon(now);
-    }
+    election.handleLocksChanged(now);
     decide.run();
   }
 
@@ -186,6 +187,6 @@ public final class Mandate {
 
   /** Returns whether a quorum of members elects the commander. */
   public boolean hasVoters() {
-    return mode() == Profile.Mode.SEATS || mode() == Profile.Mode.OPEN;
+    return election.hasVoters();
   }
 }

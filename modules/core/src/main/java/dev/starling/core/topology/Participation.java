@@ -63,12 +63,12 @@ public final class Participation {
 
   /** Returns the holder of a stored lease that is no member or is down; otherwise null. */
   public @Nullable String missingHolder() {
-    return election instanceof LeaseElection stored ? stored.contact.missing() : null;
+    return election.missingHolder();
   }
 
   /** Returns that this node is apart from that holder, once that lasts; otherwise null. */
   public @Nullable String holderProblem() {
-    return election instanceof LeaseElection stored ? stored.contact.problem() : null;
+    return election.holderProblem();
   }
 
   /** Returns how the settings of a member differ from those of this node; null if none do. */
@@ -133,7 +133,7 @@ public final class Participation {
    *     before it gives up its seat so that they keep a majority
    */
   public void beginLeaving(Now now, Duration patience) {
-    if (electorate.durable && electorate.mode == Profile.Mode.SEATS) {
+    if (electorate.durable && electorate.usesSeats()) {
       electorate.notes.beginPatience(now, patience.toNanos());
     }
     enter(now, Stage.LEAVING);

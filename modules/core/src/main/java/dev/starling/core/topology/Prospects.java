@@ -1,7 +1,6 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
@@ -32,7 +31,7 @@ final class Prospects {
 
   /** Returns whether this node needs a set of voters, and knows none. */
   boolean mustFound() {
-    return electorate.mode == Profile.Mode.SEATS && electorate.voters() == null;
+    return electorate.usesSeats() && electorate.voters() == null;
   }
 
   /** Returns whether this node may be a candidate, and can reach enough voters that are free. */

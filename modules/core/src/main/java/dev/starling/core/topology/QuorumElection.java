@@ -3,7 +3,6 @@ package dev.starling.core.topology;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
-import dev.starling.core.message.Profile;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
@@ -104,6 +103,23 @@ final class QuorumElection implements Election {
   private long untilGivingUpNanos(Now now, Candidacy own) {
     long waitNanos = own.hasRequested() ? timeoutNanos() : electorate.leaseNanos;
     return own.startNanos + waitNanos - now.nanos();
+  }
+
+  @Override
+  public boolean hasVoters() {
+    return true;
+  }
+
+  @Override
+  public boolean keepsLocks(PeerState peer) {
+    return electorate.usesSeats() ? electorate.isSeated(peer) : electorate.isVoter(peer);
+  }
+
+  @Override
+  public @Nullable String whyLocksAreUnsafe() {
+    return electorate.usesSeats() || electorate.durable
+        ? null
+        : "with quorumSize and no data directory, a restart can free a held lock";
   }
 
   @Override
@@ -286,7 +302,7 @@ final class QuorumElection implements Election {
   /** Takes over a newer version of this node's set, or any set if it has none. */
   private void learn(Now now, @Nullable VoterSet theirs) {
     VoterSet known = voter.lastVote().voters();
-    if (theirs == null || theirs.isProposal() || electorate.mode != Profile.Mode.SEATS) {
+    if (theirs == null || theirs.isProposal() || !electorate.usesSeats()) {
       return;
     }
     boolean news =

@@ -2,7 +2,6 @@ package dev.starling.core.topology;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Voters;
-import dev.starling.core.message.Profile;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteRule;
 import dev.starling.core.message.VoterSet;
@@ -98,8 +97,7 @@ final class QuorumReport {
     if (set != null) {
       return recovered.voters() != null;
     }
-    return !electorate.options.joinOnly()
-        || (electorate.mode == Profile.Mode.OPEN && recovered.term() > 0);
+    return !electorate.options.joinOnly() || (!electorate.usesSeats() && recovered.term() > 0);
   }
 
   private List<Voters.Voter> seats(VoterSet set) {

@@ -57,6 +57,21 @@ final class SeniorityElection implements Election {
   }
 
   @Override
+  public boolean hasLease() {
+    return false;
+  }
+
+  @Override
+  public boolean keepsLocks(PeerState peer) {
+    return electorate.isVoter(peer);
+  }
+
+  @Override
+  public String whyLocksAreUnsafe() {
+    return "this swarm has no voters, so each side of a partition grants the same lock";
+  }
+
+  @Override
   public VoteMemory memory() {
     return VoteMemory.KEPT;
   }
@@ -87,6 +102,14 @@ final class SeniorityElection implements Election {
         unready,
         problem,
         problem != null);
+  }
+
+  /** Without votes, a commander that has resigned becomes an observer, which all nodes accept. */
+  @Override
+  public boolean mustStepAside() {
+    return electorate.hasResigned()
+        && electorate.selfVotes()
+        && peers.live().stream().anyMatch(peer -> electorate.isEligible(peer) && !peer.isLeaving());
   }
 
   private boolean mayFound() {

@@ -136,14 +136,7 @@ public final class TopologyManager implements Protocol, ElectionView {
       electorate =
           new Electorate(
               self, incarnation, config, options, health, peers, roles, joinOrder, voter, durable);
-      LeasePort leases = options.leases();
-      if (leases != null) {
-        election = new LeaseElection(now, electorate, leases, random, effects);
-      } else if (electorate.mode == Profile.Mode.SENIORITY) {
-        election = new SeniorityElection(electorate, effects);
-      } else {
-        election = new QuorumElection(now, electorate, random, effects);
-      }
+      election = Election.start(now, electorate, random, effects);
       shown = new ShownTopology(electorate, effects);
       snapshots = new TopologySnapshots(electorate, election, members, health);
       participation = new Participation(now, electorate, election, this::changed);
@@ -257,9 +250,7 @@ public final class TopologyManager implements Protocol, ElectionView {
       Running run = running(now);
       run.dirty = true;
       Commander followed = run.view.commander();
-      if (followed != null
-          && followed.node().equals(node)
-          && run.electorate.mode == Profile.Mode.SENIORITY) {
+      if (followed != null && followed.node().equals(node) && !run.election.hasLease()) {
         sender.handleCommanderLost(now);
       }
     }
@@ -329,14 +320,14 @@ public final class TopologyManager implements Protocol, ElectionView {
    */
   public void handleLeaseAnswer(Now now, @Nullable StoredLease lease) {
     Running run = running(now);
-    ((LeaseElection) run.election).handleAnswer(now, lease);
+    run.election.handleLeaseAnswer(now, lease);
     run.urgent = true;
   }
 
   /** A call of the {@link LeasePort} has failed. */
   public void handleLeaseFailure(Now now, String why) {
     Running run = running(now);
-    ((LeaseElection) run.election).handleFailure(now, why);
+    run.election.handleLeaseFailure(now, why);
     run.urgent = true;
   }
 
@@ -517,7 +508,7 @@ public final class TopologyManager implements Protocol, ElectionView {
   public boolean votes() {
     Running run = running;
     return run != null
-        && run.election instanceof QuorumElection
+        && run.election.hasVoters()
         && (run.electorate.voters() == null
             ? run.electorate.selfVotes()
             : run.electorate.hasSeat());
@@ -544,7 +535,7 @@ public final class TopologyManager implements Protocol, ElectionView {
   public void handleLeave(Now now) {
     Running run = running(now);
     run.participation.enter(now, Profile.Stage.GONE);
-    if (run.electorate.mode != Profile.Mode.SENIORITY) {
+    if (run.election.hasLease()) {
       run.shown.update(now, null);
     }
   }
@@ -562,7 +553,7 @@ public final class TopologyManager implements Protocol, ElectionView {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
     run.urgent |= run.electorate.search.advance(now, effects);
-    boolean storesVotes = run.election instanceof QuorumElection;
+    boolean storesVotes = run.election.hasVoters();
     run.urgent |=
         run.electorate.notes.advance(
             now, storesVotes && effects.isDiskRefusing(now), effects.patienceNanos() > 0);
@@ -574,7 +565,9 @@ public final class TopologyManager implements Protocol, ElectionView {
     run.decidedNanos = now.nanos();
     run.snapshots.nodesChanged();
     run.joinOrder.advance(now);
-    stepAside(now, run);
+    if (commands() && run.election.mustStepAside()) {
+      spread(roles.assign(now, self, incarnation, Role.OBSERVER), "");
+    }
     run.jobs.updateRole(now);
     run.view = run.election.advance(now);
     run.shown.update(now, run.view.commanding());
@@ -587,18 +580,6 @@ public final class TopologyManager implements Protocol, ElectionView {
     untilNanos = Math.min(untilNanos, run.electorate.search.untilNextNanos(now));
     untilNanos = Math.min(untilNanos, run.electorate.notes.untilNextNanos(now));
     run.dueNanos = now.nanos() + Math.min(untilNanos, sender.update(now, state(now, run)));
-  }
-
-  /** Without votes, a commander that has resigned becomes an observer, which all nodes accept. */
-  private void stepAside(Now now, Running run) {
-    Electorate electorate = run.electorate;
-    if (electorate.mode == Profile.Mode.SENIORITY
-        && electorate.hasResigned()
-        && electorate.selfVotes()
-        && commands()
-        && peers.live().stream().anyMatch(p -> electorate.isEligible(p) && !p.isLeaving())) {
-      spread(roles.assign(now, self, incarnation, Role.OBSERVER), "");
-    }
   }
 
   private TopologyMessage.State state(Now now, Running run) {

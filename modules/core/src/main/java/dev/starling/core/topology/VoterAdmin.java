@@ -3,7 +3,6 @@ package dev.starling.core.topology;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
-import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
@@ -132,7 +131,7 @@ public final class VoterAdmin {
   }
 
   private void requireSeats() {
-    if (electorate.mode != Profile.Mode.SEATS) {
+    if (!electorate.usesSeats()) {
       throw new IllegalStateException(
           "this node has no voters, since it is configured with "
               + electorate.profile().setting()
