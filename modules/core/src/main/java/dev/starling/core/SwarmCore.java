@@ -44,6 +44,7 @@ import dev.starling.core.session.Sessions;
 import dev.starling.core.session.SilentConnections;
 import dev.starling.core.session.SwarmName;
 import dev.starling.core.topic.TopicManager;
+import dev.starling.core.topology.Contacts;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.view.PartialView;
 import dev.starling.crdt.Replica;
@@ -186,11 +187,18 @@ public final class SwarmCore implements Timed {
             config.election(),
             config.health(),
             monitor.members(),
-            kept.vote(),
-            this::store,
-            journal != null,
+            peers,
+            punctuality,
+            new Contacts(
+                discovery,
+                () -> connector.isContacting() || peers.isAnyoneJoining(),
+                connector::isAnyoneSilent,
+                () -> view().isIncomplete()),
+            new TopologyManager.Disk(
+                kept.vote(), this::store, journal != null, now -> storage().isRefusing(now)),
+            this::locks,
             random,
-            new TopologyEffects(this));
+            output);
     comms.preferRelays(topology::isRelay);
     this.locks =
         new LockManager(
@@ -198,13 +206,27 @@ public final class SwarmCore implements Timed {
             kept.locks(),
             durability,
             topology::mandate,
+            overlay.copies(),
+            () -> lifecycle().lacksData(),
+            peers,
+            punctuality,
+            new LockManager.Connections(
+                this::connectToCommander,
+                (now, voter) -> view().connect(now, voter),
+                node -> links.isWriting(node, Lane.MEMBERS)),
+            problems,
             random::nextLong,
-            new LockEffects(this));
+            output);
     this.labels =
         new LabelExchange(self, config.creation(), config.health(), monitor.members(), output);
     this.topics =
         new TopicManager(
-            comms.topics(), labels, monitor.members(), new TopicEffects(this), random::nextLong);
+            comms.topics(),
+            labels,
+            monitor.members(),
+            peers,
+            () -> overlay.hasMembers() && lifecycle().knowsSwarm(),
+            random::nextLong);
 
     this.sampler = new LinkSampler(monitor.members(), comms, links);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
@@ -295,6 +317,14 @@ public final class SwarmCore implements Timed {
         .add(problems)
         .add(links, LinkMessage.class, links::handleMessage)
         .requireAllReaders();
+  }
+
+  private void connectToCommander(Now now, String node) {
+    view.connect(now, node);
+    if (!peers.isConnected(node) && !view.isActive()) {
+      // A lease store can name a commander that discovery has not reported yet.
+      connector.handleReachable(now, node);
+    }
   }
 
   private static List<String> announcedFeatures(CoreConfig config) {

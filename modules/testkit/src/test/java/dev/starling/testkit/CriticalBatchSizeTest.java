@@ -7,24 +7,58 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
 import dev.starling.core.message.Feature;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.topic.TopicManager;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Subscribers that must get critical values one by one, or in small batches. */
 class CriticalBatchSizeTest {
   private final VirtualSwarm swarm = new VirtualSwarm(1);
 
-  private record Announced(Set<Feature> features) implements TopicManager.Peers {
+  private record Announced(Set<Feature> features) implements PeerView {
     @Override
     public boolean supports(String node, Feature feature) {
       return features.contains(feature);
     }
 
     @Override
-    public boolean maySubscribe(String node) {
+    public boolean isConnected(String node) {
       return true;
+    }
+
+    @Override
+    public boolean may(String node, Right right) {
+      return true;
+    }
+
+    @Override
+    public long silentNanos(String node) {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean isAnyoneJoining() {
+      return false;
+    }
+
+    @Override
+    public Rights rights() {
+      return Rights.ALL;
+    }
+
+    @Override
+    public Set<Right> ownRights() {
+      return Set.of(Right.values());
+    }
+
+    @Override
+    public @Nullable String twinRefusal() {
+      return null;
     }
   }
 
@@ -39,6 +73,7 @@ class CriticalBatchSizeTest {
             core.labels(),
             core.monitor().members(),
             new Announced(features),
+            () -> true,
             () -> 1)
         .batchBytes("t", Priority.CRITICAL);
   }

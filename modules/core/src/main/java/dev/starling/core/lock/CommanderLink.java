@@ -1,10 +1,14 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.Right;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.SlownessView;
 import dev.starling.core.topology.Mandate;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -13,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** The way from the clients of this node to the commander, which may be this node itself. */
 final class CommanderLink {
   final Mandate mandate;
-  final LockManager.Effects effects;
+  private final PeerView peers;
+  private final SlownessView slowness;
+  private final LockManager.Connections connections;
   private final BiConsumer<String, Request> send;
 
   /** The commander that has the last request of each claim. */
@@ -28,9 +34,16 @@ final class CommanderLink {
   /** When this node last saw no commander; null if it never has. */
   private @Nullable Long vacantNanos;
 
-  CommanderLink(Mandate mandate, LockManager.Effects effects, BiConsumer<String, Request> send) {
+  CommanderLink(
+      Mandate mandate,
+      PeerView peers,
+      SlownessView slowness,
+      LockManager.Connections connections,
+      BiConsumer<String, Request> send) {
     this.mandate = mandate;
-    this.effects = effects;
+    this.peers = peers;
+    this.slowness = slowness;
+    this.connections = connections;
     this.send = send;
   }
 
@@ -101,14 +114,24 @@ final class CommanderLink {
 
   void send(Now now, Commander commander, Request request) {
     if (mandate.ownTerm(now) == 0) {
-      effects.connect(now, commander.node());
+      connections.toCommander().accept(now, commander.node());
     }
     send.accept(commander.node(), request);
   }
 
+  /** Opens connections to the voters, or keeps them open. */
+  void connectToVoters(Now now) {
+    mandate.voterNames().forEach(voter -> connections.toVoter().accept(now, voter));
+  }
+
+  /** Returns whether this node has the right to take locks. */
+  boolean mayLock() {
+    return peers.ownRights().contains(Right.WRITE);
+  }
+
   /** Describes this node's own pause; null unless one of at least that length has just ended. */
   @Nullable String ownPause(Now now, long minNanos) {
-    long nanos = effects.pauseNanos(now);
+    long nanos = slowness.pauseNanos(now);
     return nanos < minNanos
         ? null
         : ("this node was paused for at least " + nanos / LockTable.NANOS_PER_MILLI + " ms")
@@ -149,14 +172,23 @@ final class CommanderLink {
   /** Returns which nodes must be upgraded before a request can be answered; null if none. */
   @Nullable String whyUnsupported() {
     Commander commander = mandate.commander();
-    if (commander != null && effects.lacksLocks(commander.node())) {
+    if (commander != null && lacksLocks(commander.node())) {
       return "the commander " + commander.node() + " runs a release without locks; upgrade it";
     }
     return mandate.hasVoters()
             && !mandate.usesSeats()
             && mandate.isQuorum(node -> true)
-            && !mandate.isQuorum(node -> !effects.lacksLocks(node))
+            && !mandate.isQuorum(node -> !lacksLocks(node))
         ? "too many voters run a release without locks; upgrade them"
         : null;
+  }
+
+  /** Returns whether a connected member knows locks, but cannot release one by force. */
+  boolean lacksForcedRelease(String node) {
+    return peers.supports(node, Feature.LOCKS) && !peers.supports(node, Feature.FORCED_RELEASE);
+  }
+
+  private boolean lacksLocks(String node) {
+    return peers.supports(node, Feature.TOPOLOGY) && !peers.supports(node, Feature.LOCKS);
   }
 }

@@ -72,7 +72,8 @@ final class GrantData {
 
   private final CommanderLink link;
   private final Mandate mandate;
-  private final LockManager.Effects effects;
+  private final BooleanSupplier lacksData;
+  private final LockProblems problems;
   private final Copies copies;
   private final Keepers keepers;
   private final OwnCopy own;
@@ -99,14 +100,21 @@ final class GrantData {
   private @Nullable String problem;
   private boolean off;
 
-  GrantData(Now now, CommanderLink link, LongSupplier ids) {
+  GrantData(
+      Now now,
+      CommanderLink link,
+      Copies copies,
+      BooleanSupplier lacksData,
+      LockProblems problems,
+      LongSupplier ids) {
     this.link = link;
     this.ids = ids;
     this.mandate = link.mandate;
-    this.effects = link.effects;
-    this.copies = effects.copies();
-    this.keepers = new Keepers(mandate, effects, copies);
-    this.own = new OwnCopy(now, mandate, effects, copies, keepers);
+    this.lacksData = lacksData;
+    this.problems = problems;
+    this.copies = copies;
+    this.keepers = new Keepers(mandate, copies);
+    this.own = new OwnCopy(now, mandate, lacksData, copies, keepers);
   }
 
   /** From now on nothing waits for shared data. */
@@ -230,7 +238,7 @@ final class GrantData {
 
   private void connect(Now now) {
     askedNanos = now.nanos();
-    effects.connectToVoters(now);
+    link.connectToVoters(now);
   }
 
   /** Called after each input. */
@@ -338,7 +346,7 @@ final class GrantData {
 
   /** A node can take a stored lease before it has met those whom it should ask. */
   private boolean isNewcomer() {
-    return mandate.hasStore() && effects.lacksData();
+    return mandate.hasStore() && lacksData.getAsBoolean();
   }
 
   private void endSurvey() {
@@ -361,7 +369,7 @@ final class GrantData {
     }
     if (why != null || problem != null) {
       problem = why;
-      effects.reportData(now, why);
+      problems.reportData(now, why);
     }
   }
 

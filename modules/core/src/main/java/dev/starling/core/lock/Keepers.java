@@ -11,18 +11,16 @@ import java.util.function.Predicate;
 /** The nodes on which the writes of holders must be, and which the next holder therefore asks. */
 final class Keepers {
   private final Mandate mandate;
-  private final LockManager.Effects effects;
   private final Copies copies;
 
-  Keepers(Mandate mandate, LockManager.Effects effects, Copies copies) {
+  Keepers(Mandate mandate, Copies copies) {
     this.mandate = mandate;
-    this.effects = effects;
     this.copies = copies;
   }
 
   /** Returns the connected voters; all connected members unless the voters can spare one. */
   List<String> connected() {
-    List<String> voters = effects.voters();
+    List<String> voters = mandate.voterNames();
     return (voters.size() < 3 ? copies.members() : voters)
         .stream().filter(copies::isSource).toList();
   }
@@ -73,7 +71,7 @@ final class Keepers {
    * Returns whether there are seats, and {@code has} accepts each other voter that can have data.
    */
   boolean isEverySeat(Predicate<String> has) {
-    List<String> voters = effects.voters();
+    List<String> voters = mandate.voterNames();
     return !voters.isEmpty()
         && voters.stream()
             .allMatch(

@@ -47,6 +47,7 @@ public final class LockClient {
   private final CommanderLink link;
   private final Mandate mandate;
   private final GrantData data;
+  private final LockProblems problems;
   private final LongSupplier ids;
   private final Map<Long, Claim> claims = new LinkedHashMap<>();
   private final Alarm alarm = new Alarm();
@@ -61,8 +62,9 @@ public final class LockClient {
 
   private boolean leaving;
 
-  LockClient(CommanderLink link, GrantData data, LongSupplier ids) {
+  LockClient(CommanderLink link, GrantData data, LockProblems problems, LongSupplier ids) {
     this.data = data;
+    this.problems = problems;
     this.link = link;
     this.mandate = link.mandate;
     this.ids = ids;
@@ -79,7 +81,7 @@ public final class LockClient {
     Claim claim = new Claim(now, ids.getAsLong(), action, terms, waitNanos, holder);
     if (leaving) {
       caller.failed(leavingFailure());
-    } else if (!link.effects.mayLock()) {
+    } else if (!link.mayLock()) {
       caller.failed(notAllowed());
     } else if (add(now, claim, caller) && waitNanos > 0) {
       claim.exchange.waitUntil(now.nanos() + Math.max(waitNanos, MIN_PATIENCE_NANOS));
@@ -103,7 +105,7 @@ public final class LockClient {
    * @param token the {@link Token#sortable} of that holder
    */
   public void force(Now now, String name, String token, Claim.Caller caller) {
-    if (link.effects.mayLock()) {
+    if (link.mayLock()) {
       LockTerms terms = new LockTerms(name, token, 0, 0);
       add(now, new Claim(now, ids.getAsLong(), Action.FORCE, terms, 0, null), caller);
     } else {
@@ -221,7 +223,7 @@ public final class LockClient {
     claim.becomeReturning(now, how, leaseMillis());
     leaveLobby(now, claim);
     if (claim.isSpoiled() || (leaseEnd == null && claim.hasGuardedWrites())) {
-      link.effects.reportUnsafe(now, claim.what());
+      problems.reportUnsafe(now, claim.what());
     }
     if (!wrote || !claim.terms().carriesData() || !data.isOn()) {
       // Writes that are not named make the next holder ask a majority.
@@ -249,7 +251,7 @@ public final class LockClient {
     if (claim.owesOutcome()) {
       claim.tellOutcome(safe);
       if (!safe) {
-        link.effects.reportUnsafe(now, claim.what());
+        problems.reportUnsafe(now, claim.what());
       }
     }
   }
@@ -490,7 +492,7 @@ public final class LockClient {
     Commander commander = mandate.commander();
     if (claim.action() == Action.FORCE
         && commander != null
-        && link.effects.lacksForcedRelease(commander.node())) {
+        && link.lacksForcedRelease(commander.node())) {
       return new LockException(
           Reason.UNSUPPORTED,
           "the commander %s runs a release that cannot free the lock of another holder; upgrade it"

@@ -9,21 +9,26 @@ import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.SlownessView;
+import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.LockKeeper;
 import dev.starling.core.topology.Mandate;
 import dev.starling.core.topology.Unfinished;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,56 +40,17 @@ import org.jspecify.annotations.Nullable;
  * #untilNextNanos}. Not thread-safe.
  */
 public final class LockManager implements Protocol, LockKeeper {
-  /** What the locks need from the rest of the node. */
-  public interface Effects extends ProtocolEffects {
-    /** Returns whether this node has the right to take locks. */
-    boolean mayLock();
-
-    /** Returns how long this node has just stood still; 0 if it has not. */
-    long pauseNanos(Now now);
-
-    /** Returns whether a connected member runs a release without locks. */
-    boolean lacksLocks(String node);
-
-    /** Returns whether a connected member lacks {@link Feature#FORCED_RELEASE}. */
-    boolean lacksForcedRelease(String node);
-
-    /** Returns whether a connected member, so not this node, has {@link Feature#EARLY_RELEASE}. */
-    boolean releasesEarly(String node);
-
-    /** Returns whether a connected member lacks {@link Feature#LARGE_TABLES}. */
-    boolean lacksLargeTables(String node);
-
-    /** Returns whether the lane of {@link LockMessage.Part} to a member has more to write. */
-    boolean isSendingParts(String node);
-
-    /** Opens a connection to the commander, or keeps it open. */
-    void connect(Now now, String node);
-
-    /** Reports why this node gets no shards of a group; with null, that nothing is wrong. */
-    void reportShards(Now now, String group, @Nullable String problem);
-
-    /** Returns what is known of the shared data of this node and its members. */
-    Copies copies();
-
-    /** Returns the names of the voters; empty if the swarm has no fixed seats. */
-    List<String> voters();
-
-    /** Opens connections to the voters, or keeps them open. */
-    void connectToVoters(Now now);
-
-    /** Returns whether this node has just started, and still looks or waits for shared data. */
-    boolean lacksData();
-
-    /** Warns that a lease has ended before the writes of its holder were safe. */
-    void reportUnsafe(Now now, String what);
-
-    /** Reports why a grant or a release waits for shared data; with null, that none does. */
-    void reportData(Now now, @Nullable String problem);
-
-    /** Reports that the table lacks room; with null, that it does not. */
-    void reportRoom(Now now, @Nullable String problem);
-  }
+  /**
+   * What the locks need of the connections.
+   *
+   * @param toCommander opens a connection to the commander, or keeps it open
+   * @param toVoter does the same for a voter
+   * @param sendsParts whether the lane of {@link LockMessage.Part} to a member has more to write
+   */
+  public record Connections(
+      BiConsumer<Now, String> toCommander,
+      BiConsumer<Now, String> toVoter,
+      Predicate<String> sendsParts) {}
 
   private record Clients(
       CommanderLink link,
@@ -105,7 +71,13 @@ public final class LockManager implements Protocol, LockKeeper {
   private final String self;
   private final Function<Now, Mandate> mandates;
   private final LongSupplier ids;
-  private final Effects effects;
+  private final Copies copies;
+  private final BooleanSupplier lacksData;
+  private final PeerView peers;
+  private final SlownessView slowness;
+  private final Connections connections;
+  private final LockProblems problems;
+  private final ProtocolEffects effects;
   private final LockTable table = new LockTable();
   private final TableJournal journal;
   private final Transfers transfers;
@@ -135,6 +107,7 @@ public final class LockManager implements Protocol, LockKeeper {
    * Creates the locks of a node that starts.
    *
    * @param kept the table in the journal
+   * @param lacksData whether this node has just started, and still looks or waits for shared data
    * @param ids gives random numbers
    */
   public LockManager(
@@ -142,16 +115,28 @@ public final class LockManager implements Protocol, LockKeeper {
       LockChanges kept,
       Durability durability,
       Function<Now, Mandate> mandates,
+      Copies copies,
+      BooleanSupplier lacksData,
+      PeerView peers,
+      SlownessView slowness,
+      Connections connections,
+      Problems problems,
       LongSupplier ids,
-      Effects effects) {
+      ProtocolEffects effects) {
     this.self = self;
     this.kept = kept;
     this.mandates = mandates;
+    this.copies = copies;
+    this.lacksData = lacksData;
+    this.peers = peers;
+    this.slowness = slowness;
+    this.connections = connections;
+    this.problems = new LockProblems(problems);
     this.ids = ids;
     this.effects = effects;
     this.journal = new TableJournal(table, durability);
-    this.transfers = new Transfers(effects);
-    this.limit = new TableLimit(table, members, effects);
+    this.transfers = new Transfers(peers, connections.sendsParts(), effects);
+    this.limit = new TableLimit(table, members, this.problems);
   }
 
   /** Returns the leases and requests of this node. */
@@ -171,15 +156,16 @@ public final class LockManager implements Protocol, LockKeeper {
 
   private Clients clients(Now now) {
     if (clients == null) {
-      CommanderLink link = new CommanderLink(mandates.apply(now), effects, this::send);
-      GrantData data = new GrantData(now, link, ids);
+      CommanderLink link =
+          new CommanderLink(mandates.apply(now), peers, slowness, connections, this::send);
+      GrantData data = new GrantData(now, link, copies, lacksData, problems, ids);
       clients =
           new Clients(
               link,
               data,
-              new LockClient(link, data, ids),
-              new ShardClient(link, data, ids),
-              new Succession(link, data),
+              new LockClient(link, data, problems, ids),
+              new ShardClient(link, data, problems, ids),
+              new Succession(link, data, copies, problems),
               new ErrandServer(data, this::send));
       if (kept.term() > 0 && isPlausible(now, kept)) {
         // A lease store would refuse each record with a large table from the time of voters.
@@ -268,7 +254,8 @@ public final class LockManager implements Protocol, LockKeeper {
   public void handleGreeted(Now now, Greeting greeting) {
     if (greeting.supports(Feature.LOCKS)) {
       handleConnected(now, greeting.node());
-      limit.handleGreeted(greeting.node(), greeting.supports(Feature.LARGE_TABLES));
+      limit.handleGreeted(
+          mandates.apply(now), greeting.node(), greeting.supports(Feature.LARGE_TABLES));
     }
   }
 
@@ -427,9 +414,9 @@ public final class LockManager implements Protocol, LockKeeper {
               now,
               replication,
               table,
-              new LeaseStamps(now, effects.copies(), mandate.leaseNanos()),
+              new LeaseStamps(now, copies, mandate.leaseNanos()),
               lock -> limit.fits(mandate, lock),
-              effects::releasesEarly,
+              node -> peers.supports(node, Feature.EARLY_RELEASE),
               this::send);
       for (var next = premature.poll(); next != null; next = premature.poll()) {
         server.handleRequest(next.getKey(), next.getValue());

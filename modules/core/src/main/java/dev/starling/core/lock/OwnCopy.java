@@ -6,6 +6,7 @@ import dev.starling.core.overlay.Survey;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ final class OwnCopy {
   }
 
   private final Mandate mandate;
-  private final LockManager.Effects effects;
+  private final BooleanSupplier lacksData;
   private final Copies copies;
   private final Keepers keepers;
   private final long startNanos;
@@ -37,9 +38,9 @@ final class OwnCopy {
   /** The most seats that there were since the last survey began; 0 without a seat. */
   private int mostSeats;
 
-  OwnCopy(Now now, Mandate mandate, LockManager.Effects effects, Copies copies, Keepers keepers) {
+  OwnCopy(Now now, Mandate mandate, BooleanSupplier lacksData, Copies copies, Keepers keepers) {
     this.mandate = mandate;
-    this.effects = effects;
+    this.lacksData = lacksData;
     this.copies = copies;
     this.keepers = keepers;
     this.startNanos = now.nanos();
@@ -49,7 +50,7 @@ final class OwnCopy {
     boolean loading =
         switch (phase) {
           case STARTING -> !keepers.isAllHeard(copies::hasDataOf);
-          case SURVEYING -> effects.voters().stream().anyMatch(this::isAwaited);
+          case SURVEYING -> mandate.voterNames().stream().anyMatch(this::isAwaited);
           case SPARE, WHOLE -> false;
         };
     return phase == Phase.WHOLE
@@ -79,11 +80,11 @@ final class OwnCopy {
   }
 
   private void followSeats(Now now) {
-    int seats = effects.voters().size();
+    int seats = mandate.voterNames().size();
     if (!mandate.usesSeats()) {
       if (phase == Phase.STARTING
           && !isConnecting(now)
-          && !effects.lacksData()
+          && !lacksData.getAsBoolean()
           && keepers.isAllHeard(copies::hasDataOf)) {
         become(Phase.WHOLE);
       }
@@ -103,7 +104,7 @@ final class OwnCopy {
   private void continueSurvey(Now now, Survey running) {
     boolean again = now.nanos() - askedNanos >= mandate.leaseNanos() / 2;
     askedNanos = again ? now.nanos() : askedNanos;
-    for (String voter : effects.voters()) {
+    for (String voter : mandate.voterNames()) {
       if (copies.isSource(voter)) {
         running.ask(voter, again && running.copyOf(voter) == null && keepers.hears(voter));
       }

@@ -4,6 +4,7 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.topology.Mandate;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ final class Replication {
   private final TableJournal journal;
   private final Transfers transfers;
   private final Set<String> members;
-  private final LockManager.Effects effects;
+  private final ProtocolEffects effects;
   private final Map<String, Copy> copies = new TreeMap<>();
   private final Copy own = new Copy();
 
@@ -91,7 +92,7 @@ final class Replication {
       TableJournal journal,
       Transfers transfers,
       Set<String> members,
-      LockManager.Effects effects) {
+      ProtocolEffects effects) {
     this.term = term;
     this.self = self;
     this.mandate = mandate;

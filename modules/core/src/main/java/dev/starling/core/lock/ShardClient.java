@@ -44,13 +44,15 @@ public final class ShardClient {
 
   private final CommanderLink link;
   private final GrantData data;
+  private final LockProblems problems;
   private final LongSupplier ids;
   private final Map<Long, ShardClaim> claims = new LinkedHashMap<>();
   private final Alarm alarm = new Alarm();
   private boolean leaving;
 
-  ShardClient(CommanderLink link, GrantData data, LongSupplier ids) {
+  ShardClient(CommanderLink link, GrantData data, LockProblems problems, LongSupplier ids) {
     this.data = data;
+    this.problems = problems;
     this.link = link;
     this.ids = ids;
   }
@@ -76,7 +78,7 @@ public final class ShardClient {
         (then, writes) -> {
           claim.expire(then);
           if (!claim.giveBack(stopped) || writes == null) {
-            link.effects.reportUnsafe(then, "a shard of \"" + claim.name + "\"");
+            problems.reportUnsafe(then, "a shard of \"" + claim.name + "\"");
           }
           advance(then, claim);
         };
@@ -190,7 +192,7 @@ public final class ShardClient {
   }
 
   private void report(Now now, ShardClaim claim, @Nullable String why) {
-    link.effects.reportShards(
+    problems.reportShards(
         now,
         claim.name,
         why == null ? null : "this node gets no shards of \"" + claim.name + "\": " + why);
@@ -245,8 +247,7 @@ public final class ShardClient {
     claim.sendNanos = now.nanos() + untilRenewalMillis(now) * NANOS_PER_MILLI;
     Now sent = claim.sent;
     Commander commander = link.mandate.commander();
-    String refusal =
-        link.effects.mayLock() ? link.whyUnsupported() : "it lacks the right \"write\"";
+    String refusal = link.mayLock() ? link.whyUnsupported() : "it lacks the right \"write\"";
     if (refusal != null) {
       report(now, claim, refusal);
     } else if (commander != null && sent != null) {

@@ -1,6 +1,7 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.message.Stamps;
+import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
@@ -39,7 +40,8 @@ public final class Succession {
   }
 
   private final Mandate mandate;
-  private final LockManager.Effects effects;
+  private final Copies copies;
+  private final LockProblems problems;
   private final GrantData data;
   private @Nullable Heir heir;
   private @Nullable Tenure tenure;
@@ -54,9 +56,10 @@ public final class Succession {
   /** The last term in which the jobs have waited too long; 0 once this node has caught up. */
   private long behindTerm;
 
-  Succession(CommanderLink link, GrantData data) {
+  Succession(CommanderLink link, GrantData data, Copies copies, LockProblems problems) {
     this.mandate = link.mandate;
-    this.effects = link.effects;
+    this.copies = copies;
+    this.problems = problems;
     this.data = data;
   }
 
@@ -100,7 +103,7 @@ public final class Succession {
   private void begin(Now now) {
     become(now, Phase.RUNNING);
     behindTerm = 0;
-    long first = effects.copies().swarmStamp(now);
+    long first = copies.swarmStamp(now);
     tenure =
         data.beginTenure(now, "the command", new Stamps(first, first), then -> stamps(then, first));
     Objects.requireNonNull(heir).begin(term, tenure);
@@ -112,7 +115,7 @@ public final class Succession {
       return null;
     }
     long leaseNanos = mandate.leaseNanos();
-    long time = effects.copies().swarmStamp(now);
+    long time = copies.swarmStamp(now);
     long ceiling =
         time
             + LeaseStamps.span(
@@ -182,7 +185,7 @@ public final class Succession {
 
   private void reportUnsafe(Now now) {
     if (tenure != null) {
-      effects.reportUnsafe(now, "the command");
+      problems.reportUnsafe(now, "the command");
     }
   }
 

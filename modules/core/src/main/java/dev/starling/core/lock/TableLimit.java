@@ -23,7 +23,7 @@ final class TableLimit {
   private static final int ROOMY_PERCENT = 70;
 
   private final LockTable table;
-  private final LockManager.Effects effects;
+  private final LockProblems problems;
 
   /** The members without {@link Feature#LARGE_TABLES}, and voters that lacked it when last seen. */
   private final Set<String> earlier = new TreeSet<>();
@@ -41,14 +41,14 @@ final class TableLimit {
    *
    * @param members the connected members that know locks
    */
-  TableLimit(LockTable table, Set<String> members, LockManager.Effects effects) {
+  TableLimit(LockTable table, Set<String> members, LockProblems problems) {
     this.table = table;
     this.members = members;
-    this.effects = effects;
+    this.problems = problems;
   }
 
-  void handleGreeted(String node, boolean keepsLargeTables) {
-    earlier.removeIf(other -> !members.contains(other) && !effects.voters().contains(other));
+  void handleGreeted(Mandate mandate, String node, boolean keepsLargeTables) {
+    earlier.removeIf(other -> !members.contains(other) && !mandate.voterNames().contains(other));
     if (keepsLargeTables) {
       earlier.remove(node);
     } else {
@@ -78,7 +78,7 @@ final class TableLimit {
 
   private @Nullable String earlierVoter(Mandate mandate) {
     for (String node : earlier) {
-      if (members.contains(node) ? mandate.keepsLocks(node) : effects.voters().contains(node)) {
+      if (members.contains(node) ? mandate.keepsLocks(node) : mandate.voterNames().contains(node)) {
         return node;
       }
     }
@@ -91,7 +91,7 @@ final class TableLimit {
     String problem = crowded ? whyCrowded(mandate) : whyWithheld(mandate);
     if (!Objects.equals(problem, reported)) {
       reported = problem;
-      effects.reportRoom(now, problem);
+      problems.reportLimit(now, problem);
     }
   }
 

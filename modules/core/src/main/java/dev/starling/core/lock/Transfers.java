@@ -5,12 +5,15 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,19 +71,23 @@ final class Transfers {
     }
   }
 
-  private final LockManager.Effects effects;
+  private final PeerView peers;
+  private final Predicate<String> sendsParts;
+  private final ProtocolEffects effects;
   private final Map<String, Sent> sent = new HashMap<>();
   private final Map<String, Received> received = new HashMap<>();
   private final Queue<Early> early = new ArrayDeque<>();
   private long earlyBytes;
 
-  Transfers(LockManager.Effects effects) {
+  Transfers(PeerView peers, Predicate<String> sendsParts, ProtocolEffects effects) {
+    this.peers = peers;
+    this.sendsParts = sendsParts;
     this.effects = effects;
   }
 
   /** Returns whether a connected member lacks {@link Feature#LARGE_TABLES}. */
   boolean isEarlier(String node) {
-    return effects.lacksLargeTables(node);
+    return !peers.supports(node, Feature.LARGE_TABLES);
   }
 
   /**
@@ -119,7 +126,7 @@ final class Transfers {
     if (last == null || last.term != term) {
       return false;
     }
-    if (effects.isSendingParts(node)) {
+    if (sendsParts.test(node)) {
       last.writingNanos = now.nanos();
     }
     return now.nanos() - last.writingNanos < (last.large ? 2 * leaseNanos : leaseNanos / 2);

@@ -3,6 +3,7 @@ package dev.starling.core.topic;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Right;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
@@ -12,6 +13,7 @@ import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,8 +24,10 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +53,8 @@ public final class TopicManager implements Protocol {
   private static final long MAX_BATCH_BYTES = 16 << 10;
 
   private final String self;
-  private final Peers peers;
+  private final PeerView peers;
+  private final BooleanSupplier joined;
   private final Audience audience;
   private final Streams streams;
   private final SilentReaders silent;
@@ -106,39 +111,27 @@ public final class TopicManager implements Protocol {
     default void mayHaveMissed(@Nullable String topic, String why) {}
   }
 
-  /** What the manager has to know about other nodes. */
-  public interface Peers {
-    /** Returns whether a node is connected and has announced a feature. */
-    boolean supports(String node, Feature feature);
-
-    /** Returns whether a node has the right to subscribe. */
-    boolean maySubscribe(String node);
-
-    /** See {@link dev.starling.core.port.Transport#silentNanos}. */
-    default long silentNanos(String node) {
-      return Long.MAX_VALUE;
-    }
-
-    /** Returns whether this node has members, and knows the subscriptions of all. */
-    default boolean hasJoined(Now now) {
-      return true;
-    }
-  }
-
-  /** Creates a manager without subscribers. */
+  /**
+   * Creates a manager without subscribers.
+   *
+   * @param joined whether this node has members, and knows the subscriptions of all
+   */
   public TopicManager(
       TopicChannel channel,
       LabelExchange labels,
       Membership members,
-      Peers peers,
+      PeerView peers,
+      BooleanSupplier joined,
       LongSupplier random) {
     this.self = labels.snapshot().own().node();
     this.peers = peers;
-    this.audience = new Audience(labels, peers::maySubscribe);
+    this.joined = joined;
+    Predicate<String> maySubscribe = node -> peers.rights().allows(node, Right.SEND);
+    this.audience = new Audience(labels, maySubscribe);
     this.silent = new SilentReaders(peers::silentNanos);
     this.streams = new Streams(channel, audience, silent, random);
     this.channel = channel;
-    this.gaps = new Gaps(members, peers::maySubscribe);
+    this.gaps = new Gaps(members, maySubscribe);
     this.joinGaps = new JoinGaps(audience);
     this.confirmations =
         new Confirmations(
@@ -284,7 +277,7 @@ public final class TopicManager implements Protocol {
   }
 
   private void updateJoined(Now now) {
-    if (!joinGaps.hasJoined() && peers.hasJoined(now)) {
+    if (!joinGaps.hasJoined() && joined.getAsBoolean()) {
       joinGaps.handleJoined(now);
     }
   }

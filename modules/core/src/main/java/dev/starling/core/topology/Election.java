@@ -5,6 +5,8 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.ProtocolEffects;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 interface Election {
   /** Starts the election that this node is configured for. */
   static Election start(
-      Now now, Electorate electorate, RandomGenerator random, TopologyManager.Effects effects) {
+      Now now,
+      Electorate electorate,
+      PeerView sessions,
+      RandomGenerator random,
+      ProtocolEffects effects) {
     return switch (electorate.mode) {
       case SENIORITY -> new SeniorityElection(electorate, effects);
       case OPEN, SEATS -> new QuorumElection(now, electorate, random, effects);
@@ -25,6 +31,7 @@ interface Election {
               now,
               electorate,
               Objects.requireNonNull(electorate.options.leases()),
+              sessions,
               random,
               effects);
     };

@@ -10,6 +10,7 @@ import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -85,15 +86,16 @@ final class LeaseElection implements Election {
       Now now,
       Electorate electorate,
       LeasePort store,
+      PeerView sessions,
       RandomGenerator random,
-      TopologyManager.Effects effects) {
+      ProtocolEffects effects) {
     this.electorate = electorate;
     this.store = store;
     this.effects = effects;
     this.order = new CandidateOrder(electorate);
     this.vacancy = new Vacancy(now, electorate.config.claimTimeout()::toNanos, random);
     this.suspension = new MachineSuspension(now);
-    this.isolation = new Isolation(electorate, effects::silentNanos);
+    this.isolation = new Isolation(electorate, sessions::silentNanos);
     this.contact = new HolderContact(electorate);
     this.longestNanos = electorate.leaseNanos;
     this.nextNanos = now.nanos();

@@ -5,6 +5,7 @@ import dev.starling.core.api.Token;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -188,5 +189,11 @@ public final class Mandate {
   /** Returns whether a quorum of members elects the commander. */
   public boolean hasVoters() {
     return election.hasVoters();
+  }
+
+  /** Returns the names of the voters; empty unless they are a fixed set. */
+  public List<String> voterNames() {
+    VoterSet voters = electorate.voters();
+    return voters == null ? List.of() : voters.names();
   }
 }

@@ -37,14 +37,14 @@ final class Search {
   }
 
   /** Returns whether the search has ended with this call. */
-  boolean advance(Now now, TopologyManager.Effects node) {
+  boolean advance(Now now, Contacts contacts) {
     if (over || endNanos == null || now.nanos() - endNanos < 0) {
       return false;
     }
     long lateNanos = now.nanos() - endNanos;
     boolean waits =
-        (lateNanos < PENDING_NANOS && node.isSearching())
-            || (lateNanos < FAILING_NANOS && node.isSearchFailing());
+        (lateNanos < PENDING_NANOS && contacts.isSearching())
+            || (lateNanos < FAILING_NANOS && contacts.isSearchFailing());
     over = !discovers || !waits;
     return over;
   }

@@ -4,6 +4,8 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage.State;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.SlownessView;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +22,19 @@ final class StateSender {
 
   private final String self;
   private final ConnectedMembers members;
-  private final TopologyManager.Effects effects;
+  private final SlownessView slowness;
+  private final ProtocolEffects effects;
   private @Nullable State sent;
   private long sentNanos;
 
   /** When the connection to a commander last ended; null if none has. */
   private @Nullable Long lostNanos;
 
-  StateSender(String self, ConnectedMembers members, TopologyManager.Effects effects) {
+  StateSender(
+      String self, ConnectedMembers members, SlownessView slowness, ProtocolEffects effects) {
     this.self = self;
     this.members = members;
+    this.slowness = slowness;
     this.effects = effects;
   }
 
@@ -57,7 +62,7 @@ final class StateSender {
       boolean minor = known || isOnlyAnotherCandidate(current, last);
       boolean canWait = members.areMany() && (minor || isOnlyAnotherSet(current, last));
       long gapNanos =
-          (canWait ? LONG_GAP_NANOS : GAP_NANOS) + (minor ? effects.patienceNanos() : 0);
+          (canWait ? LONG_GAP_NANOS : GAP_NANOS) + (minor ? slowness.patienceNanos() : 0);
       long untilNanos = sentNanos + gapNanos - now.nanos();
       Commander next = current.commander();
       if (lostNanos != null && next != null && !next.node().equals(self)) {

@@ -4,6 +4,7 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.api.StoredLease;
@@ -19,18 +20,21 @@ import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMessage;
-import dev.starling.core.message.VoterSet;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.ElectionView;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.SlownessView;
 import dev.starling.core.port.VoteStore;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,46 +45,15 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #decide} is due after each input, and after {@link #untilNextNanos}. Not thread-safe.
  */
 public final class TopologyManager implements Protocol, ElectionView {
-  /** Effects on the outside, and what the election has to know about the rest of the node. */
-  public interface Effects extends ProtocolEffects {
-    /**
-     * Returns whether this node has found others and waits for their first answer. A node that has
-     * just started does not command meanwhile.
-     */
-    boolean isContacting();
-
-    /** Returns whether it waits for the records of members that it is not connected to. */
-    boolean isLearning();
-
-    /** Returns whether a first lookup, dial or greeting has no result yet. */
-    boolean isSearching();
-
-    /** Returns whether a lookup or a dial has failed without showing that nobody is there. */
-    boolean isSearchFailing();
-
-    /** Returns whether a node may vote, command and assign roles. All others are observers. */
-    boolean mayLead(String node);
-
-    /** Returns whether the members refuse this process, because an older one has its name. */
-    boolean isRefusedTwin();
-
-    /** Returns whether the disk would refuse a vote now. */
-    boolean isDiskRefusing(Now now);
-
-    /** Returns whether a timer of this node has been late recently. */
-    boolean isLagging();
-
-    /** Returns how much longer than usual to wait for others; positive if this node is slow. */
-    long patienceNanos();
-
-    /** Returns the time since a byte has last arrived from a connected member. */
-    default long silentNanos(String node) {
-      return 0;
-    }
-
-    /** Returns the named locks, which must outlast commanders and voters. */
-    LockKeeper locks();
-  }
+  /**
+   * Where this node keeps its votes.
+   *
+   * @param stored the last vote on disk, {@link Vote#NONE} if there is none
+   * @param store writes votes to disk
+   * @param durable whether a later process of this node finds them there
+   * @param refuses whether the disk would refuse a vote now
+   */
+  public record Disk(Vote stored, VoteStore store, boolean durable, Predicate<Now> refuses) {}
 
   /**
    * Minimum time between two decisions in a large swarm, since each takes time for every member.
@@ -94,10 +67,12 @@ public final class TopologyManager implements Protocol, ElectionView {
   private final HealthConfig health;
   private final MembershipView members;
   private final RandomGenerator random;
-  private final Vote stored;
-  private final VoteStore store;
-  private final boolean durable;
-  private final Effects effects;
+  private final PeerView sessions;
+  private final SlownessView slowness;
+  private final Contacts contacts;
+  private final Disk disk;
+  private final Supplier<LockKeeper> locks;
+  private final ProtocolEffects effects;
   private final PeerStates peers;
   private final RoleTable roles;
   private long incarnation;
@@ -130,20 +105,30 @@ public final class TopologyManager implements Protocol, ElectionView {
 
     Running(Now now) {
       joinOrder = new JoinOrder(now, config.discoveryGrace());
+      Vote stored = disk.stored();
       Vote vote = MessageCheck.isPlausible(stored, now.epochMillis()) ? stored : Vote.NONE;
       boolean takesSeats = Electorate.mode(config.quorum(), options) == Profile.Mode.SEATS;
-      Voter voter = new Voter(vote, takesSeats, store, random);
+      Voter voter = new Voter(vote, takesSeats, disk.store(), random);
       electorate =
           new Electorate(
-              self, incarnation, config, options, health, peers, roles, joinOrder, voter, durable);
-      election = Election.start(now, electorate, random, effects);
+              self,
+              incarnation,
+              config,
+              options,
+              health,
+              peers,
+              roles,
+              joinOrder,
+              voter,
+              disk.durable());
+      election = Election.start(now, electorate, sessions, random, effects);
       shown = new ShownTopology(electorate, effects);
       snapshots = new TopologySnapshots(electorate, election, members, health);
       participation = new Participation(now, electorate, election, this::changed);
       admin = new VoterAdmin(electorate, election, participation, shown, effects);
       mandate = new Mandate(electorate, election, shown, participation, () -> urgent = true);
       jobs = new Jobs(electorate, shown, news -> spread(news, ""));
-      electorate.locks = effects.locks();
+      electorate.locks = locks.get();
     }
 
     private void changed(Now now) {
@@ -158,9 +143,7 @@ public final class TopologyManager implements Protocol, ElectionView {
   /**
    * Creates the topology of a node that starts.
    *
-   * @param stored the last vote on disk, {@link Vote#NONE} if there is none
-   * @param store writes votes to disk
-   * @param durable whether a later process of this node finds them there
+   * @param locks gives the named locks, which must outlast commanders and voters
    */
   public TopologyManager(
       String self,
@@ -169,26 +152,30 @@ public final class TopologyManager implements Protocol, ElectionView {
       ElectionOptions options,
       HealthConfig health,
       MembershipView members,
-      Vote stored,
-      VoteStore store,
-      boolean durable,
+      PeerView sessions,
+      SlownessView slowness,
+      Contacts contacts,
+      Disk disk,
+      Supplier<LockKeeper> locks,
       RandomGenerator random,
-      Effects effects) {
+      ProtocolEffects effects) {
     this.self = self;
     this.incarnation = incarnation;
     this.config = config;
     this.health = health;
     this.members = members;
-    this.stored = stored;
-    this.store = store;
     this.options = options;
-    this.durable = durable;
+    this.sessions = sessions;
+    this.slowness = slowness;
+    this.contacts = contacts;
+    this.disk = disk;
+    this.locks = locks;
     this.random = random;
     this.effects = effects;
     this.peers = new PeerStates(self, members);
     this.roles = new RoleTable(self);
     this.connected = new ConnectedMembers(peers, random);
-    this.sender = new StateSender(self, connected, effects);
+    this.sender = new StateSender(self, connected, slowness, effects);
   }
 
   /** Returns what the named locks need from the election. */
@@ -210,9 +197,9 @@ public final class TopologyManager implements Protocol, ElectionView {
   /** Whether this node has found others that do not know their place in the order yet. */
   private boolean isContacting(Running run) {
     // Nodes that know their order do not wait for one that may be down.
-    return (!run.joinOrder.isSettled() && effects.isContacting())
+    return (!run.joinOrder.isSettled() && contacts.isContacting())
         || !connected.areAllSettled()
-        || effects.isLearning();
+        || contacts.isLearning();
   }
 
   private Running running(Now now) {
@@ -380,7 +367,7 @@ public final class TopologyManager implements Protocol, ElectionView {
    */
   public void promote(Now now, String node, Role role) {
     for (String leader : List.of(self, node)) {
-      if (!effects.mayLead(leader)) {
+      if (!mayLead(leader)) {
         throw new IllegalArgumentException(
             leader + " may not lead: the rights of this node do not grant it \"lead\"");
       }
@@ -411,6 +398,11 @@ public final class TopologyManager implements Protocol, ElectionView {
     }
   }
 
+  /** Returns whether a node may vote, command and assign roles. All others are observers. */
+  private boolean mayLead(String node) {
+    return sessions.rights().allows(node, Right.LEAD);
+  }
+
   private void spread(List<RoleAssignment> news, String except) {
     for (String node : news.isEmpty() ? Set.<String>of() : connected.all()) {
       if (!node.equals(except)) {
@@ -431,13 +423,13 @@ public final class TopologyManager implements Protocol, ElectionView {
         new TopologyMessage.Handler() {
           @Override
           public void handle(TopologyMessage.State state) {
-            handleState(now, run, from, effects.mayLead(from) ? state : state.ofObserver());
+            handleState(now, run, from, mayLead(from) ? state : state.ofObserver());
           }
 
           @Override
           public void handle(TopologyMessage.Roles received) {
             List<RoleAssignment> allowed =
-                received.roles().stream().filter(role -> effects.mayLead(role.node())).toList();
+                received.roles().stream().filter(role -> mayLead(role.node())).toList();
             spread(roles.merge(allowed), from);
           }
 
@@ -481,7 +473,7 @@ public final class TopologyManager implements Protocol, ElectionView {
         peers.update(
             record.node(),
             record.incarnation(),
-            effects.mayLead(record.node())
+            mayLead(record.node())
                 ? seniority
                 : new MemberRecord.Seniority(seniority.birth(), Role.OBSERVER, 0));
     if (peer != null) {
@@ -516,8 +508,7 @@ public final class TopologyManager implements Protocol, ElectionView {
 
   @Override
   public List<String> voterNames() {
-    VoterSet voters = running == null ? null : running.electorate.voters();
-    return voters == null ? List.of() : voters.names();
+    return running == null ? List.of() : running.mandate.voterNames();
   }
 
   @Override
@@ -543,20 +534,18 @@ public final class TopologyManager implements Protocol, ElectionView {
   /** Processes the inputs since the last call, and performs what is due. */
   public void decide(Now now) {
     Running run = running(now);
-    run.participation.setRefused(now, effects.isRefusedTwin());
+    run.participation.setRefused(now, sessions.twinRefusal() != null);
     boolean paused = run.election.detectPause(now);
     if (run.electorate.highest() == null
-        && (effects.isLagging() || (effects.isLearning() && !connected.all().isEmpty()))) {
+        && (slowness.isLagging() || (contacts.isLearning() && !connected.all().isEmpty()))) {
       run.joinOrder.extendPatience();
     }
     if (run.joinOrder.mayHaveToWait(now)) {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
-    run.urgent |= run.electorate.search.advance(now, effects);
-    boolean storesVotes = run.election.hasVoters();
-    run.urgent |=
-        run.electorate.notes.advance(
-            now, storesVotes && effects.isDiskRefusing(now), effects.patienceNanos() > 0);
+    run.urgent |= run.electorate.search.advance(now, contacts);
+    boolean diskRefuses = run.election.hasVoters() && disk.refuses().test(now);
+    run.urgent |= run.electorate.notes.advance(now, diskRefuses, slowness.isSlow());
     if (!paused && untilDueNanos(now, run) > 0) {
       return;
     }

@@ -15,6 +15,7 @@ import dev.starling.core.message.LockMessage.Part;
 import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.message.LockMessage.Store;
 import dev.starling.core.message.LockMessage.Stored;
+import dev.starling.core.port.FakePeers;
 import dev.starling.core.topology.SeatsBench;
 import java.time.Duration;
 import java.util.List;
@@ -73,12 +74,12 @@ class LargeTableRulesTest {
     command(LARGE);
     bench.downgrade("y");
     assertEquals(Result.DONE, tryLock("without a seat"));
-    assertNull(bench.roomProblem);
+    assertNull(bench.limitProblem());
 
     bench.take("b", LockMessage.class);
     bench.downgrade("b");
     assertEquals(Result.FULL, tryLock("next"));
-    assertTrue(String.valueOf(bench.roomProblem).contains("once the voter b is upgraded"));
+    assertTrue(String.valueOf(bench.limitProblem()).contains("once the voter b is upgraded"));
     bench.advance(Duration.ofSeconds(20));
     assertEquals(List.of(), bench.take("b", LockMessage.class));
 
@@ -98,7 +99,7 @@ class LargeTableRulesTest {
     bench.advance(Duration.ofSeconds(3));
 
     assertEquals(List.of(), bench.take("b", Store.class).get(0).locks().entries());
-    assertNull(bench.roomProblem);
+    assertNull(bench.limitProblem());
   }
 
   @Test
@@ -162,7 +163,7 @@ class LargeTableRulesTest {
 
   @Test
   void partsAndWaitingChangesHaveALimit() {
-    Transfers transfers = new Transfers(bench);
+    Transfers transfers = new Transfers(new FakePeers(), node -> bench.sendingParts, bench);
     LockChanges part = orders(LATER, 1, LARGE);
     int parts = (int) (part.maxBytes() / part.bytes()) + 1;
     for (long i = 0; i < parts; i++) {

@@ -1,6 +1,8 @@
 package dev.starling.core.lock;
 
+import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.Feature;
@@ -8,12 +10,16 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.LockKeeper;
 import dev.starling.core.topology.SeatsBench;
 import dev.starling.crdt.Replica;
@@ -27,7 +33,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** The locks of the node {@code m}, which has just become commander. The test plays the others. */
-final class LockBench implements LockManager.Effects {
+final class LockBench implements ProtocolEffects {
   private record Sent(String to, Message message) {}
 
   final SeatsBench election;
@@ -35,7 +41,7 @@ final class LockBench implements LockManager.Effects {
   final long term;
   final Set<String> early = new HashSet<>();
   boolean sendingParts;
-  @Nullable String roomProblem;
+  private final Problems problems = new Problems();
   private final Set<String> earlier = new HashSet<>();
   private final String others;
   private final List<Sent> sent = new ArrayList<>();
@@ -56,6 +62,12 @@ final class LockBench implements LockManager.Effects {
             kept,
             Durability.none(),
             now -> election().mandate(),
+            copies(),
+            () -> false,
+            new Releases(),
+            new Punctuality(HealthConfig.DEFAULT, problems, node -> false),
+            new LockManager.Connections((now, node) -> {}, (now, node) -> {}, node -> sendingParts),
+            problems,
             new SplittableRandom(1)::nextLong,
             this);
     LockKeeper keeper =
@@ -140,54 +152,27 @@ final class LockBench implements LockManager.Effects {
   @Override
   public void emit(SwarmEvent event) {}
 
-  @Override
-  public long pauseNanos(Now now) {
-    return 0;
+  /** Returns the text of the problem that the table is near its limit; null if there is none. */
+  @Nullable String limitProblem() {
+    return problems.all().stream()
+        .filter(problem -> problem.code().equals("lock-table-nearly-full"))
+        .map(Problem::text)
+        .findAny()
+        .orElse(null);
   }
 
-  @Override
-  public boolean mayLock() {
-    return true;
+  private final class Releases extends FakePeers {
+    @Override
+    public boolean supports(String node, Feature feature) {
+      return switch (feature) {
+        case EARLY_RELEASE -> early.contains(node);
+        case LARGE_TABLES -> !earlier.contains(node);
+        default -> true;
+      };
+    }
   }
 
-  @Override
-  public boolean lacksForcedRelease(String node) {
-    return false;
-  }
-
-  @Override
-  public boolean releasesEarly(String node) {
-    return early.contains(node);
-  }
-
-  @Override
-  public boolean lacksLargeTables(String node) {
-    return earlier.contains(node);
-  }
-
-  @Override
-  public boolean isSendingParts(String node) {
-    return sendingParts;
-  }
-
-  @Override
-  public void reportRoom(Now now, @Nullable String problem) {
-    roomProblem = problem;
-  }
-
-  @Override
-  public boolean lacksLocks(String node) {
-    return false;
-  }
-
-  @Override
-  public void connect(Now now, String node) {}
-
-  @Override
-  public void reportShards(Now now, String group, @Nullable String problem) {}
-
-  @Override
-  public Copies copies() {
+  private static Copies copies() {
     TacticalOverlay.Effects alone =
         new TacticalOverlay.Effects() {
           @Override
@@ -200,23 +185,4 @@ final class LockBench implements LockManager.Effects {
             OverlayConfig.DEFAULT, Replica.of("m", 1), new SplittableRandom(1), alone)
         .copies();
   }
-
-  @Override
-  public List<String> voters() {
-    return election.written().names();
-  }
-
-  @Override
-  public void connectToVoters(Now now) {}
-
-  @Override
-  public boolean lacksData() {
-    return false;
-  }
-
-  @Override
-  public void reportData(Now now, @Nullable String problem) {}
-
-  @Override
-  public void reportUnsafe(Now now, String what) {}
 }

@@ -17,7 +17,12 @@ import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.monitor.FakeMembers;
+import dev.starling.core.monitor.Punctuality;
+import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.problem.DiscoveryStatus;
+import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link TopologyManager} of a node {@value #SELF} in virtual time. The test writes the
  * messages of the other members, which are reachable while they are connected.
  */
-final class TopologyBench implements TopologyManager.Effects {
+final class TopologyBench implements ProtocolEffects {
   static final String SELF = "m";
 
   /** Births of other members, below and above that of the node itself. */
@@ -53,7 +58,6 @@ final class TopologyBench implements TopologyManager.Effects {
   boolean isLearning;
 
   private final TreeSet<String> connected = new TreeSet<>();
-  private final LockKeeper locks;
   private long elapsedNanos;
   private long suspendedMillis;
 
@@ -70,7 +74,7 @@ final class TopologyBench implements TopologyManager.Effects {
 
   /** Starts a node that stores its votes immediately. */
   TopologyBench(Quorum quorum, Vote kept, LockKeeper locks) {
-    this.locks = locks;
+    Problems problems = new Problems();
     this.topology =
         new TopologyManager(
             SELF,
@@ -79,9 +83,15 @@ final class TopologyBench implements TopologyManager.Effects {
             ElectionOptions.DEFAULT,
             HealthConfig.DEFAULT,
             new Connected(),
-            kept,
-            this::keep,
-            true,
+            new FakePeers(),
+            new Punctuality(HealthConfig.DEFAULT, problems, node -> false),
+            new Contacts(
+                new DiscoveryStatus(problems, events::add),
+                () -> false,
+                () -> false,
+                () -> isLearning),
+            new TopologyManager.Disk(kept, this::keep, true, now -> false),
+            () -> locks,
             new SplittableRandom(3),
             this);
     topology.handleDiscoveryStarted(now());
@@ -231,55 +241,5 @@ final class TopologyBench implements TopologyManager.Effects {
   @Override
   public void emit(SwarmEvent event) {
     events.add(event);
-  }
-
-  @Override
-  public boolean isContacting() {
-    return false;
-  }
-
-  @Override
-  public boolean isLearning() {
-    return isLearning;
-  }
-
-  @Override
-  public boolean isSearching() {
-    return false;
-  }
-
-  @Override
-  public boolean isSearchFailing() {
-    return false;
-  }
-
-  @Override
-  public boolean isLagging() {
-    return false;
-  }
-
-  @Override
-  public long patienceNanos() {
-    return 0;
-  }
-
-  @Override
-  public boolean isRefusedTwin() {
-    return false;
-  }
-
-  @Override
-  public boolean mayLead(String node) {
-    return true;
-  }
-
-  @Override
-  public boolean isDiskRefusing(Now now) {
-    return false;
-  }
-
-  @Override
-  public LockKeeper locks() {
-    return locks;
   }
 }
