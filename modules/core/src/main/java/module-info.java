@@ -37,6 +37,15 @@ module dev.starling.core {
   exports dev.starling.core.overlay to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.overlay.catchup to
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.core.overlay.counter to
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.core.overlay.store to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.port to
       dev.starling.swarm,
       dev.starling.testkit;

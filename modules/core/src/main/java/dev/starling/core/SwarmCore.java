@@ -24,6 +24,8 @@ import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.MemoryWarning;
+import dev.starling.core.overlay.NodeMembers;
+import dev.starling.core.overlay.NodeOutput;
 import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteMajority;
@@ -107,7 +109,7 @@ public final class SwarmCore implements Timed {
   final LinkScheduler links;
   final LinkSampler sampler;
   final OwnIncarnation incarnation;
-  final WriteMajority majority;
+  private final WriteMajority majority;
   final Punctuality punctuality;
 
   /** Events of the monitor that other protocols have not processed yet. */
@@ -166,7 +168,12 @@ public final class SwarmCore implements Timed {
     this.durability = new Durability(journal, this::image);
     this.majority =
         new WriteMajority(
-            self, config.topology().quorum(), monitor.members(), () -> sessions().rights());
+            self,
+            config.topology().quorum(),
+            monitor.members(),
+            peers,
+            this::topology,
+            now -> locks().holdsAny(now));
     this.overlay =
         new TacticalOverlay(
             config.overlay(),
@@ -174,7 +181,13 @@ public final class SwarmCore implements Timed {
             kept.store(),
             durability,
             random,
-            new OverlayEffects(this));
+            new NodeOutput(links, events, this::raiseIncarnation),
+            new NodeMembers(
+                monitor.members(),
+                peers,
+                () -> view().isActive(),
+                now -> locks().completeness(now)),
+            majority);
     links.pullFrom(Lane.STATE, (now, node, lane, maxBytes) -> overlay.poll(now, node, maxBytes));
     this.comms = new CommsManager(self, incarnation, config.comms(), links, new CommsEffects(this));
     this.topology =
@@ -325,6 +338,10 @@ public final class SwarmCore implements Timed {
       // A lease store can name a commander that discovery has not reported yet.
       connector.handleReachable(now, node);
     }
+  }
+
+  private void raiseIncarnation(Now now, long seen) {
+    incarnation.raiseAbove(now, seen);
   }
 
   private static List<String> announcedFeatures(CoreConfig config) {

@@ -10,7 +10,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
 import dev.starling.core.lock.Succession;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.testkit.world.LeaseServer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 enum PlantedBug implements LongFunction<@Nullable String> {
   /** A received snapshot replaces the store instead of being merged into it. */
-  WRONG_JOIN(new Patch("overlay/OverlayReplica", "before.merge(that)", "that")),
+  WRONG_JOIN(new Patch("overlay/store/OverlayReplica", "before.merge(that)", "that")),
 
   /** After a restart from an old disk the node writes under the replica id it had before. */
   REUSED_DOT(
       new Patch(
-          "overlay/OverlayReplica",
+          "overlay/store/OverlayReplica",
           "this.snapshot = new OverlaySnapshot(store);",
           """
           this.snapshot = new OverlaySnapshot(store);
@@ -30,14 +30,14 @@ enum PlantedBug implements LongFunction<@Nullable String> {
               .forEach(this::rename);
           """),
       new Patch(
-          "overlay/Synchronizer",
+          "overlay/retirement/Incarnations",
           "theirs.get(replica.self()) > ours.get(replica.self())",
           "false")),
 
   /** Removals by other nodes advance the version vector, but remove nothing. */
   DROPPED_REMOVAL(
       new Patch(
-          "overlay/OverlayReplica",
+          "overlay/store/OverlayReplica",
           "taken = limits.withoutCrowd(delta, store);",
           """
           taken =
@@ -49,18 +49,18 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   /** The version vector of a snapshot is merged with its first range instead of its last. */
   VECTOR_MERGED_TOO_EARLY(
       new Patch(
-          "overlay/SnapshotTransfer",
+          "overlay/catchup/SnapshotTransfer",
           "if (!current.isComplete()) {",
           "replica.merge(now, current.store()); if (!current.isComplete()) {")),
 
   /** Each range is read from the current store instead of the one the transfer began with. */
   STALE_RANGE(
       new Patch(
-          "overlay/SnapshotSender",
+          "overlay/catchup/SnapshotSender",
           "private final CausalStore<OverlayKey, Value.Dictionary> store;",
           "CausalStore<OverlayKey, Value.Dictionary> store;"),
       new Patch(
-          "overlay/SnapshotSenders",
+          "overlay/catchup/SnapshotSenders",
           "return sender == null ? null : sender.poll(now, maxBytes);",
           """
           if (sender == null) {
@@ -72,7 +72,7 @@ enum PlantedBug implements LongFunction<@Nullable String> {
 
   /** A fetch trusts the version vector, which does not show what was removed. */
   UNCHECKED_NEWS(
-      new Patch("overlay/SnapshotReceiver", "if (!ours.equals(theirs)) {", "if (false) {")),
+      new Patch("overlay/catchup/SnapshotReceiver", "if (!ours.equals(theirs)) {", "if (false) {")),
 
   /** Changes are sent back to the peer that they came from. */
   ECHO(
@@ -84,7 +84,7 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   /** Timestamps of other nodes move the clock however far ahead they are. */
   UNLIMITED_CLOCK(
       new Patch(
-          "overlay/OverlayReplica",
+          "overlay/store/OverlayReplica",
           "observe(Write<OverlayKey, Value.Dictionary> write) { if (!clock.observe(write.stamp()))",
           """
           observe(Write<OverlayKey, Value.Dictionary> write) {
@@ -95,11 +95,11 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   /** An ended incarnation is retired at once, even if other nodes have more of its changes. */
   RETIRED_TOO_EARLY(
       new Patch(
-          "overlay/IncarnationRetirement",
+          "overlay/retirement/IncarnationRetirement",
           "started ? roundNanos - (now",
           "started ? MIN_ROUND_NANOS - (now"),
       new Patch(
-          "overlay/IncarnationRetirement",
+          "overlay/retirement/IncarnationRetirement",
           "!isDue(now, replica, counter, peers, complete)",
           "false")),
 
@@ -148,14 +148,14 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   /** A share that is folded into another one is not removed. */
   COUNTED_TWICE(
       new Patch(
-          "overlay/Counters",
+          "overlay/counter/Counters",
           "changes.put(ShareIndex.shareKey(counter, holder), CounterShare.FOLDED.toStored());",
           "")),
 
   /** A node that receives an entry starts its expiry time again. */
   LIVES_AGAIN(
       new Patch(
-          "overlay/Expiry",
+          "overlay/store/Expiry",
           "deadline.dueNanos = announcement.dueNanos();",
           "deadline.dueNanos = now.nanos() + ttlMillis * 1_000_000;"));
 

@@ -64,7 +64,7 @@ class PlantedBugsTest {
 
   @Test
   void refusesPatchesThatDoNotApply() {
-    Patch missing = new Patch("overlay/OverlayReplica", "no such code", "");
+    Patch missing = new Patch("overlay/store/OverlayReplica", "no such code", "");
     assertThrows(AssertionError.class, () -> Patch.load(List.of(missing), directory));
   }
 

@@ -8,7 +8,7 @@ import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.NamedWrites;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.Copies;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.VersionVector;

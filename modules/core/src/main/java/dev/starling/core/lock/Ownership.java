@@ -1,7 +1,7 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.api.Token;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

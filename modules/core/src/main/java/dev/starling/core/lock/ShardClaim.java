@@ -3,7 +3,7 @@ package dev.starling.core.lock;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.ShardSet;
 import dev.starling.core.message.Stamps;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package dev.starling.core.lock;
 
 import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.Copies;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.HybridClock;

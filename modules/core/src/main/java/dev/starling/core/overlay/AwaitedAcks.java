@@ -2,6 +2,10 @@ package dev.starling.core.overlay;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.peer.SyncPeers;
+import dev.starling.core.overlay.peer.Vectors;
+import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
 import java.time.Duration;
@@ -53,8 +57,10 @@ final class AwaitedAcks {
   }
 
   private final OverlayReplica replica;
+  private final SyncPeers peers;
   private final Synchronizer synchronizer;
-  private final TacticalOverlay.Effects effects;
+  private final OverlayMembers members;
+  private final Majority majority;
 
   /** In the order of the calls. A later one never completes before an earlier one. */
   private final Map<Ack, Set<Waiter>> byAck = new EnumMap<>(Ack.class);
@@ -67,10 +73,17 @@ final class AwaitedAcks {
   private long calls;
   private boolean left;
 
-  AwaitedAcks(OverlayReplica replica, Synchronizer synchronizer, TacticalOverlay.Effects effects) {
+  AwaitedAcks(
+      OverlayReplica replica,
+      SyncPeers peers,
+      Synchronizer synchronizer,
+      OverlayMembers members,
+      Majority majority) {
     this.replica = replica;
+    this.peers = peers;
     this.synchronizer = synchronizer;
-    this.effects = effects;
+    this.members = members;
+    this.majority = majority;
   }
 
   private static int compare(Waiter a, Waiter b) {
@@ -92,7 +105,7 @@ final class AwaitedAcks {
   }
 
   private boolean isStored(Waiter waiter) {
-    return Synchronizer.containsAll(replica.vector(), waiter.changes);
+    return Vectors.containsAll(replica.vector(), waiter.changes);
   }
 
   /** Returns whether a caller waits for more than one other node. */
@@ -131,8 +144,8 @@ final class AwaitedAcks {
   }
 
   private List<String> confirmers(Waiter waiter) {
-    List<String> found = new ArrayList<>(synchronizer.members());
-    found.removeIf(node -> !synchronizer.hasConfirmed(node, waiter.changes));
+    List<String> found = new ArrayList<>(peers.names());
+    found.removeIf(node -> !peers.hasConfirmed(node, waiter.changes));
     return found;
   }
 
@@ -142,7 +155,7 @@ final class AwaitedAcks {
     }
     if (needsManyMembers()) {
       boolean all = quickest.isEmpty() || isAwaited(Ack.ALL);
-      synchronizer.hurryOwnWrites(now, all ? synchronizer.members() : quickest);
+      synchronizer.hurryOwnWrites(now, all ? peers.names() : quickest);
     }
     if (isAwaited(Ack.ONE)) {
       synchronizer.hurryOwnWrites(now, synchronizer.directTargets());
@@ -160,14 +173,14 @@ final class AwaitedAcks {
     if (!isStored(waiter)) {
       return false;
     }
-    Predicate<String> has = node -> synchronizer.hasConfirmed(node, waiter.changes);
+    Predicate<String> has = node -> peers.hasConfirmed(node, waiter.changes);
     // Nobody would accept the write from a member without the right to write.
-    Predicate<String> keeps = node -> has.test(node) && effects.mayWrite(node);
+    Predicate<String> keeps = node -> has.test(node) && members.mayWrite(node);
     return switch (waiter.ack) {
       case LOCAL -> true;
-      case ONE -> synchronizer.members().stream().anyMatch(keeps);
-      case MAJORITY -> effects.isMajority(now, keeps);
-      case ALL -> effects.isMajority(now, keeps) && effects.isEveryMember(now, has);
+      case ONE -> peers.names().stream().anyMatch(keeps);
+      case MAJORITY -> majority.isMajority(now, keeps);
+      case ALL -> majority.isMajority(now, keeps) && majority.isEveryMember(now, has);
     };
   }
 
@@ -213,7 +226,7 @@ final class AwaitedAcks {
     }
     return confirmers(late).size()
         + " of "
-        + synchronizer.members().size()
+        + peers.names().size()
         + " connected members confirmed the write"
         + time
         + ", too few for "

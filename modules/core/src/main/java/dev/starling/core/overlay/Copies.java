@@ -2,6 +2,12 @@ package dev.starling.core.overlay;
 
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Stamps;
+import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.peer.OverlayOutput;
+import dev.starling.core.overlay.peer.SyncPeers;
+import dev.starling.core.overlay.store.OverlayReplica;
+import dev.starling.core.overlay.store.Tenure;
+import dev.starling.core.overlay.store.Tenures;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
@@ -15,32 +21,44 @@ import java.util.function.Predicate;
 /** Tells which changes this node and its members have, for those who must wait for that. */
 public final class Copies {
   private final OverlayReplica replica;
+  private final SyncPeers peers;
   private final Synchronizer synchronizer;
-  private final TacticalOverlay.Effects effects;
+  private final OverlayOutput output;
+  private final OverlayMembers members;
+  private final Majority majority;
 
   private final List<Survey> surveys = new ArrayList<>();
   private final Tenures tenures = new Tenures();
   private long lastSurvey;
 
-  Copies(OverlayReplica replica, Synchronizer synchronizer, TacticalOverlay.Effects effects) {
+  Copies(
+      OverlayReplica replica,
+      SyncPeers peers,
+      Synchronizer synchronizer,
+      OverlayOutput output,
+      OverlayMembers members,
+      Majority majority) {
     this.replica = replica;
+    this.peers = peers;
     this.synchronizer = synchronizer;
-    this.effects = effects;
+    this.output = output;
+    this.members = members;
+    this.majority = majority;
   }
 
   /** Returns the names of the connected members that share the state. */
   public Set<String> members() {
-    return synchronizer.members();
+    return peers.names();
   }
 
   /** Returns whether a member is connected, and can be asked for changes and pass them on. */
   public boolean isSource(String member) {
-    return members().contains(member) && effects.mayWrite(member) && effects.readsSummaries(member);
+    return members().contains(member) && members.mayWrite(member) && members.readsSummaries(member);
   }
 
   /** Returns whether this node and the members that {@code has} accepts are a majority. */
   public boolean isMajority(Now now, Predicate<String> has) {
-    return effects.isMajority(now, has);
+    return majority.isMajority(now, has);
   }
 
   /** Returns the changes that this process has made, including those that are not on disk yet. */
@@ -71,7 +89,7 @@ public final class Copies {
 
   /** Returns whether a connected member has confirmed these changes. */
   public boolean isConfirmedBy(String member, VersionVector changes) {
-    return synchronizer.hasConfirmed(member, changes);
+    return peers.hasConfirmed(member, changes);
   }
 
   /** Sends the writes of this node without a pause, and has them acknowledged at once. */
@@ -91,17 +109,18 @@ public final class Copies {
 
   /** See {@link TacticalOverlay#hasDataOf}. */
   public boolean hasDataOf(String member) {
-    return synchronizer.hasDataOf(member);
+    return peers.hasDataOf(member);
   }
 
   /** Returns the time since a byte has last arrived from a connected member. */
   public long silentNanos(String member) {
-    return effects.silentNanos(member);
+    return members.silentNanos(member);
   }
 
   /** Returns the median of the wall clocks of all members, as a timestamp. */
   public long swarmStamp(Now now) {
-    return HybridClock.stamp(Math.max(0, now.epochMillis() + replica.clocks.offsetMillis(now)), 0);
+    return HybridClock.stamp(
+        Math.max(0, now.epochMillis() + replica.clocks().offsetMillis(now)), 0);
   }
 
   /**
@@ -110,15 +129,12 @@ public final class Copies {
    * @param what names what it holds
    */
   public Tenure beginTenure(Now now, String what, Stamps first, Tenure.Source source) {
-    replica.stampAbove(now, first.floor());
-    Tenure tenure = new Tenure(replica, tenures, what, first, source);
-    tenures.handleBegun(what, tenure);
-    return tenure;
+    return tenures.begin(now, replica, what, first, source);
   }
 
   /** Returns a survey that gets answers until {@link #endSurvey}. */
   public Survey beginSurvey() {
-    Survey survey = new Survey(++lastSurvey, replica, effects);
+    Survey survey = new Survey(++lastSurvey, replica, output, members);
     surveys.add(survey);
     return survey;
   }

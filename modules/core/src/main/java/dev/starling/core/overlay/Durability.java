@@ -1,5 +1,6 @@
 package dev.starling.core.overlay;
 
+import dev.starling.core.overlay.store.Disk;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Timed;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * stored, which is retried with increasing pauses. Changes from other nodes are still applied
  * meanwhile, and are part of that image.
  */
-public final class Durability implements Timed {
+public final class Durability implements Disk, Timed {
   static final long FIRST_PAUSE_NANOS = 1_000_000_000L;
   static final long LONGEST_PAUSE_NANOS = 10_000_000_000L;
 
@@ -75,6 +76,7 @@ public final class Durability implements Timed {
   }
 
   /** Returns why local writes are refused now; null if they are accepted. */
+  @Override
   public @Nullable String refusal(Now now) {
     if (failure != null) {
       return failure;
@@ -103,6 +105,7 @@ public final class Durability implements Timed {
   }
 
   /** Stores an entry without waiting for the result. */
+  @Override
   public void store(StateJournal.Entry entry) {
     if (journal != null && acceptsEntries()) {
       journal.add(++number, entry);
@@ -110,6 +113,7 @@ public final class Durability implements Timed {
   }
 
   /** Stores superseded writes. No image contains them, so they are stored again after a failure. */
+  @Override
   public void storeAside(StateJournal.Superseded writes) {
     if (journal == null) {
       return;
@@ -130,6 +134,7 @@ public final class Durability implements Timed {
   }
 
   /** Replaces the contents of the journal by the complete state. */
+  @Override
   public void storeEverything() {
     if (journal != null && acceptsEntries()) {
       journal.replace(++number, everything.get());

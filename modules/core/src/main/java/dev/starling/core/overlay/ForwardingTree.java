@@ -1,5 +1,6 @@
 package dev.starling.core.overlay;
 
+import dev.starling.core.overlay.sending.Fanout;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -12,4 +13,5 @@ import java.util.function.Supplier;
  *     writer
  * @param size the number of nodes in the tree
  */
-public record ForwardingTree(Supplier<List<String>> neighbors, Set<String> included, int size) {}
+public record ForwardingTree(Supplier<List<String>> neighbors, Set<String> included, int size)
+    implements Fanout.Tree {}

@@ -3,6 +3,9 @@ package dev.starling.core.overlay;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.peer.OverlayOutput;
+import dev.starling.core.overlay.store.OverlayReplica;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,21 +20,23 @@ import org.jspecify.annotations.Nullable;
 public final class Survey {
   private final long number;
   private final OverlayReplica replica;
-  private final TacticalOverlay.Effects effects;
+  private final OverlayOutput output;
+  private final OverlayMembers members;
   private final Set<String> asked = new HashSet<>();
   private final Map<String, OverlayMessage.State> answers = new HashMap<>();
   private final Set<String> caughtUp = new HashSet<>();
 
-  Survey(long number, OverlayReplica replica, TacticalOverlay.Effects effects) {
+  Survey(long number, OverlayReplica replica, OverlayOutput output, OverlayMembers members) {
     this.number = number;
     this.replica = replica;
-    this.effects = effects;
+    this.output = output;
+    this.members = members;
   }
 
   /** Asks a member once on each connection, and otherwise only {@code again}. */
   public void ask(String member, boolean again) {
     if (asked.add(member) || again) {
-      effects.send(member, new OverlayMessage.StateRequest(number));
+      output.send(member, new OverlayMessage.StateRequest(number));
     }
   }
 
@@ -60,7 +65,7 @@ public final class Survey {
     Completeness before = copyOf(from);
     if (asked.contains(from)
         && state.full()
-        && (state.survey() == number || !effects.supports(from, Feature.SURVEYS))
+        && (state.survey() == number || !members.supports(from, Feature.SURVEYS))
         && (before == null || state.copy().compareTo(before) > 0)) {
       answers.put(from, state);
       caughtUp.remove(from);

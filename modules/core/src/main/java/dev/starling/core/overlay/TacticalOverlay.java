@@ -8,14 +8,20 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
-import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
-import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.counter.Counters;
+import dev.starling.core.overlay.counter.ShareIndex;
+import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.peer.OverlayOutput;
+import dev.starling.core.overlay.peer.SyncPeers;
+import dev.starling.core.overlay.store.Expiry;
+import dev.starling.core.overlay.store.OverlayReplica;
+import dev.starling.core.overlay.store.StoreLimits;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
-import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
@@ -30,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -51,11 +56,14 @@ public final class TacticalOverlay implements Protocol {
   private final Durability durability;
   private final Expiry expiry;
   private final OverlayReplica replica;
+  private final SyncPeers peers;
   private final Synchronizer synchronizer;
   private final Counters counters;
   private final AwaitedAcks acks;
   private final Copies copies;
-  private final Effects effects;
+  private final ShareIndex shares;
+  private final OverlayMembers members;
+  private final Majority majority;
 
   /** What other members must have before this node leaves; null until it begins to leave. */
   private @Nullable VersionVector handover;
@@ -66,123 +74,11 @@ public final class TacticalOverlay implements Protocol {
   /** Whether the expiry of stored entries is known. */
   private boolean started;
 
-  /** Effects on the outside, and what the overlay has to know about members. */
-  public interface Effects extends ProtocolEffects {
-    /**
-     * Returns whether all Starling nodes in the list of members are connected and support shared
-     * state. No incarnation is retired otherwise.
-     */
-    default boolean areMembersComplete(Now now) {
-      return false;
-    }
-
-    /** Returns whether this node and the members that {@code has} accepts are a majority. */
-    default boolean isMajority(Now now, Predicate<String> has) {
-      return false;
-    }
-
-    /** Returns whether {@code has} accepts every Starling member that is not down. */
-    default boolean isEveryMember(Now now, Predicate<String> has) {
-      return false;
-    }
-
-    /** A connected node has turned out to be a Starling node that shares the state. */
-    default void memberConnected(Now now, String node) {}
-
-    /** Returns whether another node is in the list of members, even if it is down. */
-    default boolean isListed(String node) {
-      return false;
-    }
-
-    /** Returns whether a connected member answers, may write, and has {@link Feature#WILLS}. */
-    default boolean mayInherit(String node) {
-      return false;
-    }
-
-    /** Returns why writes of users would reach no other node; null if they are accepted. */
-    default @Nullable String writeRefusal() {
-      return null;
-    }
-
-    /** Returns whether this node has the right to write. */
-    default boolean mayWriteItself() {
-      return true;
-    }
-
-    /** Returns how much the answer of this node to a survey proves. */
-    default Completeness completeness(Now now) {
-      return Completeness.PARTIAL;
-    }
-
-    /** Returns whether a Starling member is down. */
-    default boolean isMemberDown(Now now) {
-      return false;
-    }
-
-    /**
-     * Returns whether a connected member may change the shared state. This node only sends changes
-     * to others, and ignores which ones they have made.
-     */
-    default boolean mayWrite(String node) {
-      return true;
-    }
-
-    /** Returns whether a connected member has announced {@link Feature#SUMMARIES}. */
-    default boolean readsSummaries(String node) {
-      return false;
-    }
-
-    /**
-     * Returns whether a connected member has announced a feature. Implement this only together with
-     * {@link #wake}: members with the newer features do not answer each message.
-     */
-    default boolean supports(String node, Feature feature) {
-      return false;
-    }
-
-    /** Returns whether a member is connected and answers. */
-    default boolean isReachable(String node) {
-      return true;
-    }
-
-    /** Returns the round trip to a connected member without queues; 0 if it is not known. */
-    default long roundTripNanos(String node) {
-      return 0;
-    }
-
-    /** Returns the time since a byte has last arrived from a connected member. */
-    default long silentNanos(String node) {
-      return 0;
-    }
-
-    /**
-     * There are messages for a member. From now on, the implementation calls {@link #poll} whenever
-     * the link has room, until that returns null.
-     *
-     * @param bulk whether they may yield to all other traffic
-     * @return false if it does not poll. The messages are then passed to {@link #send}, as fast as
-     *     the member answers them
-     */
-    default boolean wake(String node, boolean bulk) {
-      return false;
-    }
-
-    /** Sends a small message that may wait for other traffic to that member. */
-    default void sendLater(String node, Message message) {
-      send(node, message);
-    }
-
-    /** Returns the incarnation of a connected node; empty if it is not connected. */
-    default OptionalLong incarnationOf(String node) {
-      return OptionalLong.empty();
-    }
-
-    /**
-     * Another member knows a higher incarnation of this node than its own. The implementation calls
-     * {@link #handleIncarnationChanged} before it returns, or ignores the report.
-     */
-    default void higherIncarnationSeen(Now now, long incarnation) {}
-  }
+  /**
+   * The surroundings of an overlay that runs without a node. Only {@link #send} and {@link #emit}
+   * must be implemented.
+   */
+  public interface Effects extends OverlayOutput, OverlayMembers, Majority {}
 
   /** Creates an empty replica that stores nothing. */
   public TacticalOverlay(
@@ -205,23 +101,40 @@ public final class TacticalOverlay implements Protocol {
       Durability durability,
       RandomGenerator random,
       Effects effects) {
+    this(config, self, kept, durability, random, effects, effects, effects);
+  }
+
+  /** Creates the replica of a node, whose surroundings are separate parts. */
+  public TacticalOverlay(
+      OverlayConfig config,
+      Replica self,
+      CausalStore<OverlayKey, Value.Dictionary> kept,
+      Durability durability,
+      RandomGenerator random,
+      OverlayOutput output,
+      OverlayMembers members,
+      Majority majority) {
     this.limits = new StoreLimits(config);
     this.random = random;
     this.durability = durability;
     this.expiry = new Expiry(random);
+    this.shares = new ShareIndex(kept);
     this.replica =
-        new OverlayReplica(config, limits, self, kept, durability, expiry, effects::emit);
-    this.synchronizer = new Synchronizer(config, replica, random, effects);
+        new OverlayReplica(config, limits, self, kept, durability, expiry, shares, output::emit);
+    this.peers = new SyncPeers(replica, members);
+    this.synchronizer = new Synchronizer(config, replica, peers, random, output, members);
     this.counters =
         new Counters(
             replica,
+            shares,
             durability,
-            effects,
-            synchronizer,
+            members,
+            peers,
             (now, values) -> write(now, values, true, WriteCallback.IGNORED));
-    this.acks = new AwaitedAcks(replica, synchronizer, effects);
-    this.copies = new Copies(replica, synchronizer, effects);
-    this.effects = effects;
+    this.acks = new AwaitedAcks(replica, peers, synchronizer, members, majority);
+    this.copies = new Copies(replica, peers, synchronizer, output, members, majority);
+    this.members = members;
+    this.majority = majority;
   }
 
   /**
@@ -372,7 +285,7 @@ public final class TacticalOverlay implements Protocol {
    * result stays true until the connection ends.
    */
   public boolean hasDataOf(String member) {
-    return synchronizer.hasDataOf(member);
+    return peers.hasDataOf(member);
   }
 
   /**
@@ -392,9 +305,9 @@ public final class TacticalOverlay implements Protocol {
    * to write, from which no other node would accept the data.
    */
   public boolean isDataHeldBy(String member) {
-    return effects.mayWrite(member)
-        && ((handover != null && synchronizer.hasConfirmed(member, handover))
-            || synchronizer.hasConfirmed(member, replica.staged().vector()));
+    return members.mayWrite(member)
+        && ((handover != null && peers.hasConfirmed(member, handover))
+            || peers.hasConfirmed(member, replica.staged().vector()));
   }
 
   /** Serves those who wait for other nodes. Must be called at the end of each input. */
@@ -416,7 +329,7 @@ public final class TacticalOverlay implements Protocol {
    * @param watcher gets the key, and its value; null if it is removed
    */
   public void watchEntries(BiConsumer<OverlayKey, Value.@Nullable Dictionary> watcher) {
-    replica.watcher = watcher;
+    replica.watchEntries(watcher);
   }
 
   /**
@@ -435,7 +348,7 @@ public final class TacticalOverlay implements Protocol {
   private void removeExpired(Now now) {
     if (!started) {
       started = true;
-      long wallMillis = replica.clocks.millis(now);
+      long wallMillis = replica.clocks().millis(now);
       replica
           .store()
           .forEach(write -> expiry.changed(now, write.key(), write, replica.self(), wallMillis));
@@ -444,7 +357,7 @@ public final class TacticalOverlay implements Protocol {
       return;
     }
     Map<OverlayKey, Value.@Nullable Dictionary> removals = new LinkedHashMap<>();
-    for (OverlayKey key : expiry.due(now, replica.staged(), replica.clocks.millis(now))) {
+    for (OverlayKey key : expiry.due(now, replica.staged(), replica.clocks().millis(now))) {
       removals.put(key, null);
     }
     if (!removals.isEmpty() && durability.refusal(now) == null) {
@@ -479,7 +392,7 @@ public final class TacticalOverlay implements Protocol {
   }
 
   private void checkAdmitted() {
-    String refusal = effects.writeRefusal();
+    String refusal = members.writeRefusal();
     if (refusal != null) {
       throw notKept(refusal);
     }
@@ -536,9 +449,9 @@ public final class TacticalOverlay implements Protocol {
     return replica.snapshot();
   }
 
-  /** Same as {@link CounterShare#totalsIn} for the current state, without reading all of it. */
+  /** Same as {@code CounterShare.totalsIn} for the current state, without reading all of it. */
   public Map<SharedKey, Long> counterTotals() {
-    return replica.shares.totals();
+    return shares.totals();
   }
 
   /** Returns the current state including writes that are not on disk yet. */
@@ -555,7 +468,7 @@ public final class TacticalOverlay implements Protocol {
 
   /** A member that supports shared state is connected. */
   public void handleConnected(Now now, String node) {
-    effects.memberConnected(now, node);
+    majority.memberConnected(now, node);
     synchronizer.handleConnected(now, node);
   }
 
@@ -650,7 +563,7 @@ public final class TacticalOverlay implements Protocol {
 
   /** Returns whether there is a connected member that replicates the shared data. */
   public boolean hasMembers() {
-    return synchronizer.hasMembers();
+    return peers.size() > 0;
   }
 
   /**
@@ -688,7 +601,7 @@ public final class TacticalOverlay implements Protocol {
    * milliseconds.
    */
   public long clockOffsetMillis(Now now) {
-    return replica.clocks.offsetMillis(now);
+    return replica.clocks().offsetMillis(now);
   }
 
   /** Returns how much memory the store takes. */

@@ -6,17 +6,17 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Right;
-import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Voters;
 import dev.starling.core.monitor.Membership;
+import dev.starling.core.port.ElectionView;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -27,11 +27,13 @@ import java.util.function.Supplier;
  * that crashed and were replaced. The size is the most members that were healthy at one time. A
  * partition does not lower it, and neither does a replacement raise it.
  */
-public final class WriteMajority implements Protocol {
+public final class WriteMajority implements Protocol, Majority {
   private final String self;
   private final Quorum quorum;
   private final Membership members;
-  private final Supplier<Rights> rights;
+  private final PeerView peers;
+  private final Supplier<ElectionView> election;
+  private final Predicate<Now> holdsLease;
 
   /** The healthy Starling members that have the right to write. */
   private final Set<String> healthy = new HashSet<>();
@@ -42,11 +44,24 @@ public final class WriteMajority implements Protocol {
   /** The size of the swarm without this node. */
   private int others;
 
-  public WriteMajority(String self, Quorum quorum, Membership members, Supplier<Rights> rights) {
+  /**
+   * Creates the rule of a node.
+   *
+   * @param holdsLease whether this node holds a lock or a shard
+   */
+  public WriteMajority(
+      String self,
+      Quorum quorum,
+      Membership members,
+      PeerView peers,
+      Supplier<ElectionView> election,
+      Predicate<Now> holdsLease) {
     this.self = self;
     this.quorum = quorum;
     this.members = members;
-    this.rights = rights;
+    this.peers = peers;
+    this.election = election;
+    this.holdsLease = holdsLease;
   }
 
   @Override
@@ -61,14 +76,19 @@ public final class WriteMajority implements Protocol {
     others = Math.max(healthy.size(), Math.min(others, listed.size()));
   }
 
+  @Override
+  public void memberConnected(Now now, String node) {
+    handleMember(now, node);
+  }
+
   /** The status, the kind or the rights of a member may have changed. */
-  public void handleMember(Now now, String node) {
+  private void handleMember(Now now, String node) {
     NodeHealth member = members.health(now, node);
     healthy.remove(node);
     if (member == null) {
       return;
     }
-    if (member.kind() != PeerKind.STARLING || !rights.get().allows(node, Right.WRITE)) {
+    if (member.kind() != PeerKind.STARLING || !peers.rights().allows(node, Right.WRITE)) {
       listed.remove(node);
       return;
     }
@@ -85,16 +105,25 @@ public final class WriteMajority implements Protocol {
    * <p>A new process under the name of a voter counts as that voter, so that writes go on after a
    * lost majority. Not so for a holder: the real voters may run behind a partition, and choose the
    * next. If that process has got a seat of its own, the name has two seats, and counts once.
-   *
-   * @param voters the voters of a swarm with {@link Quorum#majorityOf}; empty before it has any
-   * @param states tells whose seats have no process
-   * @param holds whether this node commands, or holds a lock or a shard
    */
-  public boolean isReached(
-      List<String> voters, Voters states, BooleanSupplier holds, Predicate<String> has) {
+  @Override
+  public boolean isMajority(Now now, Predicate<String> has) {
+    ElectionView elected = election.get();
+    List<String> voters = elected.voterNames();
+    Voters states = elected.voters();
     return isReached(voters, has)
         && (isReached(voters, node -> has.test(node) && !isMissing(states, node))
-            || !holds.getAsBoolean());
+            || !(elected.commands() || holdsLease.test(now)));
+  }
+
+  @Override
+  public boolean isEveryMember(Now now, Predicate<String> has) {
+    return members.snapshot(now).stream()
+        .allMatch(
+            member ->
+                member.kind() != PeerKind.STARLING
+                    || member.status() == NodeStatus.DOWN
+                    || has.test(member.node()));
   }
 
   private static boolean isMissing(Voters states, String node) {

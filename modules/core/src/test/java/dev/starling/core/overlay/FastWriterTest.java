@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.store.DeltaLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ class FastWriterTest {
   private static final int PERIOD_MILLIS = 2_000;
 
   /** A message has room for three values, and a link delivers at most one message in 5 ms. */
-  private static final String PADDING = "x".repeat(DeltaSender.MAX_BATCH_BYTES / 4);
+  private static final String PADDING = "x".repeat(DeltaLog.MAX_BATCH_BYTES / 4);
 
   private static final int MILLIS_PER_MESSAGE = 5;
 

@@ -9,6 +9,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.store.DeltaLog;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
@@ -32,16 +33,19 @@ import java.util.TreeSet;
  * Several overlays connected in memory, on one virtual clock. Like a scheduler, it asks for
  * messages while a wire has room.
  */
-final class OverlayBench {
-  static final int WIRE_MESSAGES = 4;
+public final class OverlayBench {
+  /** The send window of an overlay that runs alone, as the protocol page states it. */
+  public static final int MAX_UNANSWERED = 8;
+
+  public static final int WIRE_MESSAGES = 4;
 
   private static final long STEP_NANOS = 1_000_000;
 
-  final Map<String, TacticalOverlay> overlays = new LinkedHashMap<>();
-  final Map<String, List<SwarmEvent.OverlayChanged>> events = new HashMap<>();
+  public final Map<String, TacticalOverlay> overlays = new LinkedHashMap<>();
+  public final Map<String, List<SwarmEvent.OverlayChanged>> events = new HashMap<>();
 
   /** All sent messages, in order. */
-  final List<Message> sent = new ArrayList<>();
+  public final List<Message> sent = new ArrayList<>();
 
   /** Writes that nodes have set aside, as "node: id". */
   final Set<String> superseded = new TreeSet<>();
@@ -60,13 +64,13 @@ final class OverlayBench {
   private OverlayConfig config;
   private long nanos = -5_000_000_000L;
 
-  OverlayBench(long seed, int maxRecords) {
+  public OverlayBench(long seed, int maxRecords) {
     random = new Random(seed);
     config = OverlayConfig.DEFAULT.withRecords(maxRecords, OverlayConfig.DEFAULT.maxRecordBytes());
   }
 
   /** Sets the intervals of nodes that are started from now on. */
-  void setRetention(Duration retention, Duration antiEntropy) {
+  public void setRetention(Duration retention, Duration antiEntropy) {
     config =
         config.withIntervals(config.syncInterval(), antiEntropy).withReplicaRetention(retention);
   }
@@ -77,12 +81,12 @@ final class OverlayBench {
   }
 
   /** Lets nodes run as in a program of their own: without a scheduler and without features. */
-  void setAlone(String... nodes) {
+  public void setAlone(String... nodes) {
     alone.addAll(List.of(nodes));
   }
 
   /** Suspends or resumes a node. Messages to a suspended node wait. */
-  void setStopped(String node, boolean isStopped) {
+  public void setStopped(String node, boolean isStopped) {
     if (isStopped) {
       stopped.add(node);
     } else {
@@ -91,18 +95,18 @@ final class OverlayBench {
   }
 
   /** Sets the incarnation with which a node starts next time. */
-  void setIncarnation(String node, long incarnation) {
+  public void setIncarnation(String node, long incarnation) {
     nextIncarnations.put(node, incarnation);
   }
 
   /** Removes a node from the lists of members, as if it had left. */
-  void forget(String node) {
+  public void forget(String node) {
     overlays.remove(node);
     incarnations.remove(node);
   }
 
   /** A node that was forgotten, and kept running, returns. */
-  void comeBack(String node, TacticalOverlay overlay, long incarnation) {
+  public void comeBack(String node, TacticalOverlay overlay, long incarnation) {
     overlays.put(node, overlay);
     incarnations.put(node, incarnation);
   }
@@ -116,19 +120,19 @@ final class OverlayBench {
     monotonicOffsets.put(node, longer.toNanos());
   }
 
-  Now now(String node) {
+  public Now now(String node) {
     return new Now(
         nanos + monotonicOffsets.getOrDefault(node, 0L),
         1_800_000_000_000L + nanos / 1_000_000 + wallOffsets.getOrDefault(node, 0L));
   }
 
   /** Starts a node without stored state. */
-  TacticalOverlay start(String node) {
+  public TacticalOverlay start(String node) {
     return start(node, CausalStore.empty());
   }
 
   /** Starts a node with its stored state. */
-  TacticalOverlay start(String node, CausalStore<OverlayKey, Value.Dictionary> kept) {
+  public TacticalOverlay start(String node, CausalStore<OverlayKey, Value.Dictionary> kept) {
     events.put(node, new ArrayList<>());
     Long given = nextIncarnations.remove(node);
     incarnations.put(node, given == null ? Long.valueOf(1_000 + random.nextInt(1 << 30)) : given);
@@ -201,7 +205,7 @@ final class OverlayBench {
   }
 
   /** Fills the wires whose senders have something for them. */
-  void poll() {
+  public void poll() {
     for (String wire : List.copyOf(awake)) {
       String from = wire.substring(0, wire.indexOf('>'));
       String to = wire.substring(wire.indexOf('>') + 1);
@@ -210,7 +214,7 @@ final class OverlayBench {
           && (!wires.containsKey(wire) || wires.get(wire).size() < WIRE_MESSAGES)) {
         TacticalOverlay overlay = overlays.get(from);
         Message message =
-            overlay == null ? null : overlay.poll(now(from), to, DeltaSender.MAX_BATCH_BYTES);
+            overlay == null ? null : overlay.poll(now(from), to, DeltaLog.MAX_BATCH_BYTES);
         if (message == null) {
           awake.remove(wire);
         } else {
@@ -247,14 +251,14 @@ final class OverlayBench {
     return a.compareTo(b) < 0 ? a + "-" + b : b + "-" + a;
   }
 
-  void connect(String a, String b) {
+  public void connect(String a, String b) {
     if (links.add(link(a, b))) {
       overlays.get(a).handleConnected(now(a), b);
       overlays.get(b).handleConnected(now(b), a);
     }
   }
 
-  void disconnect(String a, String b) {
+  public void disconnect(String a, String b) {
     if (links.remove(link(a, b))) {
       wires.remove(a + ">" + b);
       wires.remove(b + ">" + a);
@@ -263,7 +267,7 @@ final class OverlayBench {
     }
   }
 
-  void connectAll() {
+  public void connectAll() {
     for (String a : overlays.keySet()) {
       for (String b : overlays.keySet()) {
         if (a.compareTo(b) < 0) {
@@ -274,7 +278,7 @@ final class OverlayBench {
   }
 
   /** Starts and connects nodes, lets them compare their stores, and clears {@link #sent}. */
-  void startConnected(String... nodes) {
+  public void startConnected(String... nodes) {
     for (String node : nodes) {
       start(node);
     }
@@ -283,44 +287,44 @@ final class OverlayBench {
     sent.clear();
   }
 
-  <M extends Message> List<M> sent(Class<M> type) {
+  public <M extends Message> List<M> sent(Class<M> type) {
     return sent.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  long countSent(Class<? extends Message> type) {
+  public long countSent(Class<? extends Message> type) {
     return sent.stream().filter(type::isInstance).count();
   }
 
-  void put(String node, String id, String text) {
+  public void put(String node, String id, String text) {
     overlays.get(node).put(now(node), OverlayKind.ENTITY, id, value(text));
     poll();
   }
 
-  boolean remove(String node, String id) {
+  public boolean remove(String node, String id) {
     boolean removed = overlays.get(node).remove(now(node), OverlayKind.ENTITY, id);
     poll();
     return removed;
   }
 
-  static Value.Dictionary value(String text) {
+  public static Value.Dictionary value(String text) {
     return Value.map(Map.of("text", Value.of(text)));
   }
 
   /** Returns the text that a node has for an id, or null. */
-  String text(String node, String id) {
+  public String text(String node, String id) {
     Value.Dictionary value = overlays.get(node).snapshot().entity(id);
     return value == null ? null : value.text("text");
   }
 
   /** Advances the time, and delivers messages. */
-  void advance(Duration duration) {
+  public void advance(Duration duration) {
     long end = nanos + duration.toNanos();
     while (nanos < end) {
       step(1 + random.nextInt(4));
     }
   }
 
-  void step(int rounds) {
+  public void step(int rounds) {
     for (int i = 0; i < rounds; i++) {
       for (String wire : List.copyOf(wires.keySet())) {
         Deque<Message> waiting = wires.get(wire);
@@ -354,7 +358,7 @@ final class OverlayBench {
   }
 
   /** Sets whether {@code to} cannot decode the messages of {@code from}. */
-  void setUnreadable(String from, String to, boolean isUnreadable) {
+  public void setUnreadable(String from, String to, boolean isUnreadable) {
     if (isUnreadable) {
       unreadable.add(from + ">" + to);
     } else {
@@ -362,14 +366,14 @@ final class OverlayBench {
     }
   }
 
-  boolean isConverged() {
+  public boolean isConverged() {
     TacticalOverlay first = overlays.values().iterator().next();
     return overlays.values().stream()
         .allMatch(o -> o.snapshot().store().equals(first.snapshot().store()));
   }
 
   /** Returns whether all nodes have the same state within the given time. */
-  boolean converges(Duration atMost) {
+  public boolean converges(Duration atMost) {
     long end = nanos + atMost.toNanos();
     while (!isConverged() && nanos < end) {
       step(1 + random.nextInt(4));

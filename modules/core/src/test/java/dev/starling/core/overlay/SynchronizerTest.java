@@ -9,6 +9,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.store.DeltaLog;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
@@ -179,12 +180,12 @@ class SynchronizerTest {
     bench.startConnected("a", "b");
     bench.setStopped("b", true);
     for (int i = 0; i < 50; i++) {
-      bench.put("a", "x" + i, "x".repeat(DeltaSender.MAX_BATCH_BYTES));
+      bench.put("a", "x" + i, "x".repeat(DeltaLog.MAX_BATCH_BYTES));
     }
     bench.advance(Duration.ofMillis(400));
-    assertEquals(Outlet.MAX_UNANSWERED, bench.countSent(OverlayMessage.Changes.class));
+    assertEquals(OverlayBench.MAX_UNANSWERED, bench.countSent(OverlayMessage.Changes.class));
     bench.advance(Duration.ofMillis(500));
-    assertEquals(Outlet.MAX_UNANSWERED + 1, bench.countSent(OverlayMessage.Changes.class));
+    assertEquals(OverlayBench.MAX_UNANSWERED + 1, bench.countSent(OverlayMessage.Changes.class));
 
     bench.setStopped("b", false);
     assertTrue(bench.converges(Duration.ofMillis(100)));

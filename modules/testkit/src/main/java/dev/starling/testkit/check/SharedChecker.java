@@ -8,7 +8,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
-import dev.starling.core.overlay.CounterShare;
+import dev.starling.core.overlay.counter.CounterShare;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.testkit.world.Observer;

@@ -7,7 +7,7 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Vote;
-import dev.starling.core.overlay.SnapshotRanges;
+import dev.starling.core.overlay.catchup.SnapshotRanges;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;

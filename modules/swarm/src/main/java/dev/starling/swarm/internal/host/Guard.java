@@ -1,6 +1,6 @@
 package dev.starling.swarm.internal.host;
 
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.swarm.Lease;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Voters;
 import dev.starling.core.lock.Succession;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.KnownJobs;
 import dev.starling.swarm.CommanderTask;

@@ -4,7 +4,7 @@ import dev.starling.core.api.Token;
 import dev.starling.core.lock.Claim;
 import dev.starling.core.lock.Deadline;
 import dev.starling.core.lock.LockTerms;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.host.Guard;

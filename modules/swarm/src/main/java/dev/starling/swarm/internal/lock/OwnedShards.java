@@ -4,7 +4,7 @@ import dev.starling.core.api.Token;
 import dev.starling.core.lock.Ownership;
 import dev.starling.core.lock.ShardClaim;
 import dev.starling.core.lock.ShardClient;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.swarm.ShardTask;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.leader.CommanderTasks;

@@ -11,7 +11,7 @@ import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.TacticalOverlay;
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;

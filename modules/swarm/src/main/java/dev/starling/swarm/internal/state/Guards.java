@@ -1,6 +1,6 @@
 package dev.starling.swarm.internal.state;
 
-import dev.starling.core.overlay.Tenure;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.LeaseScope;
 import dev.starling.swarm.internal.loop.SharedIndex;

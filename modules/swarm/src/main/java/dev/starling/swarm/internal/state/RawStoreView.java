@@ -3,7 +3,7 @@ package dev.starling.swarm.internal.state;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
-import dev.starling.core.overlay.CounterShare;
+import dev.starling.core.overlay.counter.CounterShare;
 import dev.starling.swarm.RawStore;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -13,7 +13,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.VoteMemory;
-import dev.starling.core.overlay.SnapshotRanges;
+import dev.starling.core.overlay.catchup.SnapshotRanges;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.VersionVector;

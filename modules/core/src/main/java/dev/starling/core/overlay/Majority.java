@@ -1,0 +1,20 @@
+package dev.starling.core.overlay;
+
+import dev.starling.core.port.Now;
+import java.util.function.Predicate;
+
+/** Decides whether enough nodes have a write. By default, they never do. */
+public interface Majority {
+  /** Returns whether this node and the members that {@code has} accepts are a majority. */
+  default boolean isMajority(Now now, Predicate<String> has) {
+    return false;
+  }
+
+  /** Returns whether {@code has} accepts every Starling member that is not down. */
+  default boolean isEveryMember(Now now, Predicate<String> has) {
+    return false;
+  }
+
+  /** A connected node has turned out to be a Starling node that shares the state. */
+  default void memberConnected(Now now, String node) {}
+}

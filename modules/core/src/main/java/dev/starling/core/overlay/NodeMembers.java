@@ -1,0 +1,114 @@
+package dev.starling.core.overlay;
+
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Right;
+import dev.starling.core.message.Completeness;
+import dev.starling.core.message.Feature;
+import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Derives what the overlay of a node knows about members from the views of that node. */
+public final class NodeMembers implements OverlayMembers {
+  private final MembershipView members;
+  private final PeerView peers;
+  private final BooleanSupplier partialView;
+  private final Function<Now, Completeness> ownCopy;
+
+  /**
+   * Creates the view.
+   *
+   * @param partialView whether this node connects to only some members
+   * @param ownCopy how much the answer of this node to a survey proves
+   */
+  public NodeMembers(
+      MembershipView members,
+      PeerView peers,
+      BooleanSupplier partialView,
+      Function<Now, Completeness> ownCopy) {
+    this.members = members;
+    this.peers = peers;
+    this.partialView = partialView;
+    this.ownCopy = ownCopy;
+  }
+
+  @Override
+  public boolean areMembersComplete(Now now) {
+    return peers.twinRefusal() == null
+        && members.snapshot(now).stream()
+            .allMatch(
+                member ->
+                    member.kind() != PeerKind.STARLING
+                        || peers.supports(member.node(), Feature.OVERLAY));
+  }
+
+  @Override
+  public boolean isMemberDown(Now now) {
+    return members.snapshot(now).stream()
+        .anyMatch(
+            member -> member.kind() == PeerKind.STARLING && member.status() == NodeStatus.DOWN);
+  }
+
+  @Override
+  public boolean isListed(String node) {
+    return members.isMember(node);
+  }
+
+  @Override
+  public boolean isReachable(String node) {
+    return members.isReachable(node);
+  }
+
+  @Override
+  public long silentNanos(String node) {
+    return peers.silentNanos(node);
+  }
+
+  @Override
+  public OptionalLong incarnationOf(String node) {
+    return peers.isConnected(node) || (partialView.getAsBoolean() && members.isLive(node))
+        ? members.incarnation(node)
+        : OptionalLong.empty();
+  }
+
+  @Override
+  public boolean supports(String node, Feature feature) {
+    return peers.supports(node, feature);
+  }
+
+  @Override
+  public boolean readsSummaries(String node) {
+    return peers.supports(node, Feature.SUMMARIES);
+  }
+
+  @Override
+  public boolean mayWrite(String node) {
+    return peers.may(node, Right.WRITE);
+  }
+
+  @Override
+  public boolean mayInherit(String node) {
+    return peers.supports(node, Feature.WILLS) && mayWrite(node) && members.isReachable(node);
+  }
+
+  @Override
+  public boolean mayWriteItself() {
+    return peers.ownRights().contains(Right.WRITE);
+  }
+
+  @Override
+  public @Nullable String writeRefusal() {
+    return peers.twinRefusal();
+  }
+
+  @Override
+  public Completeness completeness(Now now) {
+    return ownCopy.apply(now);
+  }
+}

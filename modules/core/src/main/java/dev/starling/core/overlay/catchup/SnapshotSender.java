@@ -1,0 +1,176 @@
+package dev.starling.core.overlay.catchup;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.OverlayMessage.Detail;
+import dev.starling.core.overlay.peer.SyncPeer;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the requests of one member for a snapshot of the store, in their order. */
+final class SnapshotSender {
+  /** A range that is still to be sent, without the hashes whose writes {@code held} contains. */
+  private record Request(HashRange range, Detail detail, VersionVector held) {}
+
+  final long exchange;
+  private final CausalStore<OverlayKey, Value.Dictionary> store;
+  private final VersionVector known;
+  private final Deque<Request> requests = new ArrayDeque<>();
+
+  /** Whether the receiver has asked with a fetch. It then says when the transfer ends. */
+  private boolean fetched;
+
+  private @Nullable SyncPeer session;
+  private long activeNanos;
+
+  /** The first missing hash in the last pull. */
+  private int pulledHash;
+
+  /** Ranges that the receiver has not answered with a pull. */
+  private int unanswered;
+
+  /**
+   * Starts a transfer.
+   *
+   * @param known the vector of the receiver; values of writes that it has seen are left out
+   */
+  SnapshotSender(
+      long exchange, CausalStore<OverlayKey, Value.Dictionary> store, VersionVector known) {
+    this.exchange = exchange;
+    this.store = store;
+    this.known = known;
+  }
+
+  /** Returns whether the receiver is disconnected. It may come back. */
+  boolean isIdle() {
+    return session == null;
+  }
+
+  boolean isFetched() {
+    return fetched;
+  }
+
+  /** Returns whether the receiver is still taking this snapshot, as far as this node knows. */
+  boolean isRunning() {
+    return fetched || !requests.isEmpty();
+  }
+
+  /** Returns whether a receiver that pulls has all changes of the snapshot. */
+  boolean isObsolete(VersionVector theirs) {
+    return !fetched && theirs.covers(store.vector());
+  }
+
+  int unanswered() {
+    return unanswered;
+  }
+
+  void handleDisconnected() {
+    session = null;
+    requests.clear();
+    unanswered = 0;
+  }
+
+  /**
+   * Returns whether a request belongs to an earlier transfer, while this one is already running on
+   * the same connection.
+   */
+  boolean isOutdated(SyncPeer by, long asked) {
+    return session == by && asked != 0 && asked != exchange;
+  }
+
+  /** Returns the nanoseconds since the transfer has made progress. */
+  long idleNanos(Now now) {
+    return now.nanos() - activeNanos;
+  }
+
+  /** The receiver has everything below {@code missing}. */
+  void pulled(Now now, SyncPeer by, int missing) {
+    activeNanos = now.nanos();
+    unanswered = Math.max(unanswered - 1, 0);
+    // A receiver that repeats itself has given up waiting, and has ignored what came since.
+    if (session != by || missing == pulledHash) {
+      session = by;
+      unanswered = 0;
+      requests.clear();
+      requests.add(new Request(HashRange.of(missing, 0), Detail.VALUES, VersionVector.EMPTY));
+    }
+    pulledHash = missing;
+  }
+
+  /**
+   * The receiver wants everything but what it holds.
+   *
+   * @throws IllegalArgumentException if the ranges do not ascend to the last hash
+   */
+  void fetched(Now now, SyncPeer by, List<OverlayMessage.Held> held) {
+    activeNanos = now.nanos();
+    session = by;
+    fetched = true;
+    for (int i = 0; i < held.size(); i++) {
+      HashRange range = HashRange.of(i == 0 ? 0 : held.get(i - 1).next(), held.get(i).next());
+      if ((range.end() == HashRange.END) != (i == held.size() - 1)) {
+        throw new IllegalArgumentException("held ranges must end with the last hash");
+      }
+      requests.add(new Request(range, Detail.VALUES, held.get(i).vector()));
+    }
+  }
+
+  /**
+   * The receiver wants more about a range.
+   *
+   * @throws IllegalArgumentException if the range is empty, or too many requests are open
+   */
+  void inspected(Now now, OverlayMessage.Inspect inspect) {
+    if (requests.size() >= SnapshotReceiver.MAX_ASKED + OverlayMessage.Fetch.MAX_HELD) {
+      throw new IllegalArgumentException(requests.size() + " requests are open already");
+    }
+    activeNanos = now.nanos();
+    HashRange range = HashRange.of(inspect.from(), inspect.next());
+    requests.add(new Request(range, inspect.detail(), VersionVector.EMPTY));
+  }
+
+  /** Returns the next part of the answers; null if all requests are answered. */
+  @Nullable OverlayMessage poll(Now now, int maxBytes) {
+    Request request = requests.poll();
+    if (request == null) {
+      return null;
+    }
+    if (fetched) {
+      activeNanos = now.nanos();
+    } else {
+      unanswered++;
+    }
+    if (request.detail() == Detail.CHECKSUMS) {
+      return checksums(request.range());
+    }
+    OverlayMessage.News news =
+        SnapshotRanges.first(
+            request.range(),
+            exchange,
+            store,
+            request.held(),
+            dot -> request.detail() == Detail.DOTS || known.contains(dot),
+            maxBytes);
+    OverlayMessage.Range range = news.range();
+    if (range.next() != request.range().next()) {
+      HashRange rest = HashRange.of(range.next(), request.range().next());
+      requests.addFirst(new Request(rest, request.detail(), request.held()));
+    }
+    return news.checksum().count() == range.known().size() + range.writes().size() ? range : news;
+  }
+
+  private OverlayMessage.Checksums checksums(HashRange range) {
+    List<OverlayMessage.Checksum> parts = new ArrayList<>();
+    for (int i = 0; i < OverlayMessage.Checksums.PARTS; i++) {
+      parts.add(HashRange.checksum(range.part(i).writesIn(store)));
+    }
+    return new OverlayMessage.Checksums(exchange, range.first(), parts);
+  }
+}

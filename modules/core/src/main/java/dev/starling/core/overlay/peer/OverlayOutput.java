@@ -1,0 +1,36 @@
+package dev.starling.core.overlay.peer;
+
+import dev.starling.core.message.Message;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+
+/** What the overlay does to the outside. The defaults suit one that runs without a node. */
+public interface OverlayOutput extends ProtocolEffects {
+  /**
+   * There are messages for a member. From now on, the implementation calls {@code
+   * TacticalOverlay.poll} whenever the link has room, until that returns null.
+   *
+   * @param bulk whether they may yield to all other traffic
+   * @return false if it does not poll. The messages are then passed to {@link #send}, as fast as
+   *     the member answers them
+   */
+  default boolean wake(String node, boolean bulk) {
+    return false;
+  }
+
+  /** Sends a small message that may wait for other traffic to that member. */
+  default void sendLater(String node, Message message) {
+    send(node, message);
+  }
+
+  /** Returns the round trip to a connected member without queues; 0 if it is not known. */
+  default long roundTripNanos(String node) {
+    return 0;
+  }
+
+  /**
+   * Another member knows a higher incarnation of this node than its own. The implementation calls
+   * {@code TacticalOverlay.handleIncarnationChanged} before it returns, or ignores the report.
+   */
+  default void higherIncarnationSeen(Now now, long incarnation) {}
+}

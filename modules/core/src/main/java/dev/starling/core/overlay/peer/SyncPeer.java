@@ -1,0 +1,144 @@
+package dev.starling.core.overlay.peer;
+
+import dev.starling.core.port.Now;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.VersionVector;
+import java.util.List;
+
+/** A member on one connection, and the changes that it is known to have. */
+public final class SyncPeer {
+  private enum Phase {
+    /** It has not sent its state, so nobody knows what it lacks. */
+    CONNECTED,
+    /** It has sent its state. This node may lack a part of the first one. */
+    KNOWN,
+    /** This node has everything that its first state showed. */
+    LOADED
+  }
+
+  private final String node;
+  private final boolean fetches;
+  private final boolean follows;
+  private final long syncNanos;
+
+  private Phase phase = Phase.CONNECTED;
+  private VersionVector firstVector = VersionVector.EMPTY;
+  private VersionVector theirVector = VersionVector.EMPTY;
+  private long theirVectorNanos;
+  private VersionVector expectedVector = VersionVector.EMPTY;
+  private VersionVector confirmedVector = VersionVector.EMPTY;
+
+  public SyncPeer(String node, boolean fetches, boolean follows, long syncNanos) {
+    this.node = node;
+    this.fetches = fetches;
+    this.follows = follows;
+    this.syncNanos = syncNanos;
+  }
+
+  public String node() {
+    return node;
+  }
+
+  /** Returns whether it has the feature {@code CHECKSUMS}. */
+  public boolean fetches() {
+    return fetches;
+  }
+
+  /** Returns whether it has the feature {@code FOLLOWS}. */
+  public boolean follows() {
+    return follows;
+  }
+
+  /** Returns the sync interval for this member. */
+  public long syncNanos() {
+    return syncNanos;
+  }
+
+  /** Returns the version vector that it sent. */
+  public VersionVector theirVector() {
+    return theirVector;
+  }
+
+  /** Returns when it last sent its version vector. */
+  public long theirVectorNanos() {
+    return theirVectorNanos;
+  }
+
+  /** Returns what it will have seen once all sent messages have arrived. */
+  public VersionVector expectedVector() {
+    return expectedVector;
+  }
+
+  /**
+   * Returns what it has for certain: its states, its deltas, and those that it has acknowledged.
+   */
+  public VersionVector confirmedVector() {
+    return confirmedVector;
+  }
+
+  /** Returns whether it has sent its version vector. No changes are sent to it before. */
+  public boolean isKnown() {
+    return phase != Phase.CONNECTED;
+  }
+
+  /** Returns whether this node has, or once had, everything that the first state showed. */
+  boolean isLoadedInto(VersionVector ours) {
+    if (phase == Phase.KNOWN && ours.covers(firstVector)) {
+      phase = Phase.LOADED;
+      firstVector = VersionVector.EMPTY;
+    }
+    return phase == Phase.LOADED;
+  }
+
+  /** It has sent its vector: all of it if {@code full}, and otherwise the news. */
+  public void reported(Now now, VersionVector vector, boolean full) {
+    theirVector = full ? vector : theirVector.join(vector);
+    theirVectorNanos = now.nanos();
+    confirmedVector = theirVector.join(confirmedVector);
+    if (phase == Phase.CONNECTED) {
+      phase = Phase.KNOWN;
+      firstVector = theirVector;
+    }
+  }
+
+  /** It has rejected a delta, so it will get no more than this vector from the sent messages. */
+  public void rejected(VersionVector vector) {
+    expectedVector = vector;
+    confirmedVector = confirmedVector.join(vector);
+  }
+
+  /** What it has reported need not be sent to it. */
+  public void expectReported() {
+    expectedVector = expectedVector.join(theirVector);
+  }
+
+  /** It is about to retire the incarnations of a name up to that one. */
+  public void expectRetired(String name, long through) {
+    expectedVector = expectedVector.withRetired(name, through);
+  }
+
+  /** Returns whether it will have all that a delta depends on. */
+  public boolean canApply(Delta<?, ?> delta) {
+    VersionVector after = delta.vectorAfter(expectedVector);
+    return after != null
+        && delta.entries().stream().allMatch(entry -> Vectors.containsAll(after, entry.replaced()));
+  }
+
+  /** The member has these changes, or is about to receive them. */
+  public void expect(Delta<?, ?> delta, VersionVector ours) {
+    for (Delta.Span span : delta.spans()) {
+      expectedVector = expectedVector.with(span.replica(), span.upTo());
+    }
+    // Comparing a vector with itself takes no time, however long it is.
+    if (expectedVector.equals(ours)) {
+      expectedVector = ours;
+    }
+  }
+
+  /** The member has these changes, and so all earlier ones of their replicas. */
+  public void confirm(List<Delta.Span> spans) {
+    for (Delta.Span span : spans) {
+      confirmedVector = confirmedVector.with(span.replica(), span.upTo());
+    }
+  }
+}

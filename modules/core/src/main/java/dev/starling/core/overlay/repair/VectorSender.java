@@ -1,0 +1,270 @@
+package dev.starling.core.overlay.repair;
+
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.message.Completeness;
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.peer.OverlayOutput;
+import dev.starling.core.overlay.peer.SyncPeer;
+import dev.starling.core.overlay.peer.SyncPeers;
+import dev.starling.core.overlay.sending.DeltaSender;
+import dev.starling.core.overlay.sending.Fanout;
+import dev.starling.core.overlay.store.OverlayReplica;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends this node's version vector to members that may not know it: to a few of them in each sync
+ * interval after a change, and to all of them from time to time.
+ */
+public final class VectorSender {
+  /** Number of members that receive the version vector per sync interval. */
+  static final int STATES_PER_INTERVAL = 4;
+
+  /** A longer vector takes more bytes than its summary and a request together. */
+  private static final int SHORT_VECTOR = 8;
+
+  /** A member that follows hears of the changes of one writer once in so many sync intervals. */
+  static final int QUIET_INTERVALS = 8;
+
+  /** What one member was told, and is still to be told. */
+  private static final class Told {
+    /** Replicas whose changes were announced to it lately. It asks for them if it needs them. */
+    private final Set<Replica> announcedWriters = new HashSet<>(0);
+
+    /** The version vector of this node that was last sent to it. */
+    private VersionVector sentVector = VersionVector.EMPTY;
+
+    /** The same, or a later one of which only a summary was sent. */
+    private VersionVector announcedVector = VersionVector.EMPTY;
+
+    /** Whether the complete version vector is due, even if nothing has changed. */
+    private boolean stateDue;
+
+    /** Whether it has to be informed about incarnations that were retired here. */
+    private boolean newsDue;
+
+    boolean isOwed() {
+      return stateDue || newsDue;
+    }
+  }
+
+  private final Map<String, Told> toldByNode = new HashMap<>();
+  private final OverlayReplica replica;
+  private final DeltaSender deltas;
+  private final Fanout fanout;
+  private final SyncPeers peers;
+  private final OverlayOutput output;
+  private final OverlayMembers members;
+  private final long syncNanos;
+  private final long antiEntropyNanos;
+
+  /** Whether members may have to receive the version vector; {@link #nextStatesNanos} says when. */
+  private boolean statesDue;
+
+  private long nextStatesNanos;
+  private long intervals;
+  private boolean started;
+  private long nextAntiEntropyNanos;
+
+  /** Members that receive changes along the forwarding tree. */
+  private Set<String> inTree = Set.of();
+
+  public VectorSender(
+      OverlayConfig config,
+      OverlayReplica replica,
+      SyncPeers peers,
+      DeltaSender deltas,
+      Fanout fanout,
+      OverlayOutput output,
+      OverlayMembers members) {
+    this.deltas = deltas;
+    this.fanout = fanout;
+    this.replica = replica;
+    this.peers = peers;
+    this.output = output;
+    this.members = members;
+    this.syncNanos = config.syncInterval().toNanos();
+    this.antiEntropyNanos = config.antiEntropyInterval().toNanos();
+  }
+
+  public void handleConnected(Now now, String node) {
+    toldByNode.put(node, new Told());
+    send(now, node, true);
+    if (!started) {
+      started = true;
+      nextAntiEntropyNanos = now.nanos() + antiEntropyNanos;
+    }
+  }
+
+  /** The member that is gone may have sent its last changes to only some of the others. */
+  public void handleDisconnected(String node) {
+    toldByNode.remove(node);
+    endQuiet();
+  }
+
+  private void endQuiet() {
+    toldByNode.values().forEach(told -> told.announcedWriters.clear());
+  }
+
+  public void setTree(Fanout.@Nullable Tree tree) {
+    inTree = tree == null ? Set.of() : tree.included();
+  }
+
+  private Told toldTo(SyncPeer peer) {
+    return toldByNode.computeIfAbsent(peer.node(), node -> new Told());
+  }
+
+  /** A member has to hear of incarnations that were retired here. */
+  public void announceRetirement(SyncPeer peer) {
+    toldTo(peer).newsDue = true;
+  }
+
+  /** The version vector has changed. */
+  public void changed(Now now) {
+    if (!statesDue) {
+      statesDue = true;
+      nextStatesNanos = now.nanos() + syncNanos;
+    }
+  }
+
+  public void advance(Now now) {
+    if (started && now.nanos() - nextAntiEntropyNanos >= 0) {
+      nextAntiEntropyNanos = now.nanos() + antiEntropyNanos;
+      toldByNode.values().forEach(told -> told.stateDue = true);
+      statesDue = true;
+      nextStatesNanos = now.nanos();
+    }
+    if (statesDue && now.nanos() - nextStatesNanos >= 0) {
+      sendToSome(now);
+    }
+  }
+
+  public long untilNextNanos(Now now) {
+    long until = statesDue ? nextStatesNanos - now.nanos() : Long.MAX_VALUE;
+    return started ? Math.min(until, nextAntiEntropyNanos - now.nanos()) : until;
+  }
+
+  private void sendToSome(Now now) {
+    if (++intervals % QUIET_INTERVALS == 0) {
+      endQuiet();
+    }
+    List<SyncPeer> due = new ArrayList<>();
+    // The tree has probably delivered the changes, so one of its members per interval is enough.
+    boolean treeChecked = false;
+    for (SyncPeer peer : peers.all()) {
+      boolean checksTree = !toldTo(peer).isOwed() && inTree.contains(peer.node());
+      if (!(checksTree && treeChecked) && isDue(peer)) {
+        treeChecked |= checksTree;
+        due.add(peer);
+        if (due.size() == STATES_PER_INTERVAL) {
+          break;
+        }
+      }
+    }
+    for (SyncPeer peer : due) {
+      announce(now, peer);
+      peers.moveToEnd(peer);
+    }
+    statesDue = !due.isEmpty() || peers.all().stream().anyMatch(this::mayLack);
+    if (!statesDue) {
+      endQuiet();
+    }
+    nextStatesNanos = now.nanos() + syncNanos;
+  }
+
+  /**
+   * Sends the vector, or a summary if it is long. A vector has an entry for each writer, and most
+   * members have the same one already.
+   */
+  private void announce(Now now, SyncPeer peer) {
+    Told told = toldTo(peer);
+    VersionVector vector = replica.vector();
+    if (fanout.isChoosy(peer)) {
+      vector.forEachNewerThan(
+          told.announcedVector, (writer, after, upTo) -> told.announcedWriters.add(writer));
+    }
+    if (vector.size() <= SHORT_VECTOR || told.newsDue || !members.readsSummaries(peer.node())) {
+      send(now, peer.node(), told.stateDue);
+      return;
+    }
+    told.announcedVector = vector;
+    told.stateDue = false;
+    output.send(
+        peer.node(),
+        new OverlayMessage.Summary(vector.digest(), replica.store().digest(), now.epochMillis()));
+  }
+
+  private boolean isDue(SyncPeer peer) {
+    return toldTo(peer).isOwed() || (mayLack(peer) && !isLookedAfter(peer));
+  }
+
+  private boolean mayLack(SyncPeer peer) {
+    VersionVector vector = replica.vector();
+    return peer.isKnown()
+        && !toldTo(peer).announcedVector.equals(vector)
+        && !peer.expectedVector().covers(vector);
+  }
+
+  /**
+   * Returns whether a member gets each change that it may lack, or has just heard of its writer.
+   */
+  private boolean isLookedAfter(SyncPeer peer) {
+    VersionVector vector = replica.vector();
+    if (!fanout.isChoosy(peer) || !peer.expectedVector().coversRetired(vector)) {
+      return false;
+    }
+    Told told = toldTo(peer);
+    boolean[] all = {true};
+    vector.forEachNewerThan(
+        peer.expectedVector().join(told.announcedVector),
+        (writer, after, upTo) ->
+            all[0] &= told.announcedWriters.contains(writer) || deltas.willSend(peer, writer));
+    return all[0];
+  }
+
+  /**
+   * Sends the version vector to a member.
+   *
+   * @param full false to send only what is new since the last time
+   */
+  public void send(Now now, String node, boolean full) {
+    send(now, node, full, 0);
+  }
+
+  /** Answers a request for the complete vector. */
+  public void answer(Now now, String node, OverlayMessage.StateRequest request) {
+    send(now, node, true, request.survey());
+  }
+
+  private void send(Now now, String node, boolean full, long survey) {
+    SyncPeer peer = peers.get(node);
+    if (peer == null) {
+      return;
+    }
+    VersionVector vector = replica.vector();
+    Told told = toldTo(peer);
+    VersionVector news = full ? vector : vector.newerThan(told.sentVector);
+    told.sentVector = vector;
+    told.announcedVector = vector;
+    told.stateDue &= !full;
+    told.newsDue = false;
+    output.send(
+        node,
+        new OverlayMessage.State(
+            full,
+            news,
+            replica.store().digest(),
+            now.epochMillis(),
+            survey,
+            survey == 0 ? Completeness.PARTIAL : members.completeness(now)));
+  }
+}

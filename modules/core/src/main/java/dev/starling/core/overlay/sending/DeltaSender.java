@@ -1,0 +1,393 @@
+package dev.starling.core.overlay.sending;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.peer.OverlayOutput;
+import dev.starling.core.overlay.peer.SyncPeer;
+import dev.starling.core.overlay.peer.SyncPeers;
+import dev.starling.core.overlay.peer.Vectors;
+import dev.starling.core.overlay.store.DeltaLog;
+import dev.starling.core.overlay.store.OverlayReplica;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which members lack changes, and builds a delta for one when its link has room. Nothing is
+ * queued, so a write that is replaced before that moment is never sent.
+ */
+public final class DeltaSender {
+
+  /** So many changes are sent as deltas, however small the store is. */
+  private static final int FEW_CHANGES = 1_024;
+
+  private final OverlayReplica replica;
+  private final SyncPeers peers;
+  private final SendWindow window;
+  private final Fanout fanout;
+  private final MergePause pause;
+  private final OverlayOutput output;
+  private final Map<String, Recipient> recipients = new HashMap<>();
+
+  /** Members that may lack changes, which become due after the pause. */
+  private final Set<Recipient> pending = new LinkedHashSet<>();
+
+  /** Members that have asked this node to forward changes. */
+  private final Set<Recipient> followers = new LinkedHashSet<>();
+
+  DeltaSender(
+      OverlayReplica replica,
+      SyncPeers peers,
+      Fanout fanout,
+      SendWindow window,
+      OverlayOutput output) {
+    this.pause = new MergePause(output, peers.names());
+    this.output = output;
+    this.replica = replica;
+    this.peers = peers;
+    this.fanout = fanout;
+    this.window = window;
+  }
+
+  void handleConnected(SyncPeer peer) {
+    recipients.put(peer.node(), new Recipient(peer));
+  }
+
+  /** A connection may end within a call that sends to it. What is noted afterwards is dropped. */
+  Recipient recipient(SyncPeer peer) {
+    Recipient found = recipients.get(peer.node());
+    return found == null ? new Recipient(peer) : found;
+  }
+
+  void handleDisconnected(Recipient to) {
+    recipients.remove(to.peer.node());
+    pending.remove(to);
+    followers.remove(to);
+  }
+
+  /** Returns whether the member may lack changes that were not sent yet. */
+  private boolean isPending(Recipient to) {
+    return to.isDue() || pending.contains(to);
+  }
+
+  /** Returns whether a member has got and answered all changes that are meant for it. */
+  public boolean isSettled(SyncPeer peer) {
+    Recipient to = recipient(peer);
+    return to.isStreaming() && to.sent.unanswered() == 0 && !isPending(to);
+  }
+
+  /** Returns whether these changes have arrived at a member. */
+  public boolean hasReceived(SyncPeer peer, List<Dot> changes) {
+    boolean answered = recipient(peer).sent.unanswered() == 0;
+    return peer.isKnown()
+        && Vectors.containsAll(answered ? peer.expectedVector() : peer.confirmedVector(), changes);
+  }
+
+  /** Returns whether changes of a replica are about to be sent to a member. */
+  public boolean willSend(SyncPeer peer, Replica writer) {
+    Recipient to = recipient(peer);
+    return !to.waits() && isPending(to) && (writer.equals(replica.self()) || to.follows(writer));
+  }
+
+  /**
+   * A member has sent its state. It is offered a snapshot, or gets the changes that it lacks.
+   *
+   * @param isFirst whether it is the first state on this connection
+   * @param takesSnapshot whether it is taking a snapshot from this node
+   */
+  public void handleState(Now now, SyncPeer peer, boolean isFirst, boolean takesSnapshot) {
+    Recipient to = recipient(peer);
+    VersionVector expectedBefore = peer.expectedVector();
+    boolean waited = to.waits();
+    boolean mayOffer = isFirst || to.isOffered();
+    peer.expectReported();
+    to.resume(isFirst, takesSnapshot);
+    if (mayOffer && isStoreSmallerThanChanges(peer.expectedVector())) {
+      to.offerSnapshot();
+      output.send(peer.node(), new OverlayMessage.Offer());
+    } else if (!peer.expectedVector().covers(replica.vector())) {
+      if (isFirst || (!fanout.isChoosy(peer) && (waited || isStalled(to, expectedBefore)))) {
+        to.repair();
+      }
+      sendTo(now, to);
+    }
+  }
+
+  /**
+   * Returns whether most changes that a member lacks were replaced, so that it should skip them.
+   */
+  private boolean isStoreSmallerThanChanges(VersionVector theirs) {
+    return Vectors.changesBeyond(replica.vector(), theirs)
+        > FEW_CHANGES + 2L * replica.store().size();
+  }
+
+  /**
+   * Returns whether a member lacks changes of a replica, and has received none of that replica from
+   * other nodes since its previous vector. Otherwise the rest is probably on its way, too.
+   */
+  private boolean isStalled(Recipient to, VersionVector expectedBefore) {
+    boolean[] stalled = {false};
+    replica
+        .vector()
+        .forEachNewerThan(
+            to.peer.expectedVector(),
+            (origin, known, upTo) -> stalled[0] |= known == expectedBefore.get(origin));
+    return stalled[0];
+  }
+
+  public void handleAck(Now now, SyncPeer peer, OverlayMessage.Ack ack) {
+    Recipient to = recipient(peer);
+    boolean probed = to.isProbing();
+    if (!to.sent.handleAck(ack)) {
+      return;
+    }
+    if (!ack.goOn()) {
+      to.holdBack();
+    } else if (probed || to.isUrgent()) {
+      sendTo(now, to);
+    }
+  }
+
+  public void handleNack(Now now, SyncPeer peer, OverlayMessage.Nack nack) {
+    Recipient to = recipient(peer);
+    if (to.sent.handleNack(nack)) {
+      to.restartRepair();
+      sendTo(now, to);
+    }
+  }
+
+  public void handleFollow(Now now, SyncPeer peer, OverlayMessage.Follow follow) {
+    Recipient to = recipient(peer);
+    if (to.follow(follow, replica.vector())) {
+      followers.add(to);
+      sendTo(now, to);
+    } else {
+      followers.remove(to);
+    }
+  }
+
+  /** Sends missing changes to a member, once the pause is over and its link has room. */
+  private void sendTo(Now now, Recipient to) {
+    pending.add(to);
+    pump(now, to);
+  }
+
+  /**
+   * Sends the changes of a replica to the members that receive them directly from this node.
+   *
+   * @param changes the number of new changes; a received delta counts as one
+   */
+  public void sendToTargets(Now now, Replica origin, int changes) {
+    for (String node : fanout.targets(origin.node())) {
+      Recipient to = recipients.get(node);
+      if (to != null) {
+        sendNews(now, to, origin, changes);
+      }
+    }
+    for (Recipient to : followers) {
+      if (to.follows(origin)) {
+        sendNews(now, to, origin, changes);
+      }
+    }
+  }
+
+  private void sendNews(Now now, Recipient to, Replica origin, int changes) {
+    to.history.addUnsent(changes);
+    boolean overtakes = to.addNews(origin);
+    if (to.isDue() && overtakes) {
+      window.wake(now, to, false);
+    } else if (!to.isDue() && pending.add(to)) {
+      pump(now, to);
+    }
+  }
+
+  /** This node has merged a snapshot, which may contain changes that it forwards. */
+  public void handleMerged(Now now) {
+    followers.forEach(to -> sendTo(now, to));
+  }
+
+  /** Sends the writes of this node directly to members, and has them acknowledged at once. */
+  public void hurryOwnWrites(Now now, Collection<String> nodes) {
+    List<Dot> written = replica.lastOwnChanges();
+    for (String node : nodes) {
+      Recipient to = recipients.get(node);
+      if (to == null || to.isUrgent()) {
+        continue;
+      }
+      if (!Vectors.containsAll(to.peer.expectedVector(), written)) {
+        to.hurry();
+        sendTo(now, to);
+      } else if (!written.stream().allMatch(to.sent::willConfirm)) {
+        prompt(now, to);
+      }
+    }
+  }
+
+  /** Same for all that they lack, to the members that have not confirmed {@code wanted}. */
+  public void hurryAll(Now now, VersionVector wanted) {
+    for (SyncPeer peer : peers.all()) {
+      Recipient to = recipient(peer);
+      if (!to.isStreaming()) {
+        continue;
+      }
+      if (!to.peer.expectedVector().covers(wanted)) {
+        to.hurryAll();
+        sendTo(now, to);
+      } else if (!to.sent.confirmedOrPrompted().covers(wanted)) {
+        prompt(now, to);
+      }
+    }
+  }
+
+  private void prompt(Now now, Recipient to) {
+    if (to.requestPrompt()) {
+      window.wake(now, to, false);
+    }
+  }
+
+  /** The store has changed. Frequent changes are sent in larger batches. */
+  public void countChange(Now now) {
+    pause.countChange(now);
+  }
+
+  /** Makes all changes due that a member lacks, since this node leaves. */
+  void handleLeave(Recipient to) {
+    pending.remove(to);
+    to.flush();
+  }
+
+  void advance(Now now) {
+    for (Recipient to : List.copyOf(pending)) {
+      pump(now, to);
+    }
+  }
+
+  long untilNextNanos(Now now) {
+    long until = Long.MAX_VALUE;
+    for (Recipient to : pending) {
+      until = Math.min(until, pause.untilSendNanos(now, to));
+    }
+    return until;
+  }
+
+  private void pump(Now now, Recipient to) {
+    if (to.peer.expectedVector().equals(replica.vector())) {
+      // The member has all changes, so no timer is needed for it.
+      to.history.clearUnsent();
+      to.caughtUp();
+      pending.remove(to);
+    } else if (!to.peer.isKnown() || (to.waits() && !to.hasNews())) {
+      pending.remove(to);
+    } else if (pause.untilSendNanos(now, to) <= 0) {
+      pending.remove(to);
+      to.endPause();
+      window.wake(now, to, to.isCatchingUp() && !to.hasPressing());
+    }
+  }
+
+  /**
+   * Returns a message that goes before a backlog or a snapshot: a request to confirm what was sent,
+   * or all that the member lacks of a writer with few changes. Null if there is none.
+   */
+  OverlayMessage.@Nullable Changes pollPressing(Now now, Recipient to) {
+    OverlayMessage.Changes changes = to.takePrompt() ? pollPrompt(to) : null;
+    while (changes == null && to.hasNews()) {
+      Replica origin = to.takeNews();
+      DeltaLog.Batch batch =
+          replica
+              .records()
+              .lacking(
+                  replica.store(), to.peer.expectedVector(), origin::equals, Recipient.FRESH_BYTES);
+      Delta<OverlayKey, Value.Dictionary> delta = batch.delta();
+      if (batch.behind() || batch.more() || (delta != null && !to.peer.canApply(delta))) {
+        to.keepInBacklog(origin);
+      } else if (delta != null) {
+        pause.sent(now, to);
+        changes = changes(to, delta, to.hasMore(), to.isUrgent());
+      }
+    }
+    return changes;
+  }
+
+  /** A delta without changes, which only a member that has all earlier ones can apply. */
+  private OverlayMessage.@Nullable Changes pollPrompt(Recipient to) {
+    List<Delta.Span> spans = new ArrayList<>();
+    replica
+        .vector()
+        .forEachNewerThan(
+            to.sent.confirmedOrPrompted(),
+            (writer, confirmed, upTo) -> {
+              long sent = Math.min(to.peer.expectedVector().get(writer), upTo);
+              if (sent > confirmed) {
+                spans.add(new Delta.Span(writer, sent, sent));
+              }
+            });
+    return spans.isEmpty() ? null : changes(to, new Delta<>(spans, List.of()), to.hasMore(), true);
+  }
+
+  /** Returns the next changes that a member lacks, or an offer; null if there is nothing. */
+  @Nullable OverlayMessage poll(Now now, Recipient to, int maxBytes) {
+    if (!to.beginDelta()) {
+      return null;
+    }
+    Predicate<String> origins = fanout.originsFor(to.peer.node());
+    DeltaLog.Batch batch =
+        replica
+            .records()
+            .lacking(
+                replica.store(),
+                to.peer.expectedVector(),
+                origin ->
+                    to.wants(origin)
+                        || origins.test(origin.node())
+                        || (to.isUrgent() && origin.node().equals(replica.node())),
+                maxBytes);
+    if (batch.behind() || (batch.outdated() && isFetchCheaper(to, maxBytes))) {
+      to.holdBack();
+      return new OverlayMessage.Offer();
+    }
+    Delta<OverlayKey, Value.Dictionary> delta = batch.delta();
+    boolean probes = to.takeProbe(batch.more());
+    boolean awaited = to.isUrgent() || probes;
+    if (delta != null && batch.more()) {
+      to.addBacklog(batch.bytes());
+    } else {
+      to.caughtUp();
+    }
+    if (delta == null) {
+      to.history.clearUnsent();
+      return null;
+    }
+    pause.sent(now, to);
+    OverlayMessage.Changes changes = changes(to, delta, batch.more(), awaited);
+    to.endDelta(changes.number(), probes);
+    return changes;
+  }
+
+  /** A fetch skips replaced writes, but both nodes read their whole store for it. */
+  private boolean isFetchCheaper(Recipient to, int maxBytes) {
+    return to.peer.fetches()
+        && (maxBytes < DeltaLog.MAX_BATCH_BYTES
+            || Vectors.changesBeyond(replica.vector(), to.peer.expectedVector())
+                > replica.store().size());
+  }
+
+  private OverlayMessage.Changes changes(
+      Recipient to, Delta<OverlayKey, Value.Dictionary> delta, boolean more, boolean awaited) {
+    to.peer.expect(delta, replica.vector());
+    return new OverlayMessage.Changes(
+        to.sent.numberFor(delta, awaited), more, delta, false, to.peer.follows() && !awaited);
+  }
+}

@@ -1,0 +1,120 @@
+package dev.starling.core.overlay.sending;
+
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.peer.SyncPeer;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+/** Numbers the deltas for one member, and turns its answers into confirmed changes. */
+final class SentDeltas {
+  /** Older deltas are confirmed by a later one, or by the next version vector of the member. */
+  private static final int MAX_UNACKNOWLEDGED = 2_048;
+
+  private record Sent(long number, List<Delta.Span> spans) {}
+
+  private final SyncPeer peer;
+  private final Queue<Sent> unacknowledged = new ArrayDeque<>(2);
+
+  /** Number of the last message with changes that was sent to it. */
+  private long number;
+
+  /** Number of the last message that it is to acknowledge at once. */
+  private long awaited;
+
+  /** Number of the last message that it has acknowledged or rejected. */
+  private long acknowledged;
+
+  /**
+   * Number of the last message before all missing changes were sent again. Rejections up to this
+   * number are outdated.
+   */
+  private long restarted;
+
+  /** What it was asked to acknowledge at once. */
+  private VersionVector promptedVector = VersionVector.EMPTY;
+
+  SentDeltas(SyncPeer peer) {
+    this.peer = peer;
+  }
+
+  boolean isEmpty() {
+    return number == 0;
+  }
+
+  long unanswered() {
+    return number - acknowledged;
+  }
+
+  boolean isAnswered(long message) {
+    return acknowledged >= message;
+  }
+
+  boolean areAwaitedAnswered() {
+    return isAnswered(awaited);
+  }
+
+  /** Returns whether it has confirmed a change, or was asked to do that at once. */
+  boolean willConfirm(Dot change) {
+    return promptedVector.contains(change) || peer.confirmedVector().contains(change);
+  }
+
+  /** Returns all changes that it {@link #willConfirm}. */
+  VersionVector confirmedOrPrompted() {
+    return peer.confirmedVector().join(promptedVector);
+  }
+
+  /** Returns the number of the next message with changes, and remembers what it contains. */
+  long numberFor(Delta<?, ?> delta, boolean atOnce) {
+    if (atOnce) {
+      awaited = number + 1;
+      for (Delta.Span span : delta.spans()) {
+        promptedVector = promptedVector.with(span.replica(), span.upTo());
+      }
+    }
+    if (unacknowledged.size() == MAX_UNACKNOWLEDGED) {
+      unacknowledged.remove();
+    }
+    unacknowledged.add(new Sent(++number, delta.spans()));
+    return number;
+  }
+
+  /** Returns false if the acknowledgement is outdated, or for nothing that was sent. */
+  boolean handleAck(OverlayMessage.Ack ack) {
+    if (ack.number() <= acknowledged || ack.number() > number) {
+      return false;
+    }
+    acknowledged = ack.number();
+    answered(ack.number(), !ack.dropped());
+    return true;
+  }
+
+  /** Returns whether all that the member lacks must be sent again. */
+  boolean handleNack(OverlayMessage.Nack nack) {
+    if (nack.number() > number) {
+      return false;
+    }
+    acknowledged = Math.max(acknowledged, nack.number());
+    if (nack.number() <= restarted) {
+      return false;
+    }
+    restarted = number;
+    promptedVector = VersionVector.EMPTY;
+    answered(nack.number(), false);
+    peer.rejected(nack.vector());
+    return true;
+  }
+
+  /** The member has answered the message with that number. Earlier ones may have been refused. */
+  private void answered(long answer, boolean applied) {
+    while (!unacknowledged.isEmpty() && unacknowledged.element().number() <= answer) {
+      Sent sent = unacknowledged.remove();
+      if (applied && sent.number() == answer) {
+        peer.confirm(sent.spans());
+      }
+    }
+  }
+}

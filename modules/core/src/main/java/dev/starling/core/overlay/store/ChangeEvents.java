@@ -1,0 +1,53 @@
+package dev.starling.core.overlay.store;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Value;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.Write;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the events for changed entries of the store, except those of counters. */
+final class ChangeEvents {
+  /** The events of a large transfer wait in memory together, and share this name. */
+  private String recentCollection = "";
+
+  /** Returns the event for a key that may have changed; null if its visible value is the same. */
+  @Nullable SwarmEvent of(
+      Now now,
+      OverlayKey key,
+      @Nullable Write<OverlayKey, Value.Dictionary> old,
+      @Nullable Write<OverlayKey, Value.Dictionary> shown) {
+    SharedKey shared = SharedKey.of(key);
+    boolean changed = old == null ? shown != null : shown == null || !shown.dot().equals(old.dot());
+    if (!changed) {
+      return null;
+    } else if (shared != null) {
+      if (!shared.collection().equals(recentCollection)) {
+        recentCollection = shared.collection();
+      }
+      return new SwarmEvent.SharedChanged(
+          now.epochMillis(),
+          shared.kind(),
+          recentCollection,
+          shared.key(),
+          valueOf(old),
+          valueOf(shown));
+    } else if (SharedKey.isShared(key)) {
+      return null; // Belongs to a kind of collection that only later releases know.
+    }
+    return new SwarmEvent.OverlayChanged(
+        now.epochMillis(),
+        key.kind(),
+        key.id(),
+        old == null ? null : old.value(),
+        shown == null ? null : shown.value());
+  }
+
+  private static @Nullable Value valueOf(@Nullable Write<OverlayKey, Value.Dictionary> write) {
+    SharedEntry entry = write == null ? null : SharedEntry.of(write.value());
+    return entry == null ? null : entry.value();
+  }
+}

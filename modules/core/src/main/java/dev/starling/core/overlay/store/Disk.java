@@ -1,0 +1,20 @@
+package dev.starling.core.overlay.store;
+
+import dev.starling.core.port.Now;
+import dev.starling.core.port.StateJournal;
+import org.jspecify.annotations.Nullable;
+
+/** Where a replica keeps its changes. No call waits for the result. */
+public interface Disk {
+  /** Returns why no write can be kept now; null if one can. */
+  @Nullable String refusal(Now now);
+
+  /** Appends an entry to the journal. */
+  void store(StateJournal.Entry entry);
+
+  /** Saves writes that are about to be deleted, so that they can be recovered. */
+  void storeAside(StateJournal.Superseded writes);
+
+  /** Stores the whole state, after a change that no entry describes. */
+  void storeEverything();
+}

@@ -1,0 +1,346 @@
+package dev.starling.core.overlay.store;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.OverlayMessage.RemainingLife;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.HybridClock;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.Write;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows when entries of maps and sets expire, and which of them this node has to remove.
+ *
+ * <p>Each node measures the remaining life with its monotonic clock, and sends it along with the
+ * entry. Wall clocks matter only for time in which a process did not run.
+ *
+ * <p>Expiry is an ordinary removal, so it does not affect a concurrent write. The node that wrote
+ * the entry removes it on time. The others wait a little longer, each for a random time, so that
+ * hardly ever more than a few of them remove the same entry.
+ *
+ * <p>An entry that has expired by wall clocks alone is kept until the members could correct that,
+ * but <i>hidden</i> from readers. A correction shows it again.
+ */
+public final class Expiry {
+  /** Maximum number of entries that are removed in one step. */
+  static final int MAX_REMOVALS = 256;
+
+  /** Maximum number of remaining lives that were received before their entries. */
+  static final int MAX_ANNOUNCED = 100_000;
+
+  /** Maximum number of remaining lives that a new connection begins with. */
+  static final int MAX_FIRST_LIVES = 256;
+
+  /**
+   * After a start, remaining lives are computed from wall clocks. Nothing is removed for that
+   * reason before the other members had this time to correct them.
+   */
+  static final long CORRECTION_NANOS = 10_000_000_000L;
+
+  /** Minimum delay of a removal by a node that has not written the entry. */
+  private static final long OTHERS_NANOS = 1_000_000_000;
+
+  /** More members need more time, since each of them may remove the entry. */
+  private static final long NANOS_FOR_EACH_MEMBER = 50_000_000;
+
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  /** When an entry expires that has not arrived yet. */
+  private record Announcement(long stamp, long dueNanos) {}
+
+  /**
+   * An entry that expires. It is identified by its timestamp, which remains if the entry is written
+   * again under another incarnation. Times are on the clock of {@link Now#nanos}.
+   */
+  private static final class Deadline {
+    final OverlayKey key;
+    final long stamp;
+
+    /** Whether the deadline was computed from wall clocks. */
+    boolean estimated;
+
+    long dueNanos;
+
+    /** How long after {@link #dueNanos} this node removes the entry. */
+    long delayNanos;
+
+    /** When to hide or remove the entry. */
+    long removalNanos;
+
+    /** Until when an estimated entry is not removed. */
+    long keptUntilNanos;
+
+    boolean hidden;
+
+    Deadline(OverlayKey key, long stamp) {
+      this.key = key;
+      this.stamp = stamp;
+    }
+  }
+
+  private final RandomGenerator random;
+  private int members;
+  private int swarmSize;
+  private final Map<OverlayKey, Deadline> deadlines = new HashMap<>();
+  private final TreeSet<Deadline> byRemoval = new TreeSet<>(Expiry::compare);
+
+  private final Map<OverlayKey, Announcement> announced = new LinkedHashMap<>();
+
+  /** The keys that were hidden or shown again since {@link #takeToggled}. */
+  private Set<OverlayKey> toggled = new LinkedHashSet<>();
+
+  public Expiry(RandomGenerator random) {
+    this.random = random;
+  }
+
+  /** Sets the number of connected members. */
+  public void setMembers(int members) {
+    this.members = members;
+  }
+
+  /** Sets the number of nodes of a swarm in which this one is connected to only a few. */
+  public void setSwarmSize(int nodes) {
+    swarmSize = nodes;
+  }
+
+  private static int compare(Deadline a, Deadline b) {
+    // Compares the difference, since the clock may wrap around.
+    int order = Long.signum(a.removalNanos - b.removalNanos);
+    return order != 0 ? order : a.key.compareTo(b.key);
+  }
+
+  /**
+   * The visible write of a key may have changed.
+   *
+   * @param write null if the key has no value
+   * @param self the replica under which this node writes
+   * @param wallMillis the wall clock, corrected by the clocks of the other members
+   */
+  public void changed(
+      Now now,
+      OverlayKey key,
+      @Nullable Write<OverlayKey, Value.Dictionary> write,
+      Replica self,
+      long wallMillis) {
+    Deadline old = deadlines.get(key);
+    if (old != null && write != null && old.stamp == write.stamp()) {
+      return;
+    }
+    if (old != null) {
+      byRemoval.remove(deadlines.remove(key));
+      setHidden(old, false);
+    }
+    long ttlMillis =
+        write == null || !SharedKey.isShared(key) ? 0 : SharedEntry.ttlMillis(write.value());
+    if (write == null || ttlMillis == 0) {
+      return;
+    }
+    Deadline deadline = new Deadline(key, write.stamp());
+    deadline.keptUntilNanos = now.nanos();
+    Announcement announcement = announced.remove(key);
+    if (announcement != null && announcement.stamp() == write.stamp()) {
+      deadline.dueNanos = announcement.dueNanos();
+    } else if (write.dot().replica().equals(self)) {
+      deadline.dueNanos = now.nanos() + ttlMillis * 1_000_000;
+    } else {
+      deadline.estimated = true;
+      deadline.dueNanos = estimatedDueNanos(now, write, wallMillis);
+    }
+    boolean own = write.dot().replica().node().equals(self.node());
+    deadline.delayNanos = own ? 0 : delayNanos();
+    schedule(now, deadline);
+    deadlines.put(key, deadline);
+  }
+
+  private static long estimatedDueNanos(
+      Now now, Write<OverlayKey, Value.Dictionary> write, long wallMillis) {
+    long ageMillis = Math.max(wallMillis - HybridClock.millisOf(write.stamp()), 0);
+    long leftMillis = Math.max(SharedEntry.ttlMillis(write.value()) - ageMillis, 0);
+    return now.nanos() + leftMillis * 1_000_000;
+  }
+
+  private long delayNanos() {
+    return OTHERS_NANOS
+        + random.nextLong(
+            Math.max(OTHERS_NANOS, Math.max(members, swarmSize) * NANOS_FOR_EACH_MEMBER));
+  }
+
+  /** Sets the time of the removal. The deadline must not be in {@link #byRemoval}. */
+  private void schedule(Now now, Deadline deadline) {
+    if (!deadline.estimated) {
+      deadline.keptUntilNanos = now.nanos();
+    } else if (deadline.keptUntilNanos - now.nanos() <= 0) {
+      deadline.keptUntilNanos = now.nanos() + CORRECTION_NANOS;
+    }
+    long earliestNanos = deadline.keptUntilNanos;
+    deadline.removalNanos = deadline.dueNanos + deadline.delayNanos;
+    setHidden(deadline, deadline.estimated && deadline.dueNanos - now.nanos() <= 0);
+    if (deadline.removalNanos - earliestNanos < 0) {
+      deadline.removalNanos =
+          deadline.estimated && !deadline.hidden ? deadline.dueNanos : earliestNanos;
+    }
+    byRemoval.add(deadline);
+  }
+
+  private void setHidden(Deadline deadline, boolean hidden) {
+    if (deadline.hidden != hidden) {
+      deadline.hidden = hidden;
+      toggled.add(deadline.key);
+    }
+  }
+
+  /** The clocks of members have set the time back, so hidden entries may still live. */
+  void reviewHidden(Now now, CausalStore<OverlayKey, Value.Dictionary> store, long wallMillis) {
+    for (Deadline deadline : byRemoval.stream().filter(each -> each.hidden).toList()) {
+      Write<OverlayKey, Value.Dictionary> write = store.write(deadline.key);
+      if (write != null && write.stamp() == deadline.stamp) {
+        byRemoval.remove(deadline);
+        deadline.dueNanos = estimatedDueNanos(now, write, wallMillis);
+        schedule(now, deadline);
+      }
+    }
+  }
+
+  public boolean isHidden(OverlayKey key) {
+    Deadline deadline = deadlines.get(key);
+    return deadline != null && deadline.hidden;
+  }
+
+  public Set<OverlayKey> takeToggled() {
+    if (toggled.isEmpty()) {
+      return Set.of();
+    }
+    Set<OverlayKey> taken = toggled;
+    toggled = new LinkedHashSet<>();
+    return taken;
+  }
+
+  /** A member has sent how long entries live that it sends next, or that this node may have. */
+  public void handleLives(Now now, List<RemainingLife> lives) {
+    for (RemainingLife life : lives) {
+      long dueNanos = now.nanos() + life.millis() * 1_000_000;
+      Deadline known = deadlines.get(life.key());
+      if (known == null || known.stamp != life.stamp()) {
+        announced.remove(life.key());
+        announced.put(life.key(), new Announcement(life.stamp(), dueNanos));
+      } else if (known.estimated) {
+        byRemoval.remove(known);
+        known.estimated = false;
+        known.dueNanos = dueNanos;
+        schedule(now, known);
+      }
+    }
+    while (announced.size() > MAX_ANNOUNCED) {
+      announced.remove(announced.keySet().iterator().next());
+    }
+  }
+
+  /** Returns how long those of the writes live that expire. */
+  public List<RemainingLife> lives(Now now, Iterable<Write<OverlayKey, Value.Dictionary>> writes) {
+    List<RemainingLife> lives = new ArrayList<>();
+    for (Write<OverlayKey, Value.Dictionary> write : writes) {
+      Deadline deadline = deadlines.get(write.key());
+      if (deadline != null && deadline.stamp == write.stamp() && !deadline.estimated) {
+        lives.add(life(now, deadline));
+      }
+    }
+    return lives;
+  }
+
+  /** Returns the remaining time to live of each expiring write in a delta. */
+  public List<RemainingLife> lives(Now now, Delta<OverlayKey, Value.Dictionary> delta) {
+    List<RemainingLife> lives = new ArrayList<>();
+    if (!deadlines.isEmpty()) {
+      delta.entries().forEach(entry -> lives.addAll(lives(now, entry.writes())));
+    }
+    return lives;
+  }
+
+  /** Same for the writes in a message, which may have none. */
+  public List<RemainingLife> lives(Now now, OverlayMessage message) {
+    if (deadlines.isEmpty()) {
+      return List.of();
+    } else if (message instanceof OverlayMessage.Changes changes) {
+      return lives(now, changes.delta());
+    } else if (message instanceof OverlayMessage.News news) {
+      return lives(now, news.range().writes());
+    }
+    return message instanceof OverlayMessage.Range range ? lives(now, range.writes()) : List.of();
+  }
+
+  /** Returns how long the entries live that expire next, for a new connection. */
+  public List<RemainingLife> firstLives(Now now) {
+    return byRemoval.stream()
+        .filter(deadline -> !deadline.estimated)
+        .limit(MAX_FIRST_LIVES)
+        .map(deadline -> life(now, deadline))
+        .toList();
+  }
+
+  private static RemainingLife life(Now now, Deadline deadline) {
+    // Rounds up. Otherwise each node on the way could shorten the life by a millisecond.
+    long millis = Math.max((deadline.dueNanos - now.nanos() + 999_999) / 1_000_000, 0);
+    return new RemainingLife(deadline.key, deadline.stamp, millis);
+  }
+
+  /** Returns the number of remaining lives whose entries have not arrived. */
+  int announced() {
+    return announced.size();
+  }
+
+  /**
+   * Returns the keys that are to be removed now. They are returned again after a while unless
+   * {@link #changed} reports their removal.
+   *
+   * @param store the store including writes that are not on disk yet
+   */
+  public List<OverlayKey> due(
+      Now now, CausalStore<OverlayKey, Value.Dictionary> store, long wallMillis) {
+    List<OverlayKey> due = new ArrayList<>();
+    for (int i = 0; i < MAX_REMOVALS && untilNextNanos(now) <= 0; i++) {
+      Deadline deadline = Objects.requireNonNull(byRemoval.pollFirst());
+      Write<OverlayKey, Value.Dictionary> write = store.write(deadline.key);
+      if (write != null && write.stamp() == deadline.stamp) {
+        if (deadline.estimated) {
+          // More clocks of other members may be known by now.
+          deadline.dueNanos = estimatedDueNanos(now, write, wallMillis);
+        }
+        if (deadline.dueNanos - now.nanos() > 0) {
+          schedule(now, deadline);
+          continue;
+        }
+        if (deadline.keptUntilNanos - now.nanos() > 0) {
+          setHidden(deadline, true);
+          deadline.removalNanos = deadline.keptUntilNanos;
+          byRemoval.add(deadline);
+          continue;
+        }
+        due.add(deadline.key);
+      }
+      deadline.removalNanos = now.nanos() + RETRY_NANOS;
+      byRemoval.add(deadline);
+    }
+    return due;
+  }
+
+  /** Returns the nanoseconds until something is {@link #due}; {@link Long#MAX_VALUE} if never. */
+  public long untilNextNanos(Now now) {
+    return byRemoval.isEmpty() ? Long.MAX_VALUE : byRemoval.first().removalNanos - now.nanos();
+  }
+}

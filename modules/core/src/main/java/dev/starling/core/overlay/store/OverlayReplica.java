@@ -1,0 +1,546 @@
+package dev.starling.core.overlay.store;
+
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Value;
+import dev.starling.core.port.EventSink;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.StateJournal;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.HybridClock;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
+import dev.starling.crdt.Write;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The store of this node, the clock for its writes, and the log of recent deltas. */
+public final class OverlayReplica {
+  /**
+   * Received deltas that are larger are neither logged nor forwarded as deltas, but as part of a
+   * snapshot.
+   */
+  static final long MAX_RECORD_BYTES = 1 << 20;
+
+  private static final int MAX_FORMER = 1_024;
+
+  private final DeltaLog records;
+  private final WallClocks clocks = new WallClocks();
+  private final ShareListener shares;
+  private final Expiry expiry;
+  private final StoreLimits limits;
+  private final EventSink events;
+  private final ChangeEvents changeEvents = new ChangeEvents();
+  private final Disk disk;
+  private final LeasedClock leased = new LeasedClock();
+  private Replica self;
+  private OwnWrites past = new OwnWrites();
+
+  /** Earlier replicas of this process whose changes were not repeated, and when they ended. */
+  private final Map<Replica, Long> formerSinceNanos = new LinkedHashMap<>();
+
+  /** Earlier replicas of this process whose changes are never repeated, but still awaited. */
+  private final Deque<Replica> closed = new ArrayDeque<>(0);
+
+  private long repetitions;
+  private HybridClock clock;
+  private long wallMillis;
+  private boolean resumed;
+  private long stampsAhead;
+  private CausalStore<OverlayKey, Value.Dictionary> store;
+
+  /** The store including local writes that are not on disk yet. */
+  private CausalStore<OverlayKey, Value.Dictionary> staged;
+
+  /** Local writes that were staged and not committed yet. */
+  private final Queue<List<Delta<OverlayKey, Value.Dictionary>>> waiting = new ArrayDeque<>();
+
+  private OverlaySnapshot snapshot;
+
+  private BiConsumer<OverlayKey, Value.@Nullable Dictionary> watcher = (key, value) -> {};
+
+  public OverlayReplica(
+      OverlayConfig config,
+      StoreLimits limits,
+      Replica self,
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      Disk disk,
+      Expiry expiry,
+      ShareListener shares,
+      EventSink events) {
+    this.records = new DeltaLog(config.maxRecords(), config.maxRecordBytes());
+    this.limits = limits;
+    this.self = self;
+    this.clock = HybridClock.of(self, () -> wallMillis);
+    this.expiry = expiry;
+    this.events = events;
+    this.disk = disk;
+    this.store = store;
+    this.staged = store;
+    this.snapshot = new OverlaySnapshot(store);
+    this.shares = shares;
+  }
+
+  public CausalStore<OverlayKey, Value.Dictionary> store() {
+    return store;
+  }
+
+  /** Returns the store including staged writes. The next local write is based on it. */
+  public CausalStore<OverlayKey, Value.Dictionary> staged() {
+    return staged;
+  }
+
+  public DeltaLog records() {
+    return records;
+  }
+
+  public WallClocks clocks() {
+    return clocks;
+  }
+
+  public Expiry expiry() {
+    return expiry;
+  }
+
+  /** Reports each change of a map or set from now on, just before its event. */
+  public void watchEntries(BiConsumer<OverlayKey, Value.@Nullable Dictionary> next) {
+    watcher = next;
+  }
+
+  public StoreLimits limits() {
+    return limits;
+  }
+
+  public VersionVector vector() {
+    return store.vector();
+  }
+
+  public OverlaySnapshot snapshot() {
+    return snapshot;
+  }
+
+  public String node() {
+    return self.node();
+  }
+
+  /** Returns the replica under which this node writes. */
+  public Replica self() {
+    return self;
+  }
+
+  /** Returns how many received timestamps were ignored because they were too far ahead. */
+  public long stampsAhead() {
+    return stampsAhead;
+  }
+
+  /**
+   * Returns the earlier replicas of this process that may have to be repeated, and when they ended.
+   */
+  public Map<Replica, Long> formerSinceNanos() {
+    return formerSinceNanos;
+  }
+
+  public long repetitions() {
+    return repetitions;
+  }
+
+  /**
+   * Returns the latest change of each replica of this process that has one, staged ones included.
+   */
+  public List<Dot> lastOwnChanges() {
+    List<Dot> last = new ArrayList<>(1);
+    closed.forEach(former -> addLastChange(former, last));
+    formerSinceNanos.keySet().forEach(former -> addLastChange(former, last));
+    addLastChange(self, last);
+    return last;
+  }
+
+  private void addLastChange(Replica writer, List<Dot> to) {
+    long counter = staged.vector().get(writer);
+    if (counter > 0 && counter != VersionVector.ALL) {
+      to.add(new Dot(writer, counter));
+    }
+  }
+
+  /**
+   * Switches to another replica of the same node. The changes so far can still be repeated later.
+   */
+  public void continueAs(Now now, Replica replica) {
+    if (staged.vector().get(self) > 0) {
+      formerSinceNanos.put(self, now.nanos());
+    }
+    if (formerSinceNanos.size() > MAX_FORMER) {
+      formerSinceNanos.remove(formerSinceNanos.keySet().iterator().next());
+    }
+    switchTo(replica);
+  }
+
+  /**
+   * Switches to another replica of the same node, and writes all changes of this process again
+   * under the new one, because a member would ignore them. A removal that this node has not seen
+   * yet does not affect the repeated write, so this is done only when it is necessary.
+   */
+  public void repeatAs(Now now, Replica replica) {
+    repetitions++;
+    Set<Replica> former = new HashSet<>(formerSinceNanos.keySet());
+    former.add(self);
+    List<Delta<OverlayKey, Value.Dictionary>> rewritten = new ArrayList<>();
+    past.repeat(store, former, replica).forEach(change -> rewritten.add(Delta.of(change)));
+    startOver(replica);
+    List<List<Delta<OverlayKey, Value.Dictionary>>> restaged = new ArrayList<>(waiting);
+    unstage();
+    for (Delta<OverlayKey, Value.Dictionary> delta : rewritten) {
+      staged = staged.apply(delta);
+    }
+    waiting.add(rewritten);
+    disk.store(new StateJournal.Changes(rewritten));
+    commit(now);
+    restaged.forEach(this::stageAgain);
+  }
+
+  /** Stages writes again, under the new replica. They were not sent to anybody yet. */
+  private void stageAgain(List<Delta<OverlayKey, Value.Dictionary>> former) {
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = new ArrayList<>(former.size());
+    for (Delta<OverlayKey, Value.Dictionary> delta : former) {
+      for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {
+        Delta<OverlayKey, Value.Dictionary> rewritten =
+            Delta.of(OwnWrites.repeat(staged, entry, self));
+        deltas.add(rewritten);
+        staged = staged.apply(rewritten);
+      }
+    }
+    disk.store(new StateJournal.Changes(deltas));
+    waiting.add(deltas);
+  }
+
+  /**
+   * Retires incarnations.
+   *
+   * @param incarnations for each node, the highest incarnation to retire
+   */
+  public void retire(Map<String, Long> incarnations) {
+    for (Map.Entry<String, Long> entry : incarnations.entrySet()) {
+      staged = staged.withRetired(entry.getKey(), entry.getValue());
+      setStore(store.withRetired(entry.getKey(), entry.getValue()));
+    }
+    records.forgetRetired(store.vector());
+    shares.handleRetired();
+  }
+
+  /** Switches to another replica of the same node. Earlier writes stay as they are. */
+  public void rename(Replica replica) {
+    List<Dot> written = lastOwnChanges();
+    closed.clear();
+    written.stream()
+        .skip(Math.max(0, written.size() - MAX_FORMER))
+        .forEach(last -> closed.add(last.replica()));
+    startOver(replica);
+  }
+
+  private void startOver(Replica replica) {
+    past = new OwnWrites();
+    formerSinceNanos.clear();
+    switchTo(replica);
+  }
+
+  private void switchTo(Replica replica) {
+    long last = clock.last();
+    self = replica;
+    clock = HybridClock.of(replica, () -> wallMillis);
+    clock.resumeAfter(last);
+  }
+
+  /**
+   * Prepares local writes, which take effect with {@link #commit}. A null value removes the key; it
+   * is ignored if there is nothing to remove.
+   *
+   * @param unlimited whether the store may grow beyond the limit for its memory
+   * @param tenures the leases under which they are made
+   * @return the staged deltas; if empty, there is nothing to commit
+   * @throws OverlayException if the writes need too much memory, or come too late; nothing is
+   *     staged then
+   */
+  public List<Delta<OverlayKey, Value.Dictionary>> stage(
+      Now now,
+      Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
+      boolean unlimited,
+      List<Tenure> tenures) {
+    readClock(now);
+    for (Tenure tenure : tenures) {
+      tenure.check(now, values.keySet(), tenures);
+    }
+    LocalChanges changes =
+        new LocalChanges(staged, self, replaced -> leased.next(clock, tenures, replaced));
+    values.forEach(changes::add);
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = changes.toDeltas();
+    CausalStore<OverlayKey, Value.Dictionary> after = staged;
+    for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
+      after = after.apply(delta);
+    }
+    if (!unlimited) {
+      limits.checkWritten(staged, after);
+    }
+    if (!deltas.isEmpty()) {
+      staged = after;
+      waiting.add(deltas);
+      for (Tenure tenure : tenures) {
+        tenure.handleStaged(values.keySet());
+      }
+    }
+    return deltas;
+  }
+
+  /** All further writes get a higher timestamp, unless that is too far ahead. */
+  void stampAbove(Now now, long stamp) {
+    readClock(now);
+    clock.observe(stamp);
+  }
+
+  /** Applies the oldest staged writes, and returns their number. */
+  public int commit(Now now) {
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = waiting.remove();
+    CausalStore<OverlayKey, Value.Dictionary> before = store;
+    CausalStore<OverlayKey, Value.Dictionary> after = waiting.isEmpty() ? staged : before;
+    for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
+      records.add(before.vector(), delta);
+      past.changed(delta);
+      after = waiting.isEmpty() ? after : after.apply(delta);
+    }
+    setStore(after);
+    int changes = 0;
+    for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
+      delta.entries().forEach(entry -> emitChange(now, entry.key(), before));
+      changes += delta.entries().size();
+    }
+    return changes;
+  }
+
+  /** Discards all staged writes. */
+  public void unstage() {
+    staged = store;
+    waiting.clear();
+  }
+
+  /**
+   * Applies a delta from another member.
+   *
+   * @return false if it depends on changes that are missing here
+   * @throws IllegalArgumentException if the delta contradicts itself
+   * @throws StoreLimits.NoMemoryException if there is no memory for it
+   */
+  public boolean receive(Now now, Delta<OverlayKey, Value.Dictionary> delta) {
+    Delta<OverlayKey, Value.Dictionary> taken = limits.withoutCrowd(delta, store);
+    CausalStore<OverlayKey, Value.Dictionary> before = store;
+    CausalStore<OverlayKey, Value.Dictionary> after = before.applyIfReady(taken);
+    if (after == null) {
+      return false;
+    }
+    limits.checkReceived(before, after);
+    readClock(now);
+    // A loop here would make the JIT compiler optimize this large method early and repeatedly.
+    delta.entries().forEach(entry -> entry.writes().forEach(this::observe));
+    if (!after.vector().equals(before.vector())) {
+      boolean large = DeltaLog.size(taken) > MAX_RECORD_BYTES;
+      staged = waiting.isEmpty() ? after : staged.apply(taken);
+      setStore(after);
+      if (large) {
+        // Too large for one message or journal entry. It is sent and stored as part of a snapshot
+        // instead.
+        records.forget(taken.spans().stream().map(Delta.Span::replica).collect(Collectors.toSet()));
+        disk.storeEverything();
+      } else {
+        records.add(before.vector(), taken);
+        disk.store(new StateJournal.Changes(List.of(taken)));
+      }
+      taken.entries().forEach(entry -> emitChange(now, entry.key(), before));
+    }
+    return true;
+  }
+
+  /**
+   * Reads the wall clock, and sets the hybrid clock back if it turns out to be ahead. That is safe,
+   * because timestamps only choose among concurrent writes.
+   */
+  private void readClock(Now now) {
+    wallMillis = clocks.millis(now);
+    if (!resumed) {
+      // Resume after all timestamps in the store. Those of this node's earlier incarnations count
+      // no matter how far ahead they are.
+      resumed = true;
+      store.forEach(
+          write -> {
+            if (write.dot().replica().node().equals(self.node())) {
+              clock.resumeAfter(write.stamp());
+            } else if (!clock.observe(write.stamp())) {
+              stampsAhead++;
+            }
+          });
+    }
+    boolean corrected = wallMillis < now.epochMillis();
+    if (corrected && HybridClock.millisOf(clock.last()) - wallMillis > clock.boundMillis()) {
+      clock = HybridClock.of(self, () -> wallMillis);
+    }
+  }
+
+  private void observe(Write<OverlayKey, Value.Dictionary> write) {
+    if (!clock.observe(write.stamp())) {
+      stampsAhead++;
+    }
+  }
+
+  /**
+   * Merges the complete store of another member.
+   *
+   * @throws StoreLimits.NoMemoryException if there is no memory for it
+   */
+  public void merge(Now now, CausalStore<OverlayKey, Value.Dictionary> that) {
+    readClock(now);
+    CausalStore<OverlayKey, Value.Dictionary> before = store;
+    CausalStore<OverlayKey, Value.Dictionary> after = before.merge(that);
+    limits.checkReceived(before, after);
+    journalSuperseded(before, after);
+    Set<Replica> jumped = new HashSet<>();
+    after.vector().forEachNewerThan(before.vector(), (replica, known, upTo) -> jumped.add(replica));
+    records.forget(jumped);
+    records.forgetRetired(after.vector());
+    shares.handleRetired();
+    staged = waiting.isEmpty() ? after : staged.merge(that);
+    setStore(after);
+    disk.storeEverything();
+    before.forEachDifference(
+        after,
+        key -> {
+          after.writes(key).forEach(this::observe);
+          emitChange(now, key, before);
+        });
+  }
+
+  /**
+   * Merges a store from a backup.
+   *
+   * @throws OverlayException if it is too large, or if the merge would lose changes of this swarm
+   */
+  public void mergeSaved(Now now, CausalStore<OverlayKey, Value.Dictionary> saved) {
+    VersionVector theirs = saved.vector();
+    if (theirs.get(self) > store.vector().get(self)) {
+      throw endsTooEarly(self);
+    }
+    // Behind a retirement, a write that the backup never saw looks like one that it has removed.
+    if (!store.vector().coversRetired(theirs)) {
+      store.forEachDifference(
+          saved,
+          key -> {
+            for (Write<OverlayKey, Value.Dictionary> write : store.writes(key)) {
+              Replica writer = write.dot().replica();
+              if (theirs.get(writer) == VersionVector.ALL
+                  && store.vector().get(writer) != VersionVector.ALL
+                  && saved.writes(key).stream()
+                      .noneMatch(other -> other.dot().equals(write.dot()))) {
+                throw endsTooEarly(writer);
+              }
+            }
+          });
+    }
+    try {
+      merge(now, saved);
+    } catch (StoreLimits.NoMemoryException e) {
+      throw new OverlayException(
+          OverlayException.Reason.FULL,
+          limits.memory().describe(store.heapBytes())
+              + ", but the backup takes "
+              + saved.heapBytes()
+              + " bytes; start the nodes with more store-memory");
+    }
+  }
+
+  private static OverlayException endsTooEarly(Replica writer) {
+    return new OverlayException(
+        OverlayException.Reason.BAD_VALUE,
+        "the backup comes from a later process named "
+            + writer.node()
+            + " than the one that has written here, and would"
+            + " erase these writes; restore it into a new swarm, or restore only its values");
+  }
+
+  /**
+   * Journals writes that the merge removed although the other member may never have seen them. That
+   * member has retired an incarnation, so it no longer knows single changes of it. A write of that
+   * incarnation that it lacks was usually removed there. But if the last member that knew the write
+   * has lost its data, it was never seen.
+   */
+  private void journalSuperseded(
+      CausalStore<OverlayKey, Value.Dictionary> before,
+      CausalStore<OverlayKey, Value.Dictionary> after) {
+    if (before.vector().coversRetired(after.vector())) {
+      return;
+    }
+    CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary> superseded =
+        new CausalStore.SnapshotBuilder<>(before.vector());
+    before.forEachDifference(
+        after,
+        key -> {
+          List<Write<OverlayKey, Value.Dictionary>> left = after.writes(key);
+          for (Write<OverlayKey, Value.Dictionary> write : before.writes(key)) {
+            Replica writer = write.dot().replica();
+            if (after.vector().get(writer) == VersionVector.ALL
+                && before.vector().get(writer) != VersionVector.ALL
+                && left.stream().noneMatch(other -> other.dot().equals(write.dot()))) {
+              superseded.add(write);
+            }
+          }
+        });
+    if (superseded.size() > 0) {
+      disk.storeAside(new StateJournal.Superseded(superseded.toStore()));
+    }
+  }
+
+  private void setStore(CausalStore<OverlayKey, Value.Dictionary> after) {
+    store = after;
+    snapshot = new OverlaySnapshot(after);
+  }
+
+  /** A member has sent its wall clock. */
+  public void handleClock(Now now, String node, long clockMillis) {
+    long before = clocks.millis(now);
+    clocks.update(now, node, clockMillis);
+    long corrected = clocks.millis(now);
+    if (corrected < before) {
+      expiry.reviewHidden(now, store, corrected);
+    }
+  }
+
+  private void emitChange(
+      Now now, OverlayKey key, CausalStore<OverlayKey, Value.Dictionary> before) {
+    Write<OverlayKey, Value.Dictionary> shown = store.write(key);
+    if (SharedKey.isShared(key)) {
+      expiry.changed(now, key, shown, self, wallMillis);
+    }
+    if (shares.covers(key)) {
+      shares.update(now.epochMillis(), key, store, staged.get(key) != null, events);
+      return;
+    }
+    SwarmEvent event = changeEvents.of(now, key, before.write(key), shown);
+    if (event instanceof SwarmEvent.SharedChanged) {
+      watcher.accept(shown == null ? key : shown.key(), shown == null ? null : shown.value());
+    }
+    if (event != null) {
+      events.emit(event);
+    }
+  }
+}

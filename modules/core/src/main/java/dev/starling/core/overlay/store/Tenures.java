@@ -1,0 +1,46 @@
+package dev.starling.core.overlay.store;
+
+import dev.starling.core.message.Stamps;
+import dev.starling.core.port.Now;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Tells a {@link Tenure} when this node has begun a later one of the same lock, shard or command.
+ */
+public final class Tenures {
+  /** Earlier ones count as succeeded. */
+  private static final int MAX_ENDED = 1_024;
+
+  private final Map<String, Tenure> open = new HashMap<>();
+  private final Map<String, Tenure> ended = new LinkedHashMap<>();
+
+  private void handleBegun(String what, Tenure tenure) {
+    Tenure before = open.put(what, tenure);
+    before = before == null ? ended.remove(what) : before;
+    if (before != null) {
+      before.becomeSucceeded();
+    }
+  }
+
+  void handleEnded(String what, Tenure tenure) {
+    open.remove(what);
+    ended.put(what, tenure);
+    if (ended.size() > MAX_ENDED) {
+      Iterator<Tenure> oldest = ended.values().iterator();
+      oldest.next().becomeSucceeded();
+      oldest.remove();
+    }
+  }
+
+  /** A holder begins. Also the writes that are under no lease stay above its floor. */
+  public Tenure begin(
+      Now now, OverlayReplica replica, String what, Stamps first, Tenure.Source source) {
+    replica.stampAbove(now, first.floor());
+    Tenure tenure = new Tenure(replica, this, what, first, source);
+    handleBegun(what, tenure);
+    return tenure;
+  }
+}
