@@ -356,6 +356,7 @@
                   <exclude>dev.starling.erldist.bytes</exclude>
                   <exclude>dev.starling.erldist.callback</exclude>
                   <exclude>dev.starling.server.http</exclude>
+                  <exclude>dev.starling.spring.internal</exclude>
                   <exclude>dev.starling.swarm.internal</exclude>
                 </excludes>
                 <onlyModified>true</onlyModified>

@@ -17,3 +17,10 @@ s/^ *assertEquals(1, \(NAMES.stream().filter(name -> Files.exists.*count()\));/A
 s/start("off", "starling\.enabled=[a-z]*"/&, "starling.solo-bean=false"/
 s/^class ElixirProcessesBeamTest {/& static { System.setProperty("dev.starling.elixir.millisecondTimes", "true"); }/
 /^record DocumentedProgram/,$s/command\.add(name);/command.add("-Djava.util.logging.config.file=" + Files.writeString(Files.createTempFile(folder, "logging", ""), "handlers=java.util.logging.ConsoleHandler\\ndev.starling.changes.level=WARNING")); &/
+
+# Classes that were private to the starter's package, and are now below it.
+/^package dev\.starling\.spring;/,${
+  s/\b\(CommanderJobs\|CronTimes\)\b/dev.starling.spring.internal.jobs.&/g
+  s/\b\(SwarmLockProvider\)\b/dev.starling.spring.internal.locks.&/g
+  s/\b\(BundleKeys\|DiscoverySettings\|Settings\|TagSettings\|TypedProperties\)\b/dev.starling.spring.internal.settings.&/g
+}

@@ -1,5 +1,6 @@
 package dev.starling.spring;
 
+import dev.starling.spring.internal.caches.CacheSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -17,7 +18,5 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record CacheProperties(
     @DefaultValue("false") boolean evictEverywhere,
     @Nullable String group,
-    @DefaultValue List<String> exempt) {
-  static final String SWITCH = "starling.cache.evict-everywhere";
-  static final String EXEMPT = "starling.cache.exempt";
-}
+    @DefaultValue List<String> exempt)
+    implements CacheSettings {}

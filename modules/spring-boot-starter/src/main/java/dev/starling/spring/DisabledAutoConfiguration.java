@@ -1,5 +1,16 @@
 package dev.starling.spring;
 
+import dev.starling.spring.internal.jobs.CommanderOnlyPostProcessor;
+import dev.starling.spring.internal.jobs.ThreadTerm;
+import dev.starling.spring.internal.locks.LocalLockProvider;
+import dev.starling.spring.internal.node.NodeShutdown;
+import dev.starling.spring.internal.node.Shutdown;
+import dev.starling.spring.internal.node.SoloNode;
+import dev.starling.spring.internal.settings.NodeEnabled;
+import dev.starling.spring.internal.shards.LocalShards;
+import dev.starling.spring.internal.shards.ShardOwners;
+import dev.starling.spring.internal.support.LocalTerm;
+import dev.starling.spring.internal.topics.TopicListeners;
 import dev.starling.swarm.Swarm;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
@@ -34,12 +45,12 @@ class DisabledAutoConfiguration {
 
   @Bean
   CommanderOnlyPostProcessor.Guard starlingGuard(LocalTerm term) {
-    return call -> CommanderGate.callIn(term, call.work());
+    return call -> ThreadTerm.callIn(term, call.work());
   }
 
   @Bean
   NodeShutdown starlingNodeShutdown(ConfigurableApplicationContext context) {
-    return new NodeShutdown(context, null, WorkProperties.Shutdown.AFTER_TASKS);
+    return new NodeShutdown(context, null, Shutdown.AFTER_TASKS);
   }
 
   @Bean

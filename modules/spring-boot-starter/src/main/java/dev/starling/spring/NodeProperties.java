@@ -1,6 +1,6 @@
 package dev.starling.spring;
 
-import static dev.starling.spring.Settings.ifSet;
+import static dev.starling.spring.internal.settings.Settings.ifSet;
 
 import dev.starling.core.api.Role;
 import dev.starling.swarm.EpmdMode;

@@ -1,10 +1,16 @@
 package dev.starling.spring;
 
+import static dev.starling.spring.internal.settings.Settings.letters;
+
+import dev.starling.spring.internal.caches.CacheSettings;
+import dev.starling.spring.internal.health.NodeHealth;
+import dev.starling.spring.internal.settings.DiscoverySettings;
+import dev.starling.spring.internal.settings.TagSettings;
+import dev.starling.spring.internal.settings.TestIsolation;
 import dev.starling.swarm.Swarm;
 import java.lang.reflect.RecordComponent;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -42,9 +48,9 @@ final class PropertyCheck {
           "starling.lease-name",
           List.of("starling.leases"),
           "starling.cache.group",
-          List.of(CacheProperties.SWITCH),
-          CacheProperties.EXEMPT,
-          List.of(CacheProperties.SWITCH),
+          List.of(CacheSettings.SWITCH),
+          CacheSettings.EXEMPT,
+          List.of(CacheSettings.SWITCH),
           "starling.fsync",
           List.of("starling.data-directory"));
 
@@ -167,11 +173,6 @@ final class PropertyCheck {
     return known.keySet().stream()
         .min(Comparator.comparingInt(each -> distance(typed, letters(each))))
         .orElseThrow();
-  }
-
-  /** Returns what remains of a name in all its spellings. */
-  static String letters(Object name) {
-    return name.toString().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
   }
 
   /** Returns the Levenshtein distance. */

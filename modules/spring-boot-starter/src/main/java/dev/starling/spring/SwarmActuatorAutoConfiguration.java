@@ -1,6 +1,10 @@
 package dev.starling.spring;
 
 import dev.starling.server.metrics.SwarmMetrics;
+import dev.starling.spring.internal.health.Boot3Health;
+import dev.starling.spring.internal.health.NodeHealth;
+import dev.starling.spring.internal.health.ProbeGroups;
+import dev.starling.spring.internal.health.QuorumMetrics;
 import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;

@@ -1,6 +1,22 @@
 package dev.starling.spring;
 
 import dev.starling.erldist.callback.Advice;
+import dev.starling.spring.internal.jobs.CommanderJobs;
+import dev.starling.spring.internal.jobs.CommanderOnlyPostProcessor;
+import dev.starling.spring.internal.locks.SchedulerCheck;
+import dev.starling.spring.internal.node.NodeShutdown;
+import dev.starling.spring.internal.node.SoloNode;
+import dev.starling.spring.internal.node.SwarmLifecycle;
+import dev.starling.spring.internal.settings.DiscoverySettings;
+import dev.starling.spring.internal.settings.NodeEnabled;
+import dev.starling.spring.internal.settings.PodSettings;
+import dev.starling.spring.internal.settings.PropertyAdvice;
+import dev.starling.spring.internal.settings.Settings;
+import dev.starling.spring.internal.settings.TagSettings;
+import dev.starling.spring.internal.settings.TestIsolation;
+import dev.starling.spring.internal.settings.TypedProperties;
+import dev.starling.spring.internal.shards.ShardOwners;
+import dev.starling.spring.internal.topics.TopicListeners;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.internal.host.HostedNode;

@@ -1,6 +1,11 @@
 package dev.starling.spring;
 
 import dev.starling.erldist.input.TypedValues;
+import dev.starling.spring.internal.caches.CachePostProcessor;
+import dev.starling.spring.internal.caches.CacheSettings;
+import dev.starling.spring.internal.settings.NodeEnabled;
+import dev.starling.spring.internal.support.Transaction;
+import dev.starling.spring.internal.support.TransactionWatch;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -39,9 +44,7 @@ class SwarmCacheAutoConfiguration {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
       String value =
-          Binder.get(context.getEnvironment())
-              .bind(CacheProperties.SWITCH, String.class)
-              .orElse("");
+          Binder.get(context.getEnvironment()).bind(CacheSettings.SWITCH, String.class).orElse("");
       return value != null && !value.isEmpty() && TypedValues.flag(value).orElse(true);
     }
   }

@@ -2,6 +2,8 @@ package dev.starling.spring;
 
 import dev.starling.server.SwarmServer;
 import dev.starling.server.SwarmServerBuilder;
+import dev.starling.spring.internal.node.SwarmLifecycle;
+import dev.starling.spring.internal.settings.Settings;
 import dev.starling.swarm.Swarm;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

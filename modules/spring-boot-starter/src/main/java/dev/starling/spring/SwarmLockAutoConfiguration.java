@@ -1,5 +1,12 @@
 package dev.starling.spring;
 
+import dev.starling.spring.internal.locks.KeyOrder;
+import dev.starling.spring.internal.locks.LockedMethod;
+import dev.starling.spring.internal.locks.RegistryLock;
+import dev.starling.spring.internal.locks.SwarmLockPostProcessor;
+import dev.starling.spring.internal.node.SoloNode;
+import dev.starling.spring.internal.support.KeyNames;
+import dev.starling.spring.internal.support.TransactionWatch;
 import dev.starling.swarm.Swarm;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;

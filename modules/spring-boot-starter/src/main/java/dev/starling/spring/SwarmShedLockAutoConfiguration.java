@@ -1,5 +1,6 @@
 package dev.starling.spring;
 
+import dev.starling.spring.internal.locks.SwarmLockProvider;
 import dev.starling.swarm.Swarm;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

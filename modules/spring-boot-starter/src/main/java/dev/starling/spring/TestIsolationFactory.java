@@ -1,5 +1,6 @@
 package dev.starling.spring;
 
+import dev.starling.spring.internal.settings.TestIsolation;
 import java.util.List;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextConfigurationAttributes;

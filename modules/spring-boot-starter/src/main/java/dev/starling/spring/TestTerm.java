@@ -1,6 +1,8 @@
 package dev.starling.spring;
 
 import dev.starling.core.api.Token;
+import dev.starling.spring.internal.jobs.ThreadTerm;
+import dev.starling.spring.internal.support.LocalTerm;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.internal.host.LeaseScope;
 import java.time.Duration;
@@ -35,7 +37,7 @@ public final class TestTerm implements CommanderTerm, AutoCloseable, LeaseScope.
   /** Begins a term with this token. */
   public static TestTerm begin(Token token) {
     TestTerm term = new TestTerm(token);
-    term.outer = CommanderGate.swap(term);
+    term.outer = ThreadTerm.swap(term);
     return term;
   }
 
@@ -78,7 +80,7 @@ public final class TestTerm implements CommanderTerm, AutoCloseable, LeaseScope.
   public void close() {
     end();
     if (Thread.currentThread().equals(thread)) {
-      CommanderGate.swap(outer);
+      ThreadTerm.swap(outer);
     }
   }
 }

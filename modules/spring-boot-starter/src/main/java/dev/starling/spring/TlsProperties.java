@@ -1,7 +1,9 @@
 package dev.starling.spring;
 
-import static dev.starling.spring.Settings.isSet;
+import static dev.starling.spring.internal.settings.Settings.isSet;
 
+import dev.starling.spring.internal.settings.BundleKeys;
+import dev.starling.spring.internal.settings.Settings;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.TlsMode;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.starling.spring;
 
+import dev.starling.spring.internal.node.Shutdown;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
@@ -14,11 +15,4 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  */
 @ConfigurationProperties("starling")
 record WorkProperties(
-    @Nullable Boolean deputies, @Nullable Shutdown shutdown, @Nullable Boolean soloBean) {
-  /** See {@link ShutdownOrder}. */
-  enum Shutdown {
-    BEFORE_TASKS,
-    AFTER_TASKS,
-    AFTER_BEANS
-  }
-}
+    @Nullable Boolean deputies, @Nullable Shutdown shutdown, @Nullable Boolean soloBean) {}

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.support.Ports;
+import dev.starling.spring.internal.caches.MapFacade;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

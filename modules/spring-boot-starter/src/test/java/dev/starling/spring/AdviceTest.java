@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.spring.internal.settings.DiscoverySettings;
+import dev.starling.spring.internal.settings.PodSettings;
+import dev.starling.spring.internal.settings.PropertyAdvice;
+import dev.starling.spring.internal.settings.Settings;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.nio.file.Files;

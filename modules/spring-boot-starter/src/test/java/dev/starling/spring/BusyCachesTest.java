@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.starling.spring.internal.caches.CacheWarnings;
+import dev.starling.spring.internal.caches.LocalCaches;
+import dev.starling.spring.internal.caches.Removals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.spring.internal.caches.LocalCaches;
+import dev.starling.spring.internal.support.Transaction;
+import dev.starling.spring.internal.support.TransactionWatch;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.LocalDate;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
 import dev.starling.core.api.Role;
+import dev.starling.spring.internal.jobs.CommanderJobs;
+import dev.starling.spring.internal.jobs.CronTimes;
 import dev.starling.swarm.Swarm;
 import jakarta.annotation.PostConstruct;
 import java.time.Duration;

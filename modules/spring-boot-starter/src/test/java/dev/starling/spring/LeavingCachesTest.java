@@ -4,6 +4,8 @@ import static dev.starling.spring.Contexts.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import dev.starling.spring.internal.caches.Departures;
+import dev.starling.spring.internal.caches.EvictionTopic;
 import dev.starling.swarm.Swarm;
 import java.util.List;
 import java.util.Objects;

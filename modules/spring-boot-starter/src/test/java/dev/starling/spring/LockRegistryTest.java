@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Role;
+import dev.starling.spring.internal.locks.RegistryLock;
+import dev.starling.spring.internal.node.SoloNode;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;

@@ -2,6 +2,8 @@ package dev.starling.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.spring.internal.locks.KeyExpression;
+import dev.starling.spring.internal.locks.SwarmLockPostProcessor;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Role;
+import dev.starling.spring.internal.locks.SwarmLockProvider;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
 import java.time.Instant;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
 import dev.starling.core.api.Token;
+import dev.starling.spring.internal.support.LocalTerm;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import java.lang.reflect.Proxy;

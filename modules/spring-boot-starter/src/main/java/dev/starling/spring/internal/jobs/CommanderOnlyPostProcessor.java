@@ -1,0 +1,184 @@
+package dev.starling.spring.internal.jobs;
+
+import dev.starling.spring.CommanderOnly;
+import dev.starling.spring.internal.support.Proxies;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.JobBoard;
+import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.SpringProxy;
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Wraps beans that have {@link CommanderOnly} methods, and refuses those that it cannot guard. */
+public final class CommanderOnlyPostProcessor
+    extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+  private static final long serialVersionUID = 1L;
+
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  /** By the identity of the bean, since equal beans are still different jobs. */
+  private final transient Map<Object, List<ScheduledMethod>> scheduled =
+      Collections.synchronizedMap(new IdentityHashMap<>());
+
+  /** A method with schedules. Its name is that of the bean and that of the method. */
+  record ScheduledMethod(String name, Method method, Set<Scheduled> schedules) {}
+
+  /**
+   * A call of a method.
+   *
+   * @param scheduled null unless a scheduler has called the method
+   */
+  public record Call(MethodInvocation invocation, @Nullable ScheduledMethod scheduled) {
+    Class<?> type() {
+      return ClassUtils.getUserClass(Objects.requireNonNull(invocation.getThis()));
+    }
+
+    Method method() {
+      return AopUtils.getMostSpecificMethod(invocation.getMethod(), type());
+    }
+
+    public Callable<@Nullable Object> work() {
+      return () -> proceed(invocation);
+    }
+
+    boolean isOfStart() {
+      return StartupCalls.includes(invocation, method());
+    }
+
+    boolean isOrdered() {
+      return StartupCalls.isOrdered(invocation.getThis(), method());
+    }
+  }
+
+  /** Decides about the calls of {@link CommanderOnly} methods. */
+  public interface Guard {
+    /** Performs a call now, later or not at all. */
+    void call(Call call) throws Exception;
+  }
+
+  /**
+   * Creates the processor.
+   *
+   * @param guard is used at the first call: other processors must be able to process it
+   */
+  public CommanderOnlyPostProcessor(ObjectProvider<Guard> guard) {
+    MethodInterceptor interceptor =
+        invocation -> {
+          guard.getObject().call(new Call(invocation, job(invocation)));
+          return null;
+        };
+    this.advisor =
+        new DefaultPointcutAdvisor(
+            new AnnotationMatchingPointcut(null, CommanderOnly.class, true), interceptor);
+    // Before transactions and other advice, which other instances do not need.
+    setBeforeExistingAdvisors(true);
+    // But inside of @Async, whose processor follows: the term belongs to the thread that works.
+    setOrder(LOWEST_PRECEDENCE - 1);
+    // Beans that are not public classes with interfaces must still have all their methods.
+    setProxyTargetClass(true);
+  }
+
+  private @Nullable ScheduledMethod job(MethodInvocation invocation) {
+    for (ScheduledMethod each : scheduled.getOrDefault(invocation.getThis(), List.of())) {
+      // A scheduled method has no parameters, so its name identifies it.
+      if (each.method.getName().equals(invocation.getMethod().getName()) && isCalledByScheduler()) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** Spring does not tell a method who calls it. Other callers expect it to run now or never. */
+  private static boolean isCalledByScheduler() {
+    return STACK.walk(
+        frames ->
+            frames
+                .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+                .dropWhile(CommanderOnlyPostProcessor::isPartOfProxy)
+                .findFirst()
+                .filter(ScheduledMethodRunnable.class::equals)
+                .isPresent());
+  }
+
+  private static boolean isPartOfProxy(Class<?> type) {
+    return type == CommanderOnlyPostProcessor.class
+        || SpringProxy.class.isAssignableFrom(type)
+        || type.getName().startsWith("org.springframework.aop.");
+  }
+
+  private static @Nullable Object proceed(MethodInvocation invocation) throws Exception {
+    try {
+      return invocation.proceed();
+    } catch (Exception | Error e) {
+      throw e;
+    } catch (Throwable t) {
+      throw new IllegalStateException(t);
+    }
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String beanName) {
+    if (bean instanceof HostedNode
+        && bean instanceof Swarm swarm
+        && swarm.topology() instanceof JobBoard board) {
+      // The node may command long before all beans, and so all jobs, are known.
+      board.setStarting(true);
+    }
+    Class<?> type = ClassUtils.getUserClass(bean);
+    if (!isEligible(type)) {
+      return bean;
+    }
+    for (Method method :
+        ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
+      if (AnnotationUtils.findAnnotation(method, CommanderOnly.class) != null) {
+        String fault = fault(type, method);
+        if (fault != null) {
+          throw new IllegalStateException(
+              "%s.%s has @CommanderOnly, but %s"
+                  .formatted(type.getName(), method.getName(), fault));
+        }
+        Set<Scheduled> schedules =
+            AnnotatedElementUtils.getMergedRepeatableAnnotations(
+                method, Scheduled.class, Schedules.class);
+        if (!schedules.isEmpty()) {
+          scheduled
+              .computeIfAbsent(bean, any -> new CopyOnWriteArrayList<>())
+              .add(new ScheduledMethod(beanName + "." + method.getName(), method, schedules));
+        }
+      }
+    }
+    return bean;
+  }
+
+  /** Returns why a proxy cannot keep other instances from running a method; null if it can. */
+  private static @Nullable String fault(Class<?> type, Method method) {
+    if (method.getReturnType() != void.class) {
+      return "does not return void; let it wait for its result, for example with block() or join()";
+    }
+    String why = Proxies.whyNotIntercepted(type, method);
+    return why == null ? null : why + ", so it would run on every instance";
+  }
+}
