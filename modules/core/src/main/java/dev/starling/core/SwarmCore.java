@@ -4,6 +4,7 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.comms.Monitoring;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lifecycle.JournalStatus;
 import dev.starling.core.lifecycle.Lifecycle;
@@ -16,6 +17,7 @@ import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.ViewMessage;
 import dev.starling.core.message.Vote;
@@ -31,6 +33,7 @@ import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteMajority;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.StateJournal;
@@ -102,20 +105,15 @@ public final class SwarmCore implements Timed {
   private final ProtocolList protocols = new ProtocolList();
   private Vote vote;
 
-  // For the subclasses of NodeEffects.
-  final Transport transport;
-  final EventSink events;
-  final Sessions peers;
-  final LinkScheduler links;
-  final LinkSampler sampler;
-  final OwnIncarnation incarnation;
+  private final Sessions peers;
+  private final LinkScheduler links;
+  private final LinkSampler sampler;
+  private final OwnIncarnation incarnation;
   private final WriteMajority majority;
-  final Punctuality punctuality;
+  private final Punctuality punctuality;
 
   /** Events of the monitor that other protocols have not processed yet. */
-  final Queue<SwarmEvent> monitorEvents = new ArrayDeque<>();
-
-  boolean connectsToAll;
+  private final Queue<SwarmEvent> monitorEvents = new ArrayDeque<>();
 
   /**
    * Creates a node that stores nothing on disk.
@@ -148,8 +146,6 @@ public final class SwarmCore implements Timed {
       Transport transport,
       EventSink events) {
     String self = config.node();
-    this.transport = transport;
-    this.events = events;
     this.peers = new Sessions(self, config.rights(), transport);
     this.punctuality = new Punctuality(config.health(), problems, node -> topology().isSlow(node));
     this.links =
@@ -157,12 +153,33 @@ public final class SwarmCore implements Timed {
     ProtocolEffects output = new Output(links, events);
     this.vote = kept.vote();
     this.discovery = new DiscoveryStatus(problems, events);
-    this.monitor = new NodeMonitor(self, config.health(), random, new MonitorEffects(this));
+    this.monitor =
+        new NodeMonitor(
+            self,
+            config.health(),
+            random,
+            peers,
+            punctuality,
+            this::topology,
+            () -> view().isActive(),
+            protocols,
+            new Output(
+                links,
+                event -> {
+                  monitorEvents.add(event);
+                  events.emit(event);
+                }));
     this.connector =
         new Connector(
             self,
             random,
-            new ConnectorEffects(transport, events, problems, monitor.members(), punctuality));
+            transport::dial,
+            peers,
+            monitor.members(),
+            punctuality,
+            problems,
+            protocols,
+            events);
     this.silentConnections =
         new SilentConnections(monitor.unansweredAfterNanos(), punctuality, transport, problems);
     this.durability = new Durability(journal, this::image);
@@ -189,7 +206,16 @@ public final class SwarmCore implements Timed {
                 now -> locks().completeness(now)),
             majority);
     links.pullFrom(Lane.STATE, (now, node, lane, maxBytes) -> overlay.poll(now, node, maxBytes));
-    this.comms = new CommsManager(self, incarnation, config.comms(), links, new CommsEffects(this));
+    this.comms =
+        new CommsManager(
+            self,
+            incarnation,
+            config.comms(),
+            links,
+            peers,
+            monitor.members(),
+            Monitoring.of(monitor, connector),
+            output);
     this.topology =
         new TopologyManager(
             self,
@@ -271,7 +297,10 @@ public final class SwarmCore implements Timed {
             comms,
             topology,
             random,
-            new ViewEffects(this));
+            this.incarnation::micros,
+            punctuality,
+            (now, node) -> sessions().closeUnneeded(now, node),
+            output);
     this.sessions =
         new SessionManager(
             self,
@@ -280,19 +309,13 @@ public final class SwarmCore implements Timed {
             links,
             peers,
             this.incarnation,
-            sampler,
             problems,
-            connector,
             monitor,
-            overlay,
-            comms,
-            topology,
-            view,
-            protocols);
+            protocols,
+            (now, node) -> topology.participation(now).stageOf(node) == Profile.Stage.GONE);
     this.lifecycle =
         new Lifecycle(
             peers,
-            sessions,
             connector,
             overlay,
             topology,
@@ -401,6 +424,11 @@ public final class SwarmCore implements Timed {
     return sessions;
   }
 
+  /** Returns the connected nodes, and the rights. */
+  public PeerView peers() {
+    return peers;
+  }
+
   /** Returns the state of the discovery strategies. */
   public DiscoveryStatus discovery() {
     return discovery;
@@ -424,11 +452,6 @@ public final class SwarmCore implements Timed {
   /** Returns the component that selects the connections in a large swarm. */
   public PartialView view() {
     return view;
-  }
-
-  /** From now on this node connects to all members, however many there are. */
-  public void connectToAll() {
-    connectsToAll = true;
   }
 
   /** Returns the shared state. */

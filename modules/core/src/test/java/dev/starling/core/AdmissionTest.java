@@ -139,7 +139,7 @@ class AdmissionTest {
     Rights changed = Rights.NONE.grant("reader@*", Right.WRITE);
     bench.input((core, now) -> core.sessions().handleRights(changed));
     assertEquals(List.of(MEMBER, READER), bench.disconnects);
-    assertEquals(Set.of(), bench.core.sessions().ownRights());
+    assertEquals(Set.of(), bench.core.peers().ownRights());
 
     bench.disconnected(MEMBER);
     join(MEMBER);

@@ -200,7 +200,7 @@ final class CoreBench implements Transport, EventSink {
 
   private void dialFailedNow(String node, DialFailure failure) {
     input(
-        (any, now) -> any.sessions().handleDialFailed(now, node, failure, "detail of " + failure));
+        (any, now) -> any.connector().handleDialFailed(now, node, failure, "detail of " + failure));
   }
 
   Optional<NodeHealth> health(String node) {

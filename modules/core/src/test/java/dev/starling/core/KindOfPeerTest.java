@@ -42,7 +42,7 @@ class KindOfPeerTest {
   void aNodeThatShowsNothingDelaysNoElectionAndIsDisconnected() {
     bench.connect(B, 1);
     bench.advance(HealthConfig.DEFAULT.pingInterval());
-    bench.input((core, now) -> assertFalse(core.sessions().isJoining()));
+    bench.input((core, now) -> assertFalse(core.peers().isAnyoneJoining()));
     assertTrue(bench.disconnects.isEmpty());
 
     bench.advance(HealthConfig.DEFAULT.downAfter());

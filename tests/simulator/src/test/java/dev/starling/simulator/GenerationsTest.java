@@ -210,7 +210,7 @@ class GenerationsTest {
         host, (core, now) -> core.overlay().awaitAck(now, Ack.ONE, DataWorld.PATIENCE, outcome));
     count(original);
     swarm.introduce(host);
-    swarm.await("the refusal of the clone", () -> clone.core().sessions().isRefusedTwin());
+    swarm.await("the refusal of the clone", () -> clone.core().peers().twinRefusal() != null);
     assertFalse(orchestrator.isReady(host));
     swarm.world.kill(host);
     crashed++;

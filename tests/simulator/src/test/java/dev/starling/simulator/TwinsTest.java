@@ -43,7 +43,7 @@ class TwinsTest {
   }
 
   private static boolean isRefused(SimulatedProcess process) {
-    return process.core().sessions().isRefusedTwin();
+    return process.core().peers().twinRefusal() != null;
   }
 
   @Test

@@ -14,8 +14,12 @@ import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Lane;
+import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Contact;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.List;
@@ -38,7 +42,8 @@ public final class CommsManager implements Protocol {
   private final String self;
   private final CommsConfig config;
   private final Links links;
-  private final Effects effects;
+  private final MembershipView members;
+  private final ProtocolEffects effects;
   private final CommsPeers peers;
   private final OutcomeCounter outcomes = new OutcomeCounter();
   private final Inbound inbound;
@@ -47,41 +52,27 @@ public final class CommsManager implements Protocol {
   private final SendAdmission admission;
   private final TopicChannel topics;
 
-  /** Effects on the outside, and what the manager has to know about members. */
-  public interface Effects extends ProtocolEffects {
-    /** Returns whether the node is in the list of members. */
-    boolean isKnown(String node);
-
-    /** Returns whether a connected node has announced {@link Feature#BATCHES}. */
-    boolean readsBatches(String node);
-
-    /**
-     * Returns whether a connected node has recently answered this node itself. Only such nodes
-     * serve as relays, and only links to them are reported to others.
-     */
-    boolean hasAnsweredRecently(Now now, String node);
-
-    /** The quality of a link has kept a message from being sent, and may be outdated. */
-    void measureAgain(String node);
-
-    /** Returns whether this node has found many nodes that it has not tried to connect yet. */
-    boolean isJoiningLargeSwarm();
-
-    /** A relay has a link to a node that is not connected to this one. */
-    void reachableVia(Now now, Route route);
-  }
-
   public CommsManager(
-      String self, long incarnation, CommsConfig config, Links links, Effects effects) {
+      String self,
+      long incarnation,
+      CommsConfig config,
+      Links links,
+      PeerView connected,
+      MembershipView members,
+      Monitoring monitoring,
+      ProtocolEffects effects) {
+    this.members = members;
     this.self = self;
     this.config = config;
     this.links = links;
     this.effects = effects;
-    this.peers = new CommsPeers(effects::isKnown);
+    this.peers = new CommsPeers(members::isMember);
     this.inbound = new Inbound(self, config, effects::emit);
-    this.relays = new Relays(self, peers, links, effects);
-    this.outbound = new Outbound(incarnation, peers, links, relays, effects::readsBatches);
-    this.admission = new SendAdmission(self, config, peers, inbound, relays, outbound, effects);
+    this.relays = new Relays(self, peers, links, members, monitoring, effects);
+    this.outbound =
+        new Outbound(
+            incarnation, peers, links, relays, node -> connected.supports(node, Feature.BATCHES));
+    this.admission = new SendAdmission(self, config, peers, inbound, relays, outbound, monitoring);
     this.topics =
         new TopicChannel(
             new Inbound(self, config, event -> {}), peers, links, relays, outbound, admission);
@@ -145,6 +136,11 @@ public final class CommsManager implements Protocol {
     PeerKind kind = greeting.supports(Feature.COMMS) ? PeerKind.STARLING : PeerKind.BEAM;
     handleConnected(
         now, greeting.node(), kind, greeting.hello().incarnation(), greeting.peer().creation());
+  }
+
+  @Override
+  public void handleBeamNode(Now now, ConnectedPeer peer) {
+    handleConnected(now, peer.node(), PeerKind.BEAM, 0, peer.creation());
   }
 
   /**
@@ -228,26 +224,15 @@ public final class CommsManager implements Protocol {
     }
   }
 
-  /**
-   * The pings on a connection get no answers. A relay takes over, if there is one.
-   *
-   * @param silent whether nothing else arrives either
-   */
-  public void handleUnanswered(Now now, String node, boolean silent) {
-    setAnswering(now, node, false, silent);
-  }
-
-  /** A node answers on its connection again. */
-  public void handleAnswering(Now now, String node) {
-    setAnswering(now, node, true, false);
-  }
-
-  private void setAnswering(Now now, String node, boolean answering, boolean silent) {
+  /** While the pings on a connection get no answers, a relay takes over, if there is one. */
+  @Override
+  public void handleContact(Now now, String node, Contact contact) {
+    boolean answering = contact == Contact.ANSWERING;
     CommsPeer peer = peers.get(node);
     if (peer != null && peer.connected) {
       LinkQuality before = peer.quality();
       peer.unanswered = !answering;
-      peer.silent = silent;
+      peer.silent = contact == Contact.SILENT;
       handleQuality(now, peer, before);
       choosePath(now, peer);
       if (answering) {
@@ -258,13 +243,13 @@ public final class CommsManager implements Protocol {
     }
   }
 
-  /** The result of {@link Effects#hasAnsweredRecently} for a node may have changed. */
+  @Override
   public void handleReachabilityChanged(Now now, String node) {
     CommsPeer peer = peers.get(node);
     if (peer == null || !peer.connected) {
       return;
     }
-    if (effects.hasAnsweredRecently(now, node)) {
+    if (members.hasAnsweredRecently(now, node)) {
       relays.gained(now);
     } else if (peer.gauge.isMeasured()) {
       // Others were informed of a link only after it was measured.
@@ -276,6 +261,7 @@ public final class CommsManager implements Protocol {
    * A node was removed from the list of members, or needs no connection. Messages for it expire, or
    * are sent if it returns in time.
    */
+  @Override
   public void handleForgotten(String node) {
     CommsPeer peer = peers.get(node);
     if (peer != null && !peer.connected) {
@@ -346,16 +332,18 @@ public final class CommsManager implements Protocol {
   }
 
   /** A plain BEAM node is about to be pinged. */
-  public void handlePinged(String node, long sequence) {
-    CommsPeer peer = peers.get(node);
+  @Override
+  public void handlePinging(String node, PeerKind kind, long sequence) {
+    CommsPeer peer = kind == PeerKind.BEAM ? peers.get(node) : null;
     if (peer != null && peer.connected && !links.isWriting(node, Lane.CRITICAL)) {
       peer.plain.pinged(sequence);
     }
   }
 
   /** A plain BEAM node has answered that ping. */
-  public void handleAnswered(String node, long sequence) {
-    CommsPeer peer = peers.get(node);
+  @Override
+  public void handleAnswered(Now now, String node, PeerKind kind, long sequence) {
+    CommsPeer peer = kind == PeerKind.BEAM ? peers.get(node) : null;
     if (peer != null) {
       peers.changed();
       peer.left(peer.plain.answered(sequence));

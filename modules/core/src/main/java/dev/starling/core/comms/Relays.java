@@ -4,7 +4,9 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Neighbor;
+import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -70,7 +72,9 @@ final class Relays {
   private final String self;
   private final CommsPeers peers;
   private final Forwarding forwarding;
-  private final CommsManager.Effects effects;
+  private final MembershipView members;
+  private final Monitoring monitoring;
+  private final ProtocolEffects effects;
   private final Routes routes;
   private final RecentRelays carried = new RecentRelays();
 
@@ -119,7 +123,15 @@ final class Relays {
   private long number;
   private long drops;
 
-  Relays(String self, CommsPeers peers, Links links, CommsManager.Effects effects) {
+  Relays(
+      String self,
+      CommsPeers peers,
+      Links links,
+      MembershipView members,
+      Monitoring monitoring,
+      ProtocolEffects effects) {
+    this.members = members;
+    this.monitoring = monitoring;
     this.forwarding = new Forwarding(links);
     this.self = self;
     this.peers = peers;
@@ -228,7 +240,7 @@ final class Relays {
       return false;
     }
     boolean isUnused = !overdue && askers.isEmpty() && routes.all().isEmpty();
-    if (distant.isGrowing() || (isUnused && effects.isJoiningLargeSwarm())) {
+    if (distant.isGrowing() || (isUnused && monitoring.isJoiningLargeSwarm())) {
       // Nearly all links that are missing now will exist soon.
       overdue = false;
       active = true;
@@ -247,7 +259,7 @@ final class Relays {
     int informed = askers.isEmpty() ? 0 : inform(askers::contains, 0);
     inform(node -> true, informed);
     boolean asking = ask(now);
-    routes.all().values().forEach(route -> effects.reachableVia(now, route));
+    routes.all().values().forEach(route -> monitoring.reachableVia(now, route));
     boolean more = !uninformed.isEmpty() || asking || !routes.all().isEmpty() || outdated;
     active = more || !askers.isEmpty();
     nextNanos = now.nanos() + (more ? INTERVAL_NANOS : RTT_INTERVAL_NANOS);
@@ -336,7 +348,7 @@ final class Relays {
   private List<Neighbor> links(Now now) {
     List<Neighbor> links = new ArrayList<>();
     for (CommsPeer peer : peers.all()) {
-      if (answers(peer) && peer.gauge.isMeasured() && effects.hasAnsweredRecently(now, peer.node)) {
+      if (answers(peer) && peer.gauge.isMeasured() && members.hasAnsweredRecently(now, peer.node)) {
         links.add(
             new Neighbor(peer.node, peer.incarnation, peer.creation, peer.rttNanos / 1_000, null));
       }

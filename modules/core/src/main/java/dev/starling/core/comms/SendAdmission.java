@@ -19,7 +19,7 @@ final class SendAdmission {
   private final Inbound inbound;
   private final Relays relays;
   private final Outbound outbound;
-  private final CommsManager.Effects effects;
+  private final Monitoring monitoring;
   private boolean closed;
 
   SendAdmission(
@@ -29,7 +29,7 @@ final class SendAdmission {
       Inbound inbound,
       Relays relays,
       Outbound outbound,
-      CommsManager.Effects effects) {
+      Monitoring monitoring) {
     this.self = self;
     this.config = config;
     this.limits = new OverlayLimits(config.maxMessageBytes(), OverlayLimits.DEFAULT.maxDepth(), 0);
@@ -37,7 +37,7 @@ final class SendAdmission {
     this.inbound = inbound;
     this.relays = relays;
     this.outbound = outbound;
-    this.effects = effects;
+    this.monitoring = monitoring;
   }
 
   /** See {@link CommsManager#send}. */
@@ -84,7 +84,7 @@ final class SendAdmission {
     if (priority.compareTo(Priority.HIGH) > 0
         && !peer.dialing
         && (!peer.connected || !peer.quality().carries(priority))) {
-      effects.measureAgain(peer.node);
+      monitoring.measureAgain(peer.node);
       Reason reason = peer.connected ? Reason.LINK_POOR : Reason.NOT_CONNECTED;
       return end(peer, count, SendOutcome.dropped(reason), last);
     }

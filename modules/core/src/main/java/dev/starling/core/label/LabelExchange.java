@@ -10,6 +10,7 @@ import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Greeting;
+import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
@@ -41,9 +42,8 @@ public final class LabelExchange implements Protocol {
   private static final long LOOK_NANOS = 500_000_000;
 
   /** Rounds of sending have a limited rate. Changes in between are combined. */
-  private static final long GAP_NANOS = 10_000_000;
+  private static final MemberGap ROUNDS = new MemberGap(10_000_000, 100_000);
 
-  private static final long GAP_NANOS_PER_MEMBER = 100_000;
   private static final long GAP_NANOS_PER_OWN_BYTE = 10_000;
   private static final long BURST_NANOS = 100_000_000;
   private static final int MAX_MESSAGE_WEIGHT = 64 << 10;
@@ -278,10 +278,7 @@ public final class LabelExchange implements Protocol {
     roundWanted = false;
     lookedNanos = now.nanos();
     allowedNanos =
-        now.nanos()
-            + Math.max(allowedNanos - now.nanos(), -BURST_NANOS)
-            + GAP_NANOS
-            + listed.size() * GAP_NANOS_PER_MEMBER
+        ROUNDS.nextNanos(now, allowedNanos, BURST_NANOS, listed.size())
             + (onlyOwn.isEmpty() ? 0 : own.weight() * GAP_NANOS_PER_OWN_BYTE);
   }
 

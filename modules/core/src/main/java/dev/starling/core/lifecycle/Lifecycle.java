@@ -11,11 +11,11 @@ import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Greeting;
+import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.session.Session;
-import dev.starling.core.session.SessionManager;
 import dev.starling.core.session.Sessions;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.topology.Participation;
@@ -47,7 +47,7 @@ public final class Lifecycle implements Protocol {
    */
   private static final int MANY_PEERS = 16;
 
-  private static final long LOOK_NANOS_PER_PEER = 2_000_000;
+  private static final MemberGap LOOKS = new MemberGap(0, 2_000_000);
 
   /** Voters that are stopped within this time count as stopped together. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -58,7 +58,6 @@ public final class Lifecycle implements Protocol {
       new Problems.Cause(Problem.Kind.QUORUM, "commander-lacks-job");
 
   private final Sessions sessions;
-  private final SessionManager manager;
   private final Connector connector;
   private final TacticalOverlay overlay;
   private final TopologyManager topology;
@@ -103,7 +102,6 @@ public final class Lifecycle implements Protocol {
 
   public Lifecycle(
       Sessions sessions,
-      SessionManager manager,
       Connector connector,
       TacticalOverlay overlay,
       TopologyManager topology,
@@ -113,7 +111,6 @@ public final class Lifecycle implements Protocol {
       ElectionOptions options,
       boolean durable) {
     this.sessions = sessions;
-    this.manager = manager;
     this.connector = connector;
     this.overlay = overlay;
     this.topology = topology;
@@ -144,7 +141,7 @@ public final class Lifecycle implements Protocol {
     int peers = sessions.all().size();
     return peers < MANY_PEERS
         || lookedNanos == null
-        || now.nanos() - lookedNanos >= peers * LOOK_NANOS_PER_PEER;
+        || now.nanos() - lookedNanos >= LOOKS.gapNanos(peers);
   }
 
   @Override
@@ -245,7 +242,7 @@ public final class Lifecycle implements Protocol {
 
   /** Returns whether nothing but the election can keep this node from being ready. */
   public boolean lacksAtMostVote() {
-    return leaving == null && manager.twinRefusal() == null && knowsSwarm();
+    return leaving == null && sessions.twinRefusal() == null && knowsSwarm();
   }
 
   /** Returns whether this node has begun to leave. */
@@ -267,7 +264,7 @@ public final class Lifecycle implements Protocol {
     if (leaving != null) {
       return new Readiness(List.of("this node is leaving the swarm"));
     }
-    String refusal = manager.twinRefusal();
+    String refusal = sessions.twinRefusal();
     if (refusal != null) {
       return new Readiness(List.of(refusal));
     }
@@ -358,12 +355,12 @@ public final class Lifecycle implements Protocol {
       }
     }
     if (hasHeir
-        && manager.ownRights().contains(Right.WRITE)
+        && sessions.ownRights().contains(Right.WRITE)
         && !overlay.staged().vector().equals(VersionVector.EMPTY)) {
       return new Unfinished(
           "the shared data, because no node that stays has confirmed all of it", true);
     }
-    return overlay.areOwnWritesReceived() || (!overlay.hasMembers() && !manager.isJoining())
+    return overlay.areOwnWritesReceived() || (!overlay.hasMembers() && !sessions.isAnyoneJoining())
         ? null
         : new Unfinished("its last writes, because no other node has confirmed them", true);
   }

@@ -35,8 +35,6 @@ final class Link {
   /** Whether the scheduler will look at this link after the current input. */
   boolean touched;
 
-  boolean isOverloadReported;
-
   private final LinkWriter writer;
   private final Shared shared;
   private final Flight flight;
@@ -63,7 +61,7 @@ final class Link {
 
     int links();
 
-    Tides tides();
+    DrainPauses pauses();
 
     long busyNanos(String node);
 
@@ -246,7 +244,7 @@ final class Link {
     path.usage.wrote(now.nanos(), lanes.dataBytes());
     path.usage.setFull(now.nanos(), full);
     boolean isOld = now.nanos() - flight.last().sentNanos() >= Path.MARK_AGAIN_NANOS;
-    boolean tellsLoad = format == Format.BUNDLES && shared.tides().queues.isAtThisNode(now);
+    boolean tellsLoad = format == Format.BUNDLES && shared.pauses().queues.isAtThisNode(now);
     // Calls can fill the socket, and only a receipt tells that it has drained.
     boolean needsWaking = full && !shared.pacing() && flight.oldest() == null;
     if (needsWaking || (isOld && (full || (wrote && tellsLoad && shared.busyNanos(node) == 0)))) {
@@ -280,7 +278,7 @@ final class Link {
   /** The peer has sent a mark. */
   void handleMark(Now now, LinkMessage.Mark mark) {
     path.handleMark(now, mark);
-    send(new LinkMessage.Receipt(mark.number(), shared.tides().millis(now)));
+    send(new LinkMessage.Receipt(mark.number(), shared.pauses().millis(now)));
   }
 
   /**

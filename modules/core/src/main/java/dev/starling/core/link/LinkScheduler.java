@@ -1,10 +1,12 @@
 package dev.starling.core.link;
 
 import dev.starling.core.api.LinkTraffic;
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.LinkWriter.Format;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
@@ -39,7 +41,7 @@ public final class LinkScheduler implements Protocol, Links {
   private final ToLongFunction<String> busyNanos;
   private final Map<String, Link> links = new HashMap<>();
   private final Map<Lane, Source> sources = new EnumMap<>(Lane.class);
-  private final Tides tides = new Tides(this::commonClockAheadMillis);
+  private final DrainPauses pauses = new DrainPauses(this::commonClockAheadMillis);
   private final Link.Shared shared = new SharedParts();
 
   /** Links that the current input has concerned. */
@@ -118,6 +120,15 @@ public final class LinkScheduler implements Protocol, Links {
       link.drain();
     } else {
       link.send(message);
+    }
+  }
+
+  @Override
+  public void handlePinging(String node, PeerKind kind, long sequence) {
+    if (kind == PeerKind.STARLING) {
+      send(node, new SessionMessage.Ping(sequence));
+    } else {
+      pingBeam(node, sequence);
     }
   }
 
@@ -207,7 +218,7 @@ public final class LinkScheduler implements Protocol, Links {
     if (message instanceof LinkMessage.Mark mark) {
       link.handleMark(now, mark);
     } else if (message instanceof LinkMessage.Receipt receipt) {
-      link.handleReceipt(now, receipt.mark(), receipt.atMillis() - tides.millis(now));
+      link.handleReceipt(now, receipt.mark(), receipt.atMillis() - pauses.millis(now));
     }
   }
 
@@ -239,7 +250,7 @@ public final class LinkScheduler implements Protocol, Links {
    */
   public long unloadedNanos(Now now, String node, long pingNanos) {
     Link link = links.get(node);
-    return link != null && link.path.delay.isMeasured() && tides.isLoaded(now)
+    return link != null && link.path.delay.isMeasured() && pauses.isLoaded(now)
         ? Math.min(pingNanos, link.path.delay.certainNanos())
         : pingNanos;
   }
@@ -247,7 +258,7 @@ public final class LinkScheduler implements Protocol, Links {
   /** Takes a typical round trip of recent pings, which shows when an idle link has changed. */
   public void handlePings(Now now, String node, long pingNanos) {
     Link link = links.get(node);
-    if (link != null && !tides.isLoaded(now)) {
+    if (link != null && !pauses.isLoaded(now)) {
       link.path.handleIdleRoundTrip(now, pingNanos);
     }
   }
@@ -302,7 +313,7 @@ public final class LinkScheduler implements Protocol, Links {
   private void reportOverload(Now now, Link link) {
     if (!link.path.usage.isOverloaded()) {
       problems.solved(OVERLOADED, link.node);
-    } else if (!link.isOverloadReported) {
+    } else if (!problems.has(OVERLOADED, link.node)) {
       String text =
           String.format(
               Locale.ROOT,
@@ -312,7 +323,6 @@ public final class LinkScheduler implements Protocol, Links {
               link.path.usage.bytesPerSecond() / 125);
       problems.report(now.epochMillis(), OVERLOADED, link.node, text);
     }
-    link.isOverloadReported = link.path.usage.isOverloaded();
   }
 
   @Override
@@ -327,7 +337,7 @@ public final class LinkScheduler implements Protocol, Links {
   /** Pauses the loaded links at the start of a period, each until its queue has drained. */
   @Override
   public void advance(Now now) {
-    if (tides.takePause(now)) {
+    if (pauses.takePause(now)) {
       long longestNanos =
           links.values().stream()
               .filter(link -> link.path.isPartOfQueue(now))
@@ -349,8 +359,8 @@ public final class LinkScheduler implements Protocol, Links {
   @Override
   public long untilNextNanos(Now now) {
     long until = touched.isEmpty() ? Long.MAX_VALUE : 0;
-    if (tides.isLoaded(now)) {
-      until = Math.min(until, tides.untilPauseNanos(now));
+    if (pauses.isLoaded(now)) {
+      until = Math.min(until, pauses.untilPauseNanos(now));
     }
     for (Link link : timed) {
       until = Math.min(until, link.path.untilNextNanos(now));
@@ -394,8 +404,8 @@ public final class LinkScheduler implements Protocol, Links {
     }
 
     @Override
-    public Tides tides() {
-      return tides;
+    public DrainPauses pauses() {
+      return pauses;
     }
 
     @Override

@@ -72,7 +72,7 @@ final class Path {
 
   /** While other links of the swarm are full, each may have only its part of the capacity. */
   private boolean isLight(Now now) {
-    int parts = shared.tides().backlogs.isElsewhere(now, node) ? Math.max(2, shared.links()) : 1;
+    int parts = shared.pauses().backlogs.isElsewhere(now, node) ? Math.max(2, shared.links()) : 1;
     return parts * bytesPerSecond() < LIGHT_SHARE * capacity.bytesPerSecond();
   }
 
@@ -190,10 +190,10 @@ final class Path {
    * more.
    */
   private boolean isAlone(Now now) {
-    Tides tides = shared.tides();
+    DrainPauses pauses = shared.pauses();
     return !backlogOfPeer.holds(now)
-        && !tides.backlogs.isElsewhere(now, node)
-        && (backlog.holds(now) || !tides.queues.isElsewhere(now, node));
+        && !pauses.backlogs.isElsewhere(now, node)
+        && (backlog.holds(now) || !pauses.queues.isElsewhere(now, node));
   }
 
   private boolean mayProbe() {
@@ -211,20 +211,20 @@ final class Path {
   }
 
   Mark mark(Now now, long number) {
-    Tides tides = shared.tides();
+    DrainPauses pauses = shared.pauses();
     return new Mark(
         number,
-        tides.millis(now),
-        tides.queues.tell(now, node, isQueueing(now), number),
-        tides.backlogs.tell(now, node, usage.isBacklogged(now.nanos()), number));
+        pauses.millis(now),
+        pauses.queues.tell(now, node, isQueueing(now), number),
+        pauses.backlogs.tell(now, node, usage.isBacklogged(now.nanos()), number));
   }
 
   /** The peer has sent a mark. */
   void handleMark(Now now, Mark mark) {
-    Tides tides = shared.tides();
-    delay.sampleReturn(tides.period(now), tides.millis(now) - mark.atMillis());
-    tides.handleQueue(now, node, mark.load());
-    tides.backlogs.handle(now, node, mark.backlog());
+    DrainPauses pauses = shared.pauses();
+    delay.sampleReturn(pauses.period(now), pauses.millis(now) - mark.atMillis());
+    pauses.handleQueue(now, node, mark.load());
+    pauses.backlogs.handle(now, node, mark.backlog());
     if (mark.backlog() == Load.HERE) {
       backlogOfPeer.note(now);
     }
@@ -233,7 +233,7 @@ final class Path {
   /** Returns whether the traffic of this link has lately waited in the path. */
   private boolean isQueueing(Now now) {
     return isDelayFresh(now)
-        && Math.max(delay.queueNanos(), prober.ownNanos()) >= Tides.QUEUE_NANOS
+        && Math.max(delay.queueNanos(), prober.ownNanos()) >= DrainPauses.QUEUE_NANOS
         && (usage.carriesData() || usage.wasFullSince(flight.confirmed().sentNanos()));
   }
 
@@ -255,12 +255,12 @@ final class Path {
     if (mark == null) {
       return;
     }
-    if (mark.sentNanos() - confirmedNanos > Tides.PERIOD_MILLIS * 1_000_000) {
+    if (mark.sentNanos() - confirmedNanos > DrainPauses.PERIOD_MILLIS * 1_000_000) {
       delay.forgetWaits();
     }
     confirmedNanos = now.nanos();
     long roundTripNanos = now.nanos() - mark.sentNanos();
-    long period = shared.tides().period(now);
+    long period = shared.pauses().period(now);
     long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
     delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
     capacity.setLocal(delay.baseNanos() + prober.foreignNanos() <= PacketPair.LOCAL_NANOS);
@@ -275,11 +275,11 @@ final class Path {
     boolean pathLimits = !shared.pacing() || 2 * prober.ownNanos() >= window.targetNanos();
     usage.confirmed(mark.bytes() - before.bytes(), pathLimits);
     if (isQueueing(now)) {
-      shared.tides().handleQueue(now, node, Load.HERE);
+      shared.pauses().handleQueue(now, node, Load.HERE);
     }
     if (usage.isBacklogged(now.nanos())) {
       backlog.note(now);
-      shared.tides().backlogs.handle(now, node, Load.HERE);
+      shared.pauses().backlogs.handle(now, node, Load.HERE);
     }
   }
 

@@ -46,7 +46,7 @@ final class PathDelay {
   }
 
   /**
-   * Takes the times of a mark of this node, in a {@linkplain Tides#period period}.
+   * Takes the times of a mark of this node, in a {@linkplain DrainPauses#period period}.
    *
    * @param busyNanos a delay up to this is no queue, and a smaller window would not shorten it
    */

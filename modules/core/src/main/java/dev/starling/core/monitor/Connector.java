@@ -1,10 +1,20 @@
 package dev.starling.core.monitor;
 
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.Ending;
+import dev.starling.core.port.EventSink;
+import dev.starling.core.port.HealthListener;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.Timed;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.port.SlownessView;
+import dev.starling.core.problem.Problems;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,7 +46,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Not thread-safe.
  */
-public final class Connector implements Timed {
+public final class Connector implements Protocol {
   public static final int MAX_CANDIDATES = 1_024;
   public static final int MAX_DIALS = 32;
   static final int MAX_STRANGER_DIALS = 28;
@@ -64,41 +74,15 @@ public final class Connector implements Timed {
 
   private static final Duration FOREVER = Duration.ofDays(36_525);
 
-  /** Effects on the outside. */
-  public interface Effects {
-    /**
-     * Dials a node. The result is exactly one call of {@link #handleConnected} or {@link
-     * #handleDialFailed}.
-     */
-    void dial(String node);
-
-    /**
-     * A node could not be connected, and will be dialed again.
-     *
-     * @param isStranger whether the node was never a member and nobody asked for it, so that it may
-     *     not exist
-     */
-    void failing(Now now, String node, boolean isStranger, String detail);
-
-    /** A node that was reported to {@link #failing} is connected now, or is no longer dialed. */
-    void noLongerFailing(String node);
-
-    /** Returns whether a member is down, and another node has taken its place. */
-    default boolean isReplaced(String node) {
-      return false;
-    }
-
-    /** See {@link Punctuality#isLagging}. */
-    default boolean isLagging() {
-      return false;
-    }
-
-    void emit(SwarmEvent event);
-  }
-
   private final String self;
   private final RandomGenerator random;
-  private final Effects effects;
+  private final Consumer<String> dial;
+  private final PeerView peers;
+  private final MembershipView members;
+  private final SlownessView slowness;
+  private final Problems problems;
+  private final HealthListener listener;
+  private final EventSink events;
   private final DialQueue queue = new DialQueue();
   private final Departures departures = new Departures();
   private final Candidates candidates;
@@ -116,13 +100,29 @@ public final class Connector implements Timed {
    * Creates a connector without candidates.
    *
    * @param self the name of this node, which is never dialed
+   * @param dial see {@link dev.starling.core.port.Transport#dial}
    */
-  public Connector(String self, RandomGenerator random, Effects effects) {
+  public Connector(
+      String self,
+      RandomGenerator random,
+      Consumer<String> dial,
+      PeerView peers,
+      MembershipView members,
+      SlownessView slowness,
+      Problems problems,
+      HealthListener listener,
+      EventSink events) {
     this.self = self;
     this.random = random;
-    this.effects = effects;
-    this.candidates = new Candidates(queue, effects::noLongerFailing);
-    this.selection = new DialSelection(candidates, effects);
+    this.dial = dial;
+    this.peers = peers;
+    this.members = members;
+    this.slowness = slowness;
+    this.problems = problems;
+    this.listener = listener;
+    this.events = events;
+    this.candidates = new Candidates(queue, this::noLongerFailing);
+    this.selection = new DialSelection(candidates, this::noLongerFailing);
   }
 
   /** Returns the part through which a partial view selects the nodes to dial. */
@@ -253,8 +253,13 @@ public final class Connector implements Timed {
     return candidate != null && candidate.urgent;
   }
 
+  @Override
+  public void handleConnected(Now now, ConnectedPeer peer) {
+    handleConnected(now, peer.node());
+  }
+
   /** A connection was established, by either side. */
-  public void handleConnected(Now now, String node) {
+  void handleConnected(Now now, String node) {
     Candidate candidate = candidates.getOrAdd(node);
     Outages.lostWith(candidate, candidates.unconnected()).forEach(other -> endPause(now, other));
     queue.handleTried(now.nanos(), candidate);
@@ -265,10 +270,10 @@ public final class Connector implements Timed {
     candidate.urgent = false;
     candidate.lastFailure = null;
     candidate.sentinel = false;
-    effects.noLongerFailing(node);
+    noLongerFailing(node);
   }
 
-  /** A connected node became a member. */
+  @Override
   public void handleJoined(String node) {
     departures.remove(node);
     Candidate candidate = candidates.get(node);
@@ -278,8 +283,8 @@ public final class Connector implements Timed {
     }
   }
 
-  /** A node answered a ping. */
-  public void handleAnswered(Now now, String node) {
+  @Override
+  public void handleAnswered(Now now, String node, PeerKind kind, long sequence) {
     Candidate candidate = candidates.get(node);
     if (candidate == null || candidate.state != Candidate.State.CONNECTED) {
       return;
@@ -292,11 +297,24 @@ public final class Connector implements Timed {
     }
   }
 
+  @Override
+  public void handleEnded(Now now, String node, Ending ending) {
+    switch (ending) {
+      case BROKEN -> handleBroken(now, node);
+      case CLOSED -> handleClosed(now, node);
+      case REFUSED -> {
+        handleConnected(now, node);
+        handleClosed(now, node);
+      }
+      case LEFT -> handleLeft(now, node);
+    }
+  }
+
   /**
    * The connection to a node ended. A member is dialed again immediately, but only once until a
    * connection is steady again.
    */
-  public void handleDisconnected(Now now, String node) {
+  void handleBroken(Now now, String node) {
     Candidate candidate = candidates.get(node);
     if (candidate == null || candidate.state != Candidate.State.CONNECTED) {
       return;
@@ -311,7 +329,7 @@ public final class Connector implements Timed {
   }
 
   /** This node closed the connection. The other node is dialed again after the usual pause. */
-  public void handleGivenUp(Now now, String node) {
+  void handleClosed(Now now, String node) {
     Candidate candidate = candidates.get(node);
     if (candidate != null && candidate.state == Candidate.State.CONNECTED) {
       enter(candidate, Candidate.State.IDLE);
@@ -321,6 +339,19 @@ public final class Connector implements Timed {
 
   /** A dial failed. */
   public void handleDialFailed(Now now, String node, DialFailure failure, String detail) {
+    long dialedNanos = selection.dialedNanos(now, node);
+    retryLater(now, node, failure, detail);
+    if (!peers.isConnected(node) && failure != DialFailure.SUPERSEDED) {
+      listener.handleNotReached(now, node, failure, dialedNanos);
+    }
+  }
+
+  private void noLongerFailing(String node) {
+    problems.solved(Problem.Kind.PEER, node);
+    problems.solved(Problem.Kind.CANDIDATE, node);
+  }
+
+  private void retryLater(Now now, String node, DialFailure failure, String detail) {
     Candidate candidate = candidates.get(node);
     if (candidate == null || candidate.state != Candidate.State.DIALING) {
       return;
@@ -333,17 +364,18 @@ public final class Connector implements Timed {
     boolean expected = failure == DialFailure.SUPERSEDED || departures.explains(now, node, failure);
     String strategy = candidate.strategy;
     if (strategy != null && failure != candidate.lastFailure && !expected) {
-      effects.emit(new SwarmEvent.DiscoveryFailed(now.epochMillis(), strategy, node, detail));
+      events.emit(new SwarmEvent.DiscoveryFailed(now.epochMillis(), strategy, node, detail));
     }
     candidate.lastFailure = failure;
     boolean isStranger = candidate.isStranger() && !candidate.sightedForever;
-    if (!candidate.isReported(now.nanos()) && effects.isReplaced(node)) {
-      effects.noLongerFailing(node);
+    if (!candidate.isReported(now.nanos()) && members.isReplaced(node)) {
+      noLongerFailing(node);
     } else if (!expected
         && !candidate.remembered
         && !candidate.unneeded
         && (!isStranger || candidate.attempts >= LASTING_FAILURES)) {
-      effects.failing(now, node, isStranger, detail);
+      Problem.Kind kind = isStranger ? Problem.Kind.CANDIDATE : Problem.Kind.PEER;
+      problems.report(now.epochMillis(), kind, node, detail);
     }
     candidate.sentinel = Outages.isSentinel(candidate, candidates, selection.isAlone());
     pause(now, candidate);
@@ -357,7 +389,7 @@ public final class Connector implements Timed {
     candidates.dropIfUnwanted(now, candidate);
   }
 
-  /** A node was removed from the list of members. */
+  @Override
   public void handleForgotten(String node) {
     Candidate candidate = candidates.get(node);
     if (candidate == null) {
@@ -367,13 +399,14 @@ public final class Connector implements Timed {
     candidate.unneeded = false;
     if (candidate.strategy == null) {
       candidates.remember(candidate);
-      effects.noLongerFailing(node);
+      noLongerFailing(node);
     }
     candidates.place(candidate);
   }
 
   /** This node leaves the swarm. It accepts no further candidates. */
-  public void handleLeave() {
+  @Override
+  public void handleLeave(Now now) {
     left = true;
   }
 
@@ -383,7 +416,7 @@ public final class Connector implements Timed {
    */
   public void handleLeft(Now now, String node) {
     departures.add(now, node);
-    effects.noLongerFailing(node);
+    noLongerFailing(node);
     Candidate candidate = candidates.get(node);
     if (candidate != null) {
       candidate.unneeded = false;
@@ -409,7 +442,7 @@ public final class Connector implements Timed {
   @Override
   public void advance(Now now) {
     candidates.sweep(now);
-    queue.setLagging(effects.isLagging());
+    queue.setLagging(slowness.isLagging());
     for (Candidate candidate = queue.due(now.nanos());
         candidate != null;
         candidate = queue.due(now.nanos())) {
@@ -418,7 +451,7 @@ public final class Connector implements Timed {
         candidate.urgent = false;
         candidate.dialedNanos = now.nanos();
         startedDials++;
-        effects.dial(candidate.node);
+        dial.accept(candidate.node);
       }
     }
   }

@@ -13,6 +13,13 @@ import org.jspecify.annotations.Nullable;
  * reaches the head of the queue: most deadlines are postponed many times before they are due.
  */
 final class DeadlineQueue {
+  /** The position of a member: nothing is due for it earlier. */
+  static final class Place {
+    private long nanos;
+    private boolean placed;
+    private boolean touched;
+  }
+
   private final ToLongFunction<MonitoredNode> dueNanos;
   private final TreeSet<MonitoredNode> byPlace = new TreeSet<>(DeadlineQueue::compare);
   private final List<MonitoredNode> touched = new ArrayList<>();
@@ -28,26 +35,26 @@ final class DeadlineQueue {
 
   private static int compare(MonitoredNode a, MonitoredNode b) {
     // Compares the difference, since the clock may wrap around.
-    int byPlace = Long.signum(a.placeNanos - b.placeNanos);
+    int byPlace = Long.signum(a.place.nanos - b.place.nanos);
     return byPlace != 0 ? byPlace : a.node.compareTo(b.node);
   }
 
   /** The deadlines of a member may have changed, or the member is new. */
   void touch(MonitoredNode member) {
-    if (!member.touched) {
-      member.touched = true;
+    if (!member.place.touched) {
+      member.place.touched = true;
       touched.add(member);
     }
   }
 
   void remove(MonitoredNode member) {
-    if (member.touched) {
+    if (member.place.touched) {
       touched.remove(member);
-      member.touched = false;
+      member.place.touched = false;
     }
-    if (member.placed) {
+    if (member.place.placed) {
       byPlace.remove(member);
-      member.placed = false;
+      member.place.placed = false;
     }
   }
 
@@ -57,7 +64,7 @@ final class DeadlineQueue {
     while (!byPlace.isEmpty()) {
       MonitoredNode first = byPlace.first();
       long due = dueNanos.applyAsLong(first);
-      if (due - first.placeNanos <= 0) {
+      if (due - first.place.nanos <= 0) {
         return due;
       }
       place(first, due);
@@ -70,7 +77,7 @@ final class DeadlineQueue {
     settle();
     List<MonitoredNode> due = new ArrayList<>();
     for (MonitoredNode member : byPlace) {
-      if (member.placeNanos - nowNanos > 0) {
+      if (member.place.nanos - nowNanos > 0) {
         break;
       }
       due.add(member);
@@ -83,9 +90,9 @@ final class DeadlineQueue {
 
   private void settle() {
     for (MonitoredNode member : touched) {
-      member.touched = false;
+      member.place.touched = false;
       long due = dueNanos.applyAsLong(member);
-      if (!member.placed || due - member.placeNanos < 0) {
+      if (!member.place.placed || due - member.place.nanos < 0) {
         place(member, due);
       }
     }
@@ -93,11 +100,11 @@ final class DeadlineQueue {
   }
 
   private void place(MonitoredNode member, long due) {
-    if (member.placed) {
+    if (member.place.placed) {
       byPlace.remove(member);
     }
-    member.placed = true;
-    member.placeNanos = due;
+    member.place.placed = true;
+    member.place.nanos = due;
     byPlace.add(member);
   }
 }

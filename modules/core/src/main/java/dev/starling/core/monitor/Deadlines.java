@@ -2,6 +2,7 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.port.Contact;
 
 /**
  * Computes when something is due for a member. All results are in nanoseconds from now; zero or
@@ -37,15 +38,15 @@ final class Deadlines {
    * and starts one interval before the member becomes suspect.
    */
   long untilProbeNanos(MonitoredNode member, long nowNanos) {
-    long untilNext = member.nextProbeNanos - nowNanos;
-    return member.status == NodeStatus.SUSPECT
+    long untilNext = member.silence.untilProbeNanos(nowNanos);
+    return member.status() == NodeStatus.SUSPECT
         ? untilNext
-        : Math.max(untilNext, probeAfterNanos - member.silentNanos(nowNanos));
+        : Math.max(untilNext, probeAfterNanos - member.silence.nanos(nowNanos));
   }
 
   /** Returns the time until the connection to a member counts as unanswered. */
   long untilUnansweredNanos(MonitoredNode member, long nowNanos) {
-    Long sinceNanos = member.awaitedSinceNanos;
+    Long sinceNanos = member.pings.awaitedSinceNanos();
     return sinceNanos == null ? Long.MAX_VALUE : sinceNanos + unansweredAfterNanos - nowNanos;
   }
 
@@ -54,19 +55,19 @@ final class Deadlines {
    * a late wake-up reveals that this process was delayed.
    */
   long untilAnyNanos(MonitoredNode member, long nowNanos) {
-    long silentNanos = member.silentNanos(nowNanos);
-    long untilPing = member.nextPingNanos - nowNanos;
+    long silentNanos = member.silence.nanos(nowNanos);
+    long untilPing = member.pings.untilNextNanos(nowNanos);
     if (member.isDown()) {
-      return member.connected
+      return member.isConnected()
           ? Math.min(untilPing, suspectAfterNanos - silentNanos)
-          : forgetAfterNanos - (nowNanos - member.downSinceNanos);
+          : forgetAfterNanos - (nowNanos - member.downSinceNanos());
     }
     long untilVerdict =
-        (member.status == NodeStatus.HEALTHY ? suspectAfterNanos : downAfterNanos) - silentNanos;
+        (member.status() == NodeStatus.HEALTHY ? suspectAfterNanos : downAfterNanos) - silentNanos;
     long wait = Math.min(untilVerdict, untilProbeNanos(member, nowNanos));
-    if (member.contact == MonitoredNode.Contact.ANSWERING) {
+    if (member.contact() == Contact.ANSWERING) {
       wait = Math.min(wait, untilUnansweredNanos(member, nowNanos));
     }
-    return Math.min(wait, member.connected ? untilPing : intervalNanos);
+    return Math.min(wait, member.isConnected() ? untilPing : intervalNanos);
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** The part of the {@link Connector} through which a partial view selects the nodes to dial. */
@@ -15,7 +16,7 @@ public final class DialSelection {
   private static final int MIN_GROUP = 8;
 
   private final Candidates candidates;
-  private final Connector.Effects effects;
+  private final Consumer<String> noLongerFailing;
 
   /** Avoids a scan of all candidates in {@link #joiningStrangers}. */
   private final Set<Candidate> connected = new LinkedHashSet<>();
@@ -23,9 +24,9 @@ public final class DialSelection {
   private boolean defersStrangers;
   private long changesOfUntried;
 
-  DialSelection(Candidates candidates, Connector.Effects effects) {
+  DialSelection(Candidates candidates, Consumer<String> noLongerFailing) {
     this.candidates = candidates;
-    this.effects = effects;
+    this.noLongerFailing = noLongerFailing;
   }
 
   boolean defersStrangers() {
@@ -135,7 +136,7 @@ public final class DialSelection {
       candidate.lostInGroup = false;
       candidate.attempts = 0;
       candidates.place(candidate);
-      effects.noLongerFailing(node);
+      noLongerFailing.accept(node);
     }
   }
 

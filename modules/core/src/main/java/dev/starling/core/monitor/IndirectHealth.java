@@ -51,13 +51,13 @@ public final class IndirectHealth {
     // Usually a direct connection follows within a moment. Also, the failure of a pending dial may
     // refer to an earlier process.
     boolean steady = now.nanos() - sinceNanos >= deadlines.suspectAfterNanos;
-    if (member != null && member.connected) {
+    if (member != null && member.isConnected()) {
       // If the node has died, the relay notices that a moment later than this node.
-      if (member.contact != MonitoredNode.Contact.ANSWERING
+      if (member.isUnanswered()
           && member.creation == creation
           && !member.isDown()
-          && (steady || member.via != null)) {
-        member.via = relay;
+          && (steady || member.via() != null)) {
+        member.heardBy(relay);
         monitor.alive(now, member);
       }
     } else if (member != null && member.creation != creation) {
@@ -72,7 +72,7 @@ public final class IndirectHealth {
         joinRelayed(now, node, creation, incarnation, relay);
       }
     } else if (!member.isDown() || mayReturn(now, member, sinceNanos)) {
-      member.via = relay;
+      member.heardBy(relay);
       monitor.alive(now, member);
     }
   }
@@ -80,7 +80,7 @@ public final class IndirectHealth {
   /** Returns whether a member that is down was reported for so long that it must be alive. */
   private boolean mayReturn(Now now, MonitoredNode member, long reportedSinceNanos) {
     return now.nanos() - reportedSinceNanos >= deadlines.suspectAfterNanos
-        && now.nanos() - member.downSinceNanos
+        && now.nanos() - member.downSinceNanos()
             >= deadlines.suspectAfterNanos + 2 * deadlines.intervalNanos;
   }
 
@@ -109,8 +109,8 @@ public final class IndirectHealth {
       handlePathLost(now, record.node());
       return false;
     }
-    member.firstHop = firstHop;
-    if (!member.connected) {
+    member.setFirstHop(firstHop);
+    if (!member.isConnected()) {
       member.identified(record.incarnation());
     }
     relyOnPath(now, member);
@@ -120,16 +120,16 @@ public final class IndirectHealth {
 
   /** When a link is restored, the records behind it are outdated for a moment. */
   private boolean trustsPath(Now now, MonitoredNode member, long sinceNanos) {
-    return switch (member.status) {
+    return switch (member.status()) {
       case HEALTHY -> true;
       case SUSPECT -> now.nanos() - sinceNanos >= deadlines.intervalNanos;
-      case DOWN -> !member.connected && mayReturn(now, member, sinceNanos);
+      case DOWN -> !member.isConnected() && mayReturn(now, member, sinceNanos);
     };
   }
 
   private static boolean isSuccessor(MemberRecord record, @Nullable MonitoredNode known) {
     return known == null
-        || (!known.connected
+        || (!known.isConnected()
             && known.creation != record.creation()
             && record.incarnation() > known.highestIncarnation().orElse(Long.MIN_VALUE));
   }
@@ -137,14 +137,14 @@ public final class IndirectHealth {
   /** Keeps a member healthy that does not answer this node, if there is a path through others. */
   void relyOnPath(Now now, MonitoredNode member) {
     if (!member.hasPath()
-        || (member.connected
-            && member.status == NodeStatus.HEALTHY
-            && member.silentNanos(now.nanos()) < deadlines.probeAfterNanos)) {
+        || (member.isConnected()
+            && member.status() == NodeStatus.HEALTHY
+            && member.silence.nanos(now.nanos()) < deadlines.probeAfterNanos)) {
       return;
     }
-    member.via = member.firstHop;
-    if (member.status == NodeStatus.HEALTHY) {
-      member.silentSinceNanos = now.nanos();
+    member.heardBy(member.firstHop());
+    if (member.status() == NodeStatus.HEALTHY) {
+      member.silence.beginAt(now.nanos());
       monitor.changed(member);
     } else {
       monitor.alive(now, member);
@@ -154,24 +154,22 @@ public final class IndirectHealth {
   /** No path leads to a node any more. */
   public void handlePathLost(Now now, String node) {
     MonitoredNode member = members.get(node);
-    if (member == null || member.firstHop == null) {
+    if (member == null || member.firstHop() == null) {
       return;
     }
-    if (member.hasPath() && (member.via != null || !schedule.isSilenceKnown(member))) {
+    if (member.hasPath() && (member.via() != null || !schedule.isSilenceKnown(member))) {
       monitor.subtractOwnDelay(now);
-      member.alerted = true;
-      member.silentSinceNanos =
-          WatchSchedule.later(member.lastSignNanos, now.nanos() - deadlines.probeAfterNanos);
+      member.silence.beginAt(member.silence.alert(now.nanos() - deadlines.probeAfterNanos));
     }
-    member.firstHop = null;
+    member.setFirstHop(null);
     monitor.changed(member);
   }
 
   /** Clears the ping statistics of a member after its unneeded connection has closed. */
   public void handleUnneeded(String node) {
     MonitoredNode member = members.get(node);
-    if (member != null && !member.connected && member.isMeasured()) {
-      member.forgetPings();
+    if (member != null && !member.isConnected() && member.pings.isMeasured()) {
+      member.pings.forget();
       members.changed(member);
     }
   }
@@ -179,8 +177,8 @@ public final class IndirectHealth {
   /** Updates the time at which members were last seen, for those that have a path. */
   public void handlePathsConfirmed(Now now) {
     for (MonitoredNode member : members.sorted()) {
-      if (member.hasPath() && member.via != null) {
-        member.lastSeenMillis = now.epochMillis();
+      if (member.hasPath() && member.via() != null) {
+        member.silence.seen(now);
         members.changed(member);
       }
     }
@@ -188,9 +186,8 @@ public final class IndirectHealth {
 
   private void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
     MonitoredNode member = new MonitoredNode(node, creation, PeerKind.STARLING, now);
-    member.connected = false;
-    member.via = relay;
-    member.silentSinceNanos = now.nanos();
+    member.disconnected();
+    member.heardBy(relay);
     if (monitor.add(now, member)) {
       monitor.handleIdentified(node, PeerKind.STARLING, incarnation);
     }

@@ -5,6 +5,7 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.SlownessView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,14 +42,16 @@ final class IndirectProbes {
    * Asks helpers once per interval, starting one interval before the member becomes suspect. A slow
    * node asks less often, and alerts nobody else.
    */
-  void askIfDue(Now now, MonitoredNode silent, long patienceNanos) {
+  void askIfDue(Now now, MonitoredNode silent, SlownessView slowness) {
     if (deadlines.untilProbeNanos(silent, now.nanos()) <= 0) {
-      silent.nextProbeNanos = now.nanos() + deadlines.intervalNanos + patienceNanos;
+      silent.silence.probeAgainAt(now.nanos() + deadlines.intervalNanos + slowness.patienceNanos());
       boolean firstToNotice =
-          silent.status == NodeStatus.HEALTHY && !silent.alerted && patienceNanos == 0;
+          silent.status() == NodeStatus.HEALTHY
+              && !silent.silence.isAlerted()
+              && !slowness.isSlow();
       ask(
           silent,
-          (schedule.isSparse() || silent.alwaysWatched) && firstToNotice
+          (schedule.isSparse() || silent.isAlwaysWatched()) && firstToNotice
               ? Integer.MAX_VALUE
               : HELPERS);
     }
@@ -58,8 +61,8 @@ final class IndirectProbes {
     List<String> helpers = new ArrayList<>();
     for (MonitoredNode other : members.connected()) {
       if (other != silent
-          && other.kind == PeerKind.STARLING
-          && other.status == NodeStatus.HEALTHY) {
+          && other.kind() == PeerKind.STARLING
+          && other.status() == NodeStatus.HEALTHY) {
         helpers.add(other.node);
       }
     }
@@ -76,14 +79,14 @@ final class IndirectProbes {
    * @return whether to ping it now
    */
   boolean handleRequest(Now now, String asker, MonitoredNode target) {
-    if (!target.connected || target.probers.size() >= MAX_PROBERS) {
+    if (!target.isConnected() || target.probers.size() >= MAX_PROBERS) {
       return false;
     }
     if (!target.probers.contains(asker)) {
       target.probers.add(asker);
     }
     alert(now, target);
-    return !target.awaitsAnswer(now.nanos() - deadlines.intervalNanos / 2);
+    return !target.pings.awaitsAnswer(now.nanos() - deadlines.intervalNanos / 2);
   }
 
   /**
@@ -96,12 +99,8 @@ final class IndirectProbes {
       return;
     }
     long sinceNanos = now.nanos() - deadlines.probeAfterNanos;
-    member.alerted = true;
-    member.silentSinceNanos =
-        WatchSchedule.earlier(
-            member.silentSinceNanos, WatchSchedule.later(sinceNanos, member.lastSignNanos));
-    member.nextPingNanos =
-        WatchSchedule.earlier(member.nextPingNanos, now.nanos() + deadlines.intervalNanos);
+    member.silence.beginNoLaterThan(member.silence.alert(sinceNanos));
+    member.pings.sendNextNoLaterThan(now.nanos() + deadlines.intervalNanos);
     schedule.touch(member);
   }
 

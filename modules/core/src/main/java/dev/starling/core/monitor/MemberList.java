@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** All members by name, and an immutable list of them that is rebuilt only after a change. */
 final class MemberList {
+  /** The position of a member in the last snapshot. */
+  static final class Position {
+    private int index;
+  }
+
   private final Map<String, MonitoredNode> members = new HashMap<>();
 
   /** Sorted by name, except for those that were added last. Sorting that takes linear time. */
@@ -65,7 +70,7 @@ final class MemberList {
   /** The state of a member has changed. */
   void changed(MonitoredNode member) {
     member.changed();
-    outdated.set(member.position);
+    outdated.set(member.position.index);
     snapshot = null;
   }
 
@@ -86,7 +91,7 @@ final class MemberList {
 
   List<MonitoredNode> connected() {
     if (connected == null) {
-      connected = sorted().stream().filter(member -> member.connected).toList();
+      connected = sorted().stream().filter(member -> member.isConnected()).toList();
     }
     return connected;
   }
@@ -95,7 +100,7 @@ final class MemberList {
   int live(PeerKind kind) {
     int live = 0;
     for (MonitoredNode member : inOrder) {
-      live += member.kind == kind && !member.isDown() ? 1 : 0;
+      live += member.kind() == kind && !member.isDown() ? 1 : 0;
     }
     return live;
   }
@@ -105,8 +110,8 @@ final class MemberList {
     MonitoredNode longest = null;
     for (MonitoredNode member : sorted()) {
       if (member.isDown()
-          && !member.connected
-          && (longest == null || member.downSinceNanos - longest.downSinceNanos < 0)) {
+          && !member.isConnected()
+          && (longest == null || member.downSinceNanos() - longest.downSinceNanos() < 0)) {
         longest = member;
       }
     }
@@ -125,7 +130,7 @@ final class MemberList {
           i >= 0 && i < next.length;
           i = outdated.nextSetBit(i + 1)) {
         MonitoredNode member = all.get(i);
-        member.position = i;
+        member.position.index = i;
         next[i] = member.snapshot(now.nanos());
       }
       outdated.clear();

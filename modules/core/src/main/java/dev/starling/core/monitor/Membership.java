@@ -42,13 +42,13 @@ public final class Membership implements MembershipView {
     return member != null
         && isReachable(node)
         && (!schedule.isWatched(now.nanos(), member)
-            || member.isProven(now.nanos(), deadlines.suspectAfterNanos));
+            || member.pings.isProven(now.nanos(), deadlines.suspectAfterNanos));
   }
 
   /** Returns whether the pings on the connection to a member have had no answer for too long. */
   public boolean isUnanswered(String node) {
     MonitoredNode member = members.get(node);
-    return member != null && member.contact != MonitoredNode.Contact.ANSWERING;
+    return member != null && member.isUnanswered();
   }
 
   /**
@@ -60,13 +60,13 @@ public final class Membership implements MembershipView {
     MonitoredNode member = members.get(node);
     if (member != null && patienceNanos > 0) {
       // The last answered ping has taken one round trip, and the next one takes another.
-      return member.connected
-          && member.isProven(now.nanos(), deadlines.suspectAfterNanos + 2 * patienceNanos);
+      return member.isConnected()
+          && member.pings.isProven(now.nanos(), deadlines.suspectAfterNanos + 2 * patienceNanos);
     }
     return member != null
         && member.isReachable()
-        && member.silentNanos(now.nanos()) < deadlines.probeAfterNanos
-        && member.isProven(now.nanos(), deadlines.suspectAfterNanos);
+        && member.silence.nanos(now.nanos()) < deadlines.probeAfterNanos
+        && member.pings.isProven(now.nanos(), deadlines.suspectAfterNanos);
   }
 
   /** Returns whether the current process of a node became a member after that time. */
@@ -88,7 +88,7 @@ public final class Membership implements MembershipView {
   }
 
   private boolean isReplaced(MonitoredNode down) {
-    return members.live(down.kind) >= down.liveBeforeDown;
+    return members.live(down.kind()) >= down.liveBeforeDown();
   }
 
   /**
@@ -97,7 +97,7 @@ public final class Membership implements MembershipView {
   public long missing() {
     long missing = 0;
     for (MonitoredNode each : members.sorted()) {
-      missing += each.kind == PeerKind.STARLING && each.isDown() && !isReplaced(each) ? 1 : 0;
+      missing += each.kind() == PeerKind.STARLING && each.isDown() && !isReplaced(each) ? 1 : 0;
     }
     return missing;
   }
@@ -120,13 +120,13 @@ public final class Membership implements MembershipView {
    */
   public long medianNanos(String node, int most) {
     MonitoredNode member = members.get(node);
-    return member == null ? -1 : member.medianNanos(most);
+    return member == null ? -1 : member.pings.medianNanos(most);
   }
 
   /** Returns the share of lost pings to a node, 0 to 1. An outage that is over counts as one. */
   public double loss(Now now, String node) {
     MonitoredNode member = members.get(node);
-    return member == null ? 0 : member.loss(now.nanos());
+    return member == null ? 0 : member.pings.loss(now.nanos());
   }
 
   /** Returns the entry of one node in {@link #snapshot}; null if it is not in the list. */

@@ -1,30 +1,21 @@
 package dev.starling.core.monitor;
 
-import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The state of one node in the {@link NodeMonitor}. */
+/**
+ * One node in the {@link NodeMonitor}. It has two phases, which change independently: its {@link
+ * NodeStatus}, and the {@link Contact} on its connection.
+ */
 final class MonitoredNode {
-  /**
-   * A starting JVM answers slowly on any link. For this time after a member joins, slow round-trip
-   * times are therefore ignored, unless a fast one was already measured.
-   */
-  private static final long START_NANOS = 3_000_000_000L;
-
-  /** What arrives on the connection to a node. Only an answer makes that better again. */
-  enum Contact {
-    ANSWERING,
-    /** Pings get no answers, but other bytes arrive. */
-    UNANSWERED,
-    SILENT
-  }
 
   final String node;
   final long creation;
@@ -37,81 +28,34 @@ final class MonitoredNode {
    */
   final List<String> probers = new ArrayList<>();
 
-  PeerKind kind;
-  NodeStatus status = NodeStatus.HEALTHY;
-  boolean connected = true;
-  @Nullable String via;
-  long lastSeenMillis;
+  final Pings pings;
+  final Silence silence;
+  final DeadlineQueue.Place place = new DeadlineQueue.Place();
+  final MemberList.Position position = new MemberList.Position();
+
+  private PeerKind kind;
+  private NodeStatus status = NodeStatus.HEALTHY;
+  private Contact contact = Contact.ANSWERING;
+
+  /** The member that has last heard it; null if that is this node. */
+  private @Nullable String via;
 
   /** The first node on a path of working links to it, possibly itself; null if none is known. */
-  @Nullable String firstHop;
+  private @Nullable String firstHop;
 
   /** Whether others rely on the link to it, so that it is pinged in every interval. */
-  boolean alwaysWatched;
+  private boolean alwaysWatched;
 
-  /** When its silence began; see {@link NodeMonitor}. */
-  long silentSinceNanos;
-
-  /** When it last answered this node or a helper, plus the delays of this process since then. */
-  long lastSignNanos;
-
-  /**
-   * When the last ping that it answered was sent. It was alive then, no matter how late the answer
-   * arrived.
-   */
-  private long provenNanos;
-
-  private boolean proven;
-
-  /** When its last answer arrived; valid if {@link #proven}. */
-  private long answeredNanos;
-
-  private long pingedNanos;
-  private long leastRttNanos = Long.MAX_VALUE;
-
-  /** Whether another member asked for a probe because the node is silent. Reset when it answers. */
-  boolean alerted;
-
-  Contact contact = Contact.ANSWERING;
-
-  /** When the first ping since its last answer was sent; null if there was none. */
-  @Nullable Long awaitedSinceNanos;
-
-  /** Whether it has pinged this node since this node last pinged it. */
-  boolean hasPinged;
-
-  /** When the monitor last looked for traffic. */
-  long trafficCheckedNanos;
-
-  /** When the last traffic arrived that the monitor has taken into account. */
-  long trafficNanos;
-
-  /** Number of further pings that it gets as if it were watched. */
-  int extraPings;
-
-  long nextPingNanos;
-  long nextProbeNanos;
-  long downSinceNanos;
+  private long downSinceNanos;
 
   /**
    * How many members of its kind were live, including itself, when it became suspect or when it
    * went down, whichever is less. Its replacement can join between the two.
    */
-  int liveBeforeDown;
-
-  /** Its position in the {@link DeadlineQueue}: nothing is due for it earlier. */
-  long placeNanos;
-
-  boolean placed;
-  boolean touched;
-
-  /** Its position in the last snapshot of the {@link MemberList}. */
-  int position;
+  private int liveBeforeDown;
 
   private OptionalLong incarnation = OptionalLong.empty();
   private OptionalLong highestIncarnation = OptionalLong.empty();
-  private PingLog pings = new PingLog();
-  private RttWindow rtts = new RttWindow();
   private @Nullable NodeHealth snapshot;
 
   MonitoredNode(String node, long creation, PeerKind kind, Now now) {
@@ -120,12 +64,92 @@ final class MonitoredNode {
     this.creation = creation;
     this.joinedAtMillis = now.epochMillis();
     this.joinedNanos = now.nanos();
-    this.lastSeenMillis = now.epochMillis();
-    this.lastSignNanos = now.nanos();
-    this.trafficNanos = now.nanos();
-    this.trafficCheckedNanos = now.nanos();
-    this.nextPingNanos = now.nanos();
-    this.nextProbeNanos = now.nanos();
+    this.pings = new Pings(now);
+    this.silence = new Silence(now);
+  }
+
+  PeerKind kind() {
+    return kind;
+  }
+
+  void showsKind(PeerKind shown) {
+    kind = shown;
+  }
+
+  NodeStatus status() {
+    return status;
+  }
+
+  /** Changes the status. {@code live} counts the members of its kind that are not down yet. */
+  void become(Now now, NodeStatus to, IntSupplier live) {
+    if (status == NodeStatus.HEALTHY) {
+      liveBeforeDown = live.getAsInt();
+    } else if (to == NodeStatus.DOWN) {
+      liveBeforeDown = Math.min(liveBeforeDown, live.getAsInt());
+    }
+    status = to;
+    if (to == NodeStatus.DOWN) {
+      downSinceNanos = now.nanos();
+      firstHop = null;
+      via = null;
+      probers.clear();
+    }
+  }
+
+  long downSinceNanos() {
+    return downSinceNanos;
+  }
+
+  int liveBeforeDown() {
+    return liveBeforeDown;
+  }
+
+  Contact contact() {
+    return contact;
+  }
+
+  boolean isConnected() {
+    return contact != Contact.NONE;
+  }
+
+  boolean isUnanswered() {
+    return contact == Contact.UNANSWERED || contact == Contact.SILENT;
+  }
+
+  void connected() {
+    contact = isConnected() ? contact : Contact.ANSWERING;
+  }
+
+  /** Changes the contact of a connected member. Returns whether it was another one. */
+  boolean changeContact(Contact to) {
+    Contact from = contact;
+    contact = to;
+    return from != to;
+  }
+
+  @Nullable String via() {
+    return via;
+  }
+
+  /** It has answered that member, or with null this node. */
+  void heardBy(@Nullable String member) {
+    via = member;
+  }
+
+  @Nullable String firstHop() {
+    return firstHop;
+  }
+
+  void setFirstHop(@Nullable String hop) {
+    firstHop = hop;
+  }
+
+  boolean isAlwaysWatched() {
+    return alwaysWatched;
+  }
+
+  void setAlwaysWatched(boolean watched) {
+    alwaysWatched = watched;
   }
 
   boolean isDown() {
@@ -139,7 +163,7 @@ final class MonitoredNode {
 
   /** Returns whether it is connected and answers the pings of this node. */
   boolean isReachable() {
-    return connected && via == null && status == NodeStatus.HEALTHY;
+    return isConnected() && via == null && status == NodeStatus.HEALTHY;
   }
 
   /** Takes over what is remembered from the previous process with the same node name. */
@@ -165,87 +189,11 @@ final class MonitoredNode {
   }
 
   void disconnected() {
-    connected = false;
-    contact = Contact.ANSWERING;
-    awaitedSinceNanos = null;
+    contact = Contact.NONE;
+    alwaysWatched = false;
+    via = hasPath() ? firstHop : via;
     pings.abandon();
     changed();
-  }
-
-  void forgetPings() {
-    pings = new PingLog();
-    rtts = new RttWindow();
-  }
-
-  long silentNanos(long nowNanos) {
-    return nowNanos - silentSinceNanos;
-  }
-
-  void pinged(long sequence, long nowNanos) {
-    extraPings = Math.max(0, extraPings - 1);
-    pings.sent(sequence, nowNanos);
-    pingedNanos = nowNanos;
-    hasPinged = false;
-    if (awaitedSinceNanos == null) {
-      awaitedSinceNanos = nowNanos;
-    }
-    changed();
-  }
-
-  void answered(long sequence, long nowNanos) {
-    long rtt = pings.answered(sequence, nowNanos);
-    awaitedSinceNanos = null;
-    changed();
-    if (rtt == PingLog.UNKNOWN) {
-      return;
-    }
-    // Answers that a stall has held back arrive much closer together than their pings were sent.
-    boolean inBurst = proven && nowNanos - answeredNanos < (nowNanos - rtt - provenNanos) / 4;
-    answeredNanos = nowNanos;
-    leastRttNanos = Math.min(leastRttNanos, rtt);
-    if (!proven || nowNanos - rtt - provenNanos > 0) {
-      provenNanos = nowNanos - rtt;
-      proven = true;
-    }
-    if (isMeasured() || !isSlow(rtt) || nowNanos - joinedNanos >= START_NANOS) {
-      rtts.add(rtt, inBurst);
-    }
-  }
-
-  private static boolean isSlow(long rttNanos) {
-    return LinkQuality.of(rttNanos, 0).compareTo(LinkQuality.GOOD) > 0;
-  }
-
-  /** Returns whether it answered a ping that was sent less than {@code withinNanos} ago. */
-  boolean isProven(long nowNanos, long withinNanos) {
-    return proven && nowNanos - provenNanos < withinNanos;
-  }
-
-  /** Returns whether any round-trip time was measured. */
-  boolean isMeasured() {
-    return !rtts.isEmpty();
-  }
-
-  /** Returns the median of the last {@code most} round-trip times; -1 if there is none. */
-  long medianNanos(int most) {
-    return rtts.medianNanos(most);
-  }
-
-  /** Returns the shortest round trip that this process of the node has ever had. */
-  long leastRttNanos() {
-    return leastRttNanos;
-  }
-
-  long sincePingNanos(long nowNanos) {
-    return nowNanos - pingedNanos;
-  }
-
-  double loss(long nowNanos) {
-    return pings.lossOfLink(nowNanos);
-  }
-
-  boolean awaitsAnswer(long sinceNanos) {
-    return pings.awaitsAnswer(sinceNanos);
   }
 
   void changed() {
@@ -262,12 +210,12 @@ final class MonitoredNode {
               status,
               incarnation,
               creation,
-              connected,
+              isConnected(),
               via,
               joinedAtMillis,
-              lastSeenMillis,
-              rtts.snapshot(),
-              pings.loss(nowNanos));
+              silence.lastSeenMillis(),
+              pings.rtt(),
+              pings.shownLoss(nowNanos));
       snapshot = current;
     }
     return current;

@@ -5,11 +5,20 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.monitor.MonitoredNode.Contact;
 import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Contact;
+import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.ElectionView;
+import dev.starling.core.port.Ending;
+import dev.starling.core.port.HealthListener;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
-import dev.starling.core.port.Timed;
+import dev.starling.core.port.SlownessView;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -51,53 +60,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-public final class NodeMonitor implements Timed {
-  /** Effects on the outside. */
-  public interface Effects extends ProtocolEffects {
-    /** Pings a node, in the way that fits its kind. */
-    void ping(String node, PeerKind kind, long sequence);
-
-    /**
-     * Returns the nanoseconds since anything was received from a connected node; {@link
-     * Long#MAX_VALUE} if that is not known.
-     */
-    long silentNanos(String node);
-
-    /**
-     * The pings on a connection have had no answer for too long. That lasts until {@link
-     * #answering}, or until the connection ends.
-     *
-     * @param silent whether nothing else arrives either; if that follows, this is called again
-     */
-    void unanswered(Now now, String node, boolean silent);
-
-    /** A connection that was {@link #unanswered} has brought an answer. */
-    void answering(Now now, String node);
-
-    /** Closes the connection to a node. */
-    void disconnect(Now now, String node);
-
-    /** A node was removed from the list of members. */
-    void forgotten(String node);
-
-    /** See {@link Punctuality#patienceNanos}. */
-    default long patienceNanos() {
-      return 0;
-    }
-
-    /** Returns whether both this node and that one may be voters. */
-    default boolean votesWith(String node) {
-      return false;
-    }
-
-    /** Returns whether a ping must be answered before the next one is sent. */
-    default boolean sparesPings() {
-      return false;
-    }
-  }
+public final class NodeMonitor implements Protocol {
 
   private final HealthConfig config;
-  private final Effects effects;
+  private final ProtocolEffects effects;
+  private final PeerView peers;
+  private final SlownessView slowness;
+  private final Supplier<ElectionView> election;
+  private final BooleanSupplier hasPartialView;
+  private final HealthListener listener;
   private final Deadlines deadlines;
   private final WatchSchedule schedule;
   private final EndedIncarnations ended;
@@ -113,7 +84,21 @@ public final class NodeMonitor implements Timed {
    *
    * @param self the name of this node, which is not in its own list of members
    */
-  public NodeMonitor(String self, HealthConfig config, RandomGenerator random, Effects effects) {
+  public NodeMonitor(
+      String self,
+      HealthConfig config,
+      RandomGenerator random,
+      PeerView peers,
+      SlownessView slowness,
+      Supplier<ElectionView> election,
+      BooleanSupplier hasPartialView,
+      HealthListener listener,
+      ProtocolEffects effects) {
+    this.peers = peers;
+    this.slowness = slowness;
+    this.election = election;
+    this.hasPartialView = hasPartialView;
+    this.listener = listener;
     this.config = config;
     this.effects = effects;
     this.deadlines = new Deadlines(config);
@@ -129,7 +114,7 @@ public final class NodeMonitor implements Timed {
     return membership;
   }
 
-  /** Returns how long pings may go without an answer before {@link Effects#unanswered}. */
+  /** Returns how long pings may go without an answer before {@link Contact#UNANSWERED}. */
   public long unansweredAfterNanos() {
     return deadlines.unansweredAfterNanos;
   }
@@ -163,19 +148,19 @@ public final class NodeMonitor implements Timed {
     handleIncarnation(now, peer.node(), peer.creation());
     MonitoredNode known = members.get(peer.node());
     if (known != null && known.creation == peer.creation()) {
-      known.connected = true;
+      known.connected();
       members.connectionChanged();
       schedule.memberChanged(known);
       if (known.isDown()) {
         // Its silence is measured from now on. If it does not answer, the connection is closed
         // again.
-        known.silentSinceNanos = silentSinceNanos;
+        known.silence.beginAt(silentSinceNanos);
       }
       ping(now, known);
       return true;
     }
     MonitoredNode member = new MonitoredNode(peer.node(), peer.creation(), kind, now);
-    member.silentSinceNanos = silentSinceNanos;
+    member.silence.beginAt(silentSinceNanos);
     boolean added = add(now, member);
     if (added) {
       ping(now, member);
@@ -198,7 +183,7 @@ public final class NodeMonitor implements Timed {
     members.put(member);
     schedule.memberChanged(member);
     emitStatus(now, member, null);
-    effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), member.node, member.kind));
+    effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), member.node, member.kind()));
     return true;
   }
 
@@ -206,8 +191,8 @@ public final class NodeMonitor implements Timed {
   public void handleIdentified(String node, PeerKind kind, long incarnation) {
     MonitoredNode member = members.get(node);
     if (member != null) {
-      if (member.kind != kind) {
-        member.kind = kind;
+      if (member.kind() != kind) {
+        member.showsKind(kind);
         schedule.memberChanged(member);
       }
       member.identified(incarnation);
@@ -215,8 +200,31 @@ public final class NodeMonitor implements Timed {
     }
   }
 
+  @Override
+  public void handleEnded(Now now, String node, Ending ending) {
+    if (ending == Ending.BROKEN) {
+      handleBroken(node);
+    } else if (ending == Ending.LEFT) {
+      handleLeft(now, node);
+    }
+  }
+
+  @Override
+  public void handleNotReached(Now now, String node, DialFailure failure, long dialedNanos) {
+    if (membership.hasJoinedAfter(node, dialedNanos)) {
+      return; // The failure may concern an earlier process of that node.
+    }
+    if (failure.confirmsDeath()) {
+      DownReason reason =
+          failure == DialFailure.NAME_GONE ? DownReason.NAME_GONE : DownReason.REFUSED;
+      handleConfirmedDown(now, node, reason);
+    } else {
+      handleUnreachable(now, node);
+    }
+  }
+
   /** The connection to a node ended. That does not change its status yet. */
-  public void handleDisconnected(Now now, String node) {
+  void handleBroken(String node) {
     MonitoredNode member = members.get(node);
     if (member != null) {
       disconnected(member);
@@ -229,9 +237,9 @@ public final class NodeMonitor implements Timed {
   public void handleUnreachable(Now now, String node) {
     MonitoredNode member = members.get(node);
     if (member != null
-        && !member.connected
-        && member.via == null
-        && member.status == NodeStatus.HEALTHY) {
+        && !member.isConnected()
+        && member.via() == null
+        && member.status() == NodeStatus.HEALTHY) {
       setStatus(now, member, NodeStatus.SUSPECT);
     }
   }
@@ -239,7 +247,7 @@ public final class NodeMonitor implements Timed {
   /** The process of a node has certainly ended. Ignored if the node is connected. */
   public void handleConfirmedDown(Now now, String node, DownReason reason) {
     MonitoredNode member = members.get(node);
-    if (member != null && !member.connected) {
+    if (member != null && !member.isConnected()) {
       declareDown(now, member, reason);
     }
   }
@@ -258,40 +266,41 @@ public final class NodeMonitor implements Timed {
     }
   }
 
-  /** Removes a member that is down from the list. */
-  public void forgetDown(Now now, String node) {
+  /** Removes a member from the list if it is down, and returns whether it was. */
+  public boolean forgetDown(Now now, String node) {
     MonitoredNode member = members.get(node);
-    if (member != null && member.isDown()) {
-      forget(now, member);
+    if (member == null || !member.isDown()) {
+      return false;
     }
+    forget(now, member);
+    return true;
   }
 
   /** A node answered the ping with that sequence number, on time or late. */
   public void handleAnswered(Now now, String node, long sequence) {
     MonitoredNode member = members.get(node);
-    if (member == null || !member.connected) {
+    if (member == null || !member.isConnected()) {
       return;
     }
 
-    member.answered(sequence, now.nanos());
-    member.via = null;
+    member.pings.answered(sequence, now.nanos());
+    member.heardBy(null);
     alive(now, member);
     probes.handleAnswered(member);
-    if (member.contact != Contact.ANSWERING) {
-      member.contact = Contact.ANSWERING;
-      effects.answering(now, node);
+    if (member.changeContact(Contact.ANSWERING)) {
+      listener.handleContact(now, node, Contact.ANSWERING);
     }
   }
 
   /** This node answers a ping of a member. Its own ping goes along if that is nearly due. */
   public void handlePinged(Now now, String node) {
     MonitoredNode member = members.get(node);
-    if (member == null || !member.connected) {
+    if (member == null || !member.isConnected()) {
       return;
     }
-    member.hasPinged = true;
+    member.pings.received();
     if (schedule.isPingNearlyDue(now, member)
-        && !schedule.skipsPing(now, member, effects::votesWith)) {
+        && !schedule.skipsPing(now, member, this::votesWith)) {
       subtractOwnDelay(now);
       ping(now, member);
     }
@@ -301,7 +310,7 @@ public final class NodeMonitor implements Timed {
   public void handleProbed(Now now, String helper, String target) {
     MonitoredNode member = members.get(target);
     if (member != null && !member.isDown()) {
-      member.via = helper;
+      member.heardBy(helper);
       alive(now, member);
     }
   }
@@ -309,8 +318,8 @@ public final class NodeMonitor implements Timed {
   /** Sets whether a connected member is pinged in every interval, however many others there are. */
   public void setAlwaysWatched(Now now, String node, boolean watched) {
     MonitoredNode member = members.get(node);
-    if (member != null && member.alwaysWatched != watched) {
-      member.alwaysWatched = watched;
+    if (member != null && member.isAlwaysWatched() != watched) {
+      member.setAlwaysWatched(watched);
       schedule.watch(now, member);
     }
   }
@@ -357,17 +366,28 @@ public final class NodeMonitor implements Timed {
     subtractOwnDelay(now);
     for (MonitoredNode member : schedule.due(now, members)) {
       judge(now, member);
-      if (!member.connected || !schedule.isPingDue(now, member)) {
+      if (!member.isConnected() || !schedule.isPingDue(now, member)) {
         continue;
       }
-      if ((member.awaitedSinceNanos != null && effects.sparesPings())
-          || schedule.skipsPing(now, member, effects::votesWith)) {
-        member.nextPingNanos = schedule.nextPingNanos(now.nanos(), member, members);
+      if ((member.pings.awaitedSinceNanos() != null && sparesPings())
+          || schedule.skipsPing(now, member, this::votesWith)) {
+        member.pings.sendNextAt(schedule.nextPingNanos(now.nanos(), member, members));
         schedule.touch(member);
       } else {
         ping(now, member);
       }
     }
+  }
+
+  /** In an overloaded large swarm, pings would be most of the work. */
+  private boolean sparesPings() {
+    return slowness.isSlow() && hasPartialView.getAsBoolean();
+  }
+
+  /** Returns whether both this node and that one may be voters. */
+  private boolean votesWith(String node) {
+    List<String> voters = election.get().voterNames();
+    return election.get().votes() && (voters.isEmpty() || voters.contains(node));
   }
 
   /**
@@ -377,11 +397,8 @@ public final class NodeMonitor implements Timed {
     long lateNanos = schedule.takeDelayNanos(now);
     if (lateNanos > 0) {
       for (MonitoredNode member : members.sorted()) {
-        member.silentSinceNanos += lateNanos;
-        member.lastSignNanos += lateNanos;
-        if (member.awaitedSinceNanos != null) {
-          member.awaitedSinceNanos += lateNanos;
-        }
+        member.silence.excuse(lateNanos);
+        member.pings.excuse(lateNanos);
         schedule.touch(member);
       }
     }
@@ -390,12 +407,13 @@ public final class NodeMonitor implements Timed {
   private void judge(Now now, MonitoredNode member) {
     checkTraffic(now, member);
     indirect.relyOnPath(now, member);
-    long silentNanos = member.silentNanos(now.nanos());
+    long silentNanos = member.silence.nanos(now.nanos());
     if (member.isDown()) {
-      if (member.connected && silentNanos >= deadlines.suspectAfterNanos) {
+      if (member.isConnected() && silentNanos >= deadlines.suspectAfterNanos) {
         disconnectUnlessHeard(now, member);
       }
-      if (!member.connected && now.nanos() - member.downSinceNanos >= deadlines.forgetAfterNanos) {
+      if (!member.isConnected()
+          && now.nanos() - member.downSinceNanos() >= deadlines.forgetAfterNanos) {
         forget(now, member);
       }
       return;
@@ -404,11 +422,11 @@ public final class NodeMonitor implements Timed {
       declareDown(now, member, DownReason.TIMEOUT);
       return;
     }
-    if (silentNanos >= deadlines.suspectAfterNanos && member.status == NodeStatus.HEALTHY) {
+    if (silentNanos >= deadlines.suspectAfterNanos && member.status() == NodeStatus.HEALTHY) {
       setStatus(now, member, NodeStatus.SUSPECT);
     }
     checkContact(now, member);
-    probes.askIfDue(now, member, effects.patienceNanos());
+    probes.askIfDue(now, member, slowness);
   }
 
   /**
@@ -416,89 +434,74 @@ public final class NodeMonitor implements Timed {
    * behind its backlog, and would do so again on each new connection.
    */
   private void disconnectUnlessHeard(Now now, MonitoredNode member) {
-    long silentNanos = effects.silentNanos(member.node);
-    Long awaitedSince = member.awaitedSinceNanos;
+    long silentNanos = peers.silentNanos(member.node);
+    Long awaitedSince = member.pings.awaitedSinceNanos();
     if (silentNanos < deadlines.suspectAfterNanos
         && awaitedSince != null
         && now.nanos() - awaitedSince < deadlines.downAfterNanos) {
-      member.silentSinceNanos = now.nanos() - silentNanos;
+      member.silence.beginAt(now.nanos() - silentNanos);
       schedule.touch(member);
     } else {
       disconnected(member);
-      effects.disconnect(now, member.node);
+      listener.handleGivenUp(now, member.node);
     }
   }
 
   private void checkContact(Now now, MonitoredNode member) {
-    if (member.contact == Contact.SILENT
+    if (member.contact() == Contact.SILENT
         || deadlines.untilUnansweredNanos(member, now.nanos()) > 0) {
       return;
     }
-    boolean silent = effects.silentNanos(member.node) >= deadlines.unansweredAfterNanos;
+    boolean silent = peers.silentNanos(member.node) >= deadlines.unansweredAfterNanos;
     Contact contact = silent ? Contact.SILENT : Contact.UNANSWERED;
-    if (contact != member.contact) {
-      member.contact = contact;
+    if (member.changeContact(contact)) {
       changed(member);
-      effects.unanswered(now, member.node, silent);
+      listener.handleContact(now, member.node, contact);
     }
   }
 
   private void checkTraffic(Now now, MonitoredNode member) {
-    if (!member.connected || member.isDown()) {
+    if (!member.isConnected() || member.isDown()) {
       return;
     }
-    long quietNanos = effects.silentNanos(member.node);
-    long heardNanos = now.nanos() - quietNanos;
-    // The transport reads its clock later than the core, so the same bytes seem to arrive at
-    // slightly different times. They never seem to arrive after a check that has seen them.
-    boolean isNew = heardNanos - member.trafficCheckedNanos >= 0;
-    member.trafficCheckedNanos = now.nanos();
-    if (quietNanos >= deadlines.downAfterNanos || heardNanos - member.trafficNanos <= 0) {
-      return;
-    }
-    // A single tick every 15 s postpones down, but does not make the node healthy.
-    boolean goesOn = isNew && heardNanos - member.trafficNanos < deadlines.suspectAfterNanos;
-    member.trafficNanos = heardNanos;
-    if (heardNanos - member.silentSinceNanos > 0) {
-      member.silentSinceNanos = heardNanos;
-      member.lastSeenMillis = now.epochMillis() - quietNanos / 1_000_000;
+    Silence.Traffic traffic =
+        member.silence.takeTraffic(now, peers.silentNanos(member.node), deadlines);
+    if (traffic != Silence.Traffic.NONE) {
       changed(member);
-      if (goesOn && member.status == NodeStatus.SUSPECT) {
-        setStatus(now, member, NodeStatus.HEALTHY);
-      }
+    }
+    if (traffic == Silence.Traffic.CONTINUED && member.status() == NodeStatus.SUSPECT) {
+      setStatus(now, member, NodeStatus.HEALTHY);
     }
   }
 
   private void ping(Now now, MonitoredNode member) {
     long sequence = ++lastSequence;
-    member.nextPingNanos = schedule.nextPingNanos(now.nanos(), member, members);
-    member.pinged(sequence, now.nanos());
+    member.pings.sendNextAt(schedule.nextPingNanos(now.nanos(), member, members));
+    member.pings.sent(sequence, now.nanos());
     changed(member);
-    effects.ping(member.node, member.kind, sequence);
+    listener.handlePinging(member.node, member.kind(), sequence);
   }
 
   void alive(Now now, MonitoredNode member) {
     subtractOwnDelay(now);
-    member.lastSeenMillis = now.epochMillis();
-    member.lastSignNanos = now.nanos();
     // A connected member that only others have heard still owes this node an answer.
-    boolean isHearsay = member.connected && member.via != null;
-    member.alerted &= isHearsay;
+    boolean isHearsay = member.isConnected() && member.via() != null;
     // Reset the silence first, because the schedule uses it to choose the time of the next ping.
-    member.silentSinceNanos = now.nanos();
+    member.silence.end(now, isHearsay);
     schedule.answered(now, member, members);
-    long untilPing = member.connected ? Math.max(member.nextPingNanos - now.nanos(), 0) : 0;
+    long untilPing =
+        member.isConnected() ? Math.max(member.pings.untilNextNanos(now.nanos()), 0) : 0;
     untilPing = isHearsay ? Math.min(untilPing, deadlines.intervalNanos) : untilPing;
     long lastWait = Math.min(untilPing, deadlines.intervalNanos);
-    member.silentSinceNanos = now.nanos() + untilPing - lastWait + lastWait / 2;
-    if (member.status == NodeStatus.HEALTHY) {
+    member.silence.beginAt(now.nanos() + untilPing - lastWait + lastWait / 2);
+    if (member.status() == NodeStatus.HEALTHY) {
       changed(member);
       return;
     }
     boolean wasDown = member.isDown();
     setStatus(now, member, NodeStatus.HEALTHY);
     if (wasDown) {
-      effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), member.node, member.kind));
+      effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), member.node, member.kind()));
     }
   }
 
@@ -506,26 +509,17 @@ public final class NodeMonitor implements Timed {
     if (member.isDown()) {
       return;
     }
-    member.downSinceNanos = now.nanos();
-    member.firstHop = null;
-    member.via = null;
-    member.probers.clear();
     setStatus(now, member, NodeStatus.DOWN);
     effects.emit(new SwarmEvent.NodeDown(now.epochMillis(), member.node, reason));
-    if (member.connected) {
+    if (member.isConnected()) {
       disconnected(member);
-      effects.disconnect(now, member.node);
+      listener.handleGivenUp(now, member.node);
     }
   }
 
   private void setStatus(Now now, MonitoredNode member, NodeStatus to) {
-    NodeStatus from = member.status;
-    if (from == NodeStatus.HEALTHY) {
-      member.liveBeforeDown = members.live(member.kind);
-    } else if (to == NodeStatus.DOWN) {
-      member.liveBeforeDown = Math.min(member.liveBeforeDown, members.live(member.kind));
-    }
-    member.status = to;
+    NodeStatus from = member.status();
+    member.become(now, to, () -> members.live(member.kind()));
     if (from == NodeStatus.DOWN || to == NodeStatus.DOWN) {
       schedule.memberChanged(member);
     }
@@ -534,16 +528,13 @@ public final class NodeMonitor implements Timed {
 
   private void emitStatus(Now now, MonitoredNode member, @Nullable NodeStatus from) {
     changed(member);
-    effects.emit(new SwarmEvent.StatusChange(now.epochMillis(), member.node, from, member.status));
+    effects.emit(
+        new SwarmEvent.StatusChange(now.epochMillis(), member.node, from, member.status()));
   }
 
   private void disconnected(MonitoredNode member) {
     member.disconnected();
     members.connectionChanged();
-    member.alwaysWatched = false;
-    if (member.hasPath()) {
-      member.via = member.firstHop;
-    }
     schedule.memberChanged(member);
     changed(member);
   }
@@ -557,7 +548,7 @@ public final class NodeMonitor implements Timed {
     members.remove(member);
     schedule.remove(member);
     schedule.memberChanged(member);
-    effects.forgotten(member.node);
+    listener.handleForgotten(member.node);
     effects.emit(new SwarmEvent.NodeForgotten(now.epochMillis(), member.node));
   }
 

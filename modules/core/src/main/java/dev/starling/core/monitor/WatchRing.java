@@ -45,8 +45,8 @@ final class WatchRing {
     if (old != null) {
       ring.remove(old);
     }
-    if (member.connected && !member.isDown()) {
-      Place place = place(member.node, member.kind == PeerKind.STARLING);
+    if (member.isConnected() && !member.isDown()) {
+      Place place = place(member.node, member.kind() == PeerKind.STARLING);
       places.put(member.node, place);
       ring.add(place);
     }

@@ -1,6 +1,7 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.Set;
@@ -78,7 +79,7 @@ final class WatchSchedule {
   }
 
   private static boolean hasDeadlines(MonitoredNode member) {
-    return member.connected || !member.hasPath();
+    return member.isConnected() || !member.hasPath();
   }
 
   void remove(MonitoredNode member) {
@@ -92,7 +93,7 @@ final class WatchSchedule {
 
   /** Returns whether the member is pinged in every interval. */
   boolean isWatched(long nowNanos, MonitoredNode member) {
-    return isSilenceKnown(member) || member.silentNanos(nowNanos) > deadlines.intervalNanos;
+    return isSilenceKnown(member) || member.silence.nanos(nowNanos) > deadlines.intervalNanos;
   }
 
   /**
@@ -100,19 +101,19 @@ final class WatchSchedule {
    */
   boolean isSilenceKnown(MonitoredNode member) {
     return ring.watches(member.node)
-        || member.alerted
-        || member.alwaysWatched
-        || member.status != NodeStatus.HEALTHY
-        || !member.isMeasured();
+        || member.silence.isAlerted()
+        || member.isAlwaysWatched()
+        || member.status() != NodeStatus.HEALTHY
+        || !member.pings.isMeasured();
   }
 
   private boolean isPingedOften(long nowNanos, MonitoredNode member) {
-    return member.extraPings > 0 || isWatched(nowNanos, member);
+    return member.pings.hasExtra() || isWatched(nowNanos, member);
   }
 
   /** Pings a member often until the quality of its link is up to date. */
   void addPings(MonitoredNode member) {
-    member.extraPings = EXTRA_PINGS;
+    member.pings.setExtra(EXTRA_PINGS);
     touch(member);
   }
 
@@ -121,9 +122,9 @@ final class WatchSchedule {
     if (ringIsOld) {
       updateRing(now, members);
     }
-    boolean isSoon = member.nextPingNanos - now.nanos() <= deadlines.intervalNanos;
-    if (isSoon && member.via == null && !isPingedOften(now.nanos(), member)) {
-      member.nextPingNanos = nextPingNanos(now.nanos(), member, members);
+    boolean isSoon = member.pings.untilNextNanos(now.nanos()) <= deadlines.intervalNanos;
+    if (isSoon && member.via() == null && !isPingedOften(now.nanos(), member)) {
+      member.pings.sendNextAt(nextPingNanos(now.nanos(), member, members));
     }
   }
 
@@ -147,15 +148,15 @@ final class WatchSchedule {
    * answer.
    */
   private boolean follows(MonitoredNode member) {
-    return member.hasPinged
-        && member.contact == MonitoredNode.Contact.ANSWERING
+    return member.pings.hasPinged()
+        && member.contact() == Contact.ANSWERING
         && self.compareTo(member.node) > 0
-        && member.medianNanos(1) >= FAR_NANOS;
+        && member.pings.medianNanos(1) >= FAR_NANOS;
   }
 
   /** Returns whether to ping a member together with the answer to its ping. */
   boolean isPingNearlyDue(Now now, MonitoredNode member) {
-    return member.nextPingNanos - now.nanos() <= deadlines.intervalNanos / 2 + slackNanos
+    return member.pings.untilNextNanos(now.nanos()) <= deadlines.intervalNanos / 2 + slackNanos
         && follows(member);
   }
 
@@ -166,15 +167,15 @@ final class WatchSchedule {
    */
   boolean skipsPing(Now now, MonitoredNode member, Predicate<String> votesWith) {
     long intervalNanos = deadlines.intervalNanos;
-    return member.leastRttNanos() >= NARROW_NANOS
-        && member.medianNanos(1) >= Math.max(JAM_NANOS, intervalNanos / 2)
-        && member.sincePingNanos(now.nanos()) < 3 * intervalNanos / 2
+    return member.pings.leastRttNanos() >= NARROW_NANOS
+        && member.pings.medianNanos(1) >= Math.max(JAM_NANOS, intervalNanos / 2)
+        && member.pings.sincePingNanos(now.nanos()) < 3 * intervalNanos / 2
         && 4 * intervalNanos <= deadlines.suspectAfterNanos // The gap must not look like silence.
         && !votesWith.test(member.node);
   }
 
   boolean isPingDue(Now now, MonitoredNode member) {
-    long untilPing = member.nextPingNanos - now.nanos();
+    long untilPing = member.pings.untilNextNanos(now.nanos());
     return untilPing <= 0
         || (untilPing > deadlines.intervalNanos + slackNanos && isPingedOften(now.nanos(), member));
   }
@@ -182,10 +183,10 @@ final class WatchSchedule {
   /** Returns when a member has to be checked at the latest. */
   private long dueNanos(MonitoredNode member) {
     long wait = deadlines.untilAnyNanos(member, asOfNanos);
-    if (member.connected
-        && member.nextPingNanos - asOfNanos > deadlines.intervalNanos + slackNanos) {
+    if (member.isConnected()
+        && member.pings.untilNextNanos(asOfNanos) > deadlines.intervalNanos + slackNanos) {
       // A member that is silent for more than an interval is watched from then on.
-      long untilWatched = deadlines.intervalNanos + 1 - member.silentNanos(asOfNanos);
+      long untilWatched = deadlines.intervalNanos + 1 - member.silence.nanos(asOfNanos);
       wait = Math.min(wait, isPingedOften(asOfNanos, member) ? 0 : untilWatched);
     }
     return asOfNanos + wait;
@@ -255,8 +256,8 @@ final class WatchSchedule {
 
   /** Schedules an immediate ping if this node has just started to watch the member. */
   void watch(Now now, MonitoredNode member) {
-    if (member.connected && isPingDue(now, member)) {
-      member.silentSinceNanos = earlier(member.silentSinceNanos, now.nanos());
+    if (member.isConnected() && isPingDue(now, member)) {
+      member.silence.beginNoLaterThan(now.nanos());
       queue.touch(member);
     }
   }

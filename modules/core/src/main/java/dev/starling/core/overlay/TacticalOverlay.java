@@ -9,6 +9,7 @@ import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.counter.Counters;
 import dev.starling.core.overlay.counter.ShareIndex;
@@ -520,7 +521,15 @@ public final class TacticalOverlay implements Protocol {
     synchronizer.handleRefused(from, changes);
   }
 
+  @Override
+  public void handleRefused(String from, Message message) {
+    if (message instanceof OverlayMessage.Changes changes) {
+      handleRefused(from, changes);
+    }
+  }
+
   /** A message from a connected member could not be decoded. It may have contained changes. */
+  @Override
   public void handleLost(Now now, String from) {
     synchronizer.handleLost(now, from);
   }

@@ -192,6 +192,11 @@ public final class Problems implements Timed {
     return problems.containsKey(Key.of(kind, subject));
   }
 
+  /** Returns whether there is a problem with that cause and subject. */
+  public boolean has(Cause cause, String subject) {
+    return problems.containsKey(Key.of(cause, subject));
+  }
+
   /** Returns all problems, sorted by kind and subject. Immutable. */
   public List<Problem> all() {
     return all;

@@ -1,12 +1,10 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.SessionMessage;
-import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.port.Ending;
 import dev.starling.core.port.Now;
 
 /**
@@ -16,13 +14,13 @@ import dev.starling.core.port.Now;
 final class Forgetting {
   private final Sessions sessions;
   private final NodeMonitor monitor;
-  private final Connector connector;
+  private final ProtocolList protocols;
   private final LinkScheduler links;
 
-  Forgetting(Sessions sessions, NodeMonitor monitor, Connector connector, LinkScheduler links) {
+  Forgetting(Sessions sessions, NodeMonitor monitor, ProtocolList protocols, LinkScheduler links) {
     this.sessions = sessions;
     this.monitor = monitor;
-    this.connector = connector;
+    this.protocols = protocols;
     this.links = links;
   }
 
@@ -47,12 +45,10 @@ final class Forgetting {
   }
 
   private boolean forgetIfDown(Now now, String node) {
-    NodeHealth member = monitor.members().health(now, node);
-    if (member == null || member.status() != NodeStatus.DOWN || sessions.contains(node)) {
+    if (sessions.isConnected(node) || !monitor.forgetDown(now, node)) {
       return false;
     }
-    monitor.forgetDown(now, node);
-    connector.handleLeft(now, node);
+    protocols.handleEnded(now, node, Ending.LEFT);
     return true;
   }
 

@@ -1,11 +1,12 @@
 package dev.starling.core.session;
 
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.Timed;
+import dev.starling.core.port.Protocol;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -13,7 +14,7 @@ import java.util.Set;
  * Passes the round-trip times and losses of the {@link NodeMonitor} to the {@link CommsManager}:
  * after the first answer of a node, and then after each ping.
  */
-public final class LinkSampler implements Timed {
+public final class LinkSampler implements Protocol {
   /** Number of round-trip times from which the quality of a link is computed. */
   private static final int RTTS_PER_SAMPLE = 5;
 
@@ -30,12 +31,14 @@ public final class LinkSampler implements Timed {
     this.links = links;
   }
 
-  public void handlePinged(String node) {
+  @Override
+  public void handlePinging(String node, PeerKind kind, long sequence) {
     pinged.add(node);
   }
 
-  void handleAnswered(Now now, String node) {
-    if (!comms.isMeasured(node)) {
+  @Override
+  public void handleAnswered(Now now, String node, PeerKind kind, long sequence) {
+    if (sequence != SessionManager.FIRST_PING && !comms.isMeasured(node)) {
       sample(now, node);
     }
   }

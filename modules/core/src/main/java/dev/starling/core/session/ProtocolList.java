@@ -1,10 +1,15 @@
 package dev.starling.core.session;
 
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Contact;
+import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.Ending;
 import dev.starling.core.port.Greeting;
+import dev.starling.core.port.HealthListener;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.Timed;
@@ -28,11 +33,15 @@ public final class ProtocolList implements Protocol {
 
   private final List<Timed> timed = new ArrayList<>();
   private final List<Protocol> protocols = new ArrayList<>();
+  private final List<HealthListener> listeners = new ArrayList<>();
   private final List<Route<?>> routes = new ArrayList<>();
 
-  /** Adds a part of the node. One that is no {@link Protocol} is only told of the time. */
+  /** Adds a part of the node. It is told what its interfaces declare. */
   public ProtocolList add(Timed part) {
     timed.add(part);
+    if (part instanceof HealthListener listener) {
+      listeners.add(listener);
+    }
     if (part instanceof Protocol protocol) {
       protocols.add(protocol);
     }
@@ -101,6 +110,71 @@ public final class ProtocolList implements Protocol {
     for (Protocol each : protocols) {
       each.handleRightsChanged();
     }
+  }
+
+  @Override
+  public void handleJoined(String node) {
+    protocols.forEach(each -> each.handleJoined(node));
+  }
+
+  @Override
+  public void handleBeamNode(Now now, ConnectedPeer peer) {
+    protocols.forEach(each -> each.handleBeamNode(now, peer));
+  }
+
+  @Override
+  public void handleRefused(String from, Message message) {
+    protocols.forEach(each -> each.handleRefused(from, message));
+  }
+
+  @Override
+  public void handleLost(Now now, String from) {
+    protocols.forEach(each -> each.handleLost(now, from));
+  }
+
+  @Override
+  public void handleFarewell(Now now, String node) {
+    protocols.forEach(each -> each.handleFarewell(now, node));
+  }
+
+  @Override
+  public void handleEnded(Now now, String node, Ending ending) {
+    protocols.forEach(each -> each.handleEnded(now, node, ending));
+  }
+
+  @Override
+  public void handlePinging(String node, PeerKind kind, long sequence) {
+    listeners.forEach(each -> each.handlePinging(node, kind, sequence));
+  }
+
+  @Override
+  public void handleAnswered(Now now, String node, PeerKind kind, long sequence) {
+    listeners.forEach(each -> each.handleAnswered(now, node, kind, sequence));
+  }
+
+  @Override
+  public void handleContact(Now now, String node, Contact contact) {
+    listeners.forEach(each -> each.handleContact(now, node, contact));
+  }
+
+  @Override
+  public void handleReachabilityChanged(Now now, String node) {
+    listeners.forEach(each -> each.handleReachabilityChanged(now, node));
+  }
+
+  @Override
+  public void handleGivenUp(Now now, String node) {
+    listeners.forEach(each -> each.handleGivenUp(now, node));
+  }
+
+  @Override
+  public void handleNotReached(Now now, String node, DialFailure failure, long dialedNanos) {
+    listeners.forEach(each -> each.handleNotReached(now, node, failure, dialedNanos));
+  }
+
+  @Override
+  public void handleForgotten(String node) {
+    listeners.forEach(each -> each.handleForgotten(node));
   }
 
   @Override

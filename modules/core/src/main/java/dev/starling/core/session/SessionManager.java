@@ -1,40 +1,34 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.DownReason;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
-import dev.starling.core.comms.CommsManager;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
-import dev.starling.core.message.OverlayMessage;
-import dev.starling.core.message.Profile;
 import dev.starling.core.message.SessionMessage;
-import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
-import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.ConnectedPeer;
-import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.Ending;
 import dev.starling.core.port.Greeting;
+import dev.starling.core.port.HealthListener;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
-import dev.starling.core.topology.TopologyManager;
-import dev.starling.core.view.PartialView;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Connected nodes: greets them, makes them members, tells the protocols of them, and passes their
  * messages on. See {@code docs/protocols/starling.md}.
  */
-public final class SessionManager implements Timed {
+public final class SessionManager implements Timed, HealthListener {
   private static final int MAX_NAME_BYTES = 255;
 
   private static final Problems.Cause SILENT = new Problems.Cause(Problem.Kind.CANDIDATE, "silent");
@@ -47,24 +41,19 @@ public final class SessionManager implements Timed {
    * Sequence number of the ping that is sent before a peer is a member. The monitor counts from
    * one.
    */
-  private static final long FIRST_PING = 0;
+  static final long FIRST_PING = 0;
 
   private final SwarmName swarm;
   private final LinkScheduler links;
   private final Sessions sessions;
   private final OwnIncarnation incarnation;
-  private final LinkSampler sampler;
   private final Problems problems;
   private final Admission admission;
   private final Twins twins;
   private final Forgetting forgetting;
-  private final Connector connector;
   private final NodeMonitor monitor;
-  private final TacticalOverlay overlay;
-  private final CommsManager comms;
-  private final TopologyManager topology;
-  private final PartialView view;
   private final ProtocolList protocols;
+  private final BiPredicate<Now, String> hasSaidItIsGone;
   private final long intervalNanos;
   private final long downAfterNanos;
   private final String self;
@@ -78,32 +67,22 @@ public final class SessionManager implements Timed {
       LinkScheduler links,
       Sessions sessions,
       OwnIncarnation incarnation,
-      LinkSampler sampler,
       Problems problems,
-      Connector connector,
       NodeMonitor monitor,
-      TacticalOverlay overlay,
-      CommsManager comms,
-      TopologyManager topology,
-      PartialView view,
-      ProtocolList protocols) {
+      ProtocolList protocols,
+      BiPredicate<Now, String> hasSaidItIsGone) {
+    this.hasSaidItIsGone = hasSaidItIsGone;
     this.self = self;
     this.swarm = swarm;
     this.links = links;
     this.sessions = sessions;
     this.incarnation = incarnation;
-    this.sampler = sampler;
     this.problems = problems;
-    this.connector = connector;
     this.monitor = monitor;
-    this.overlay = overlay;
-    this.comms = comms;
-    this.topology = topology;
-    this.view = view;
     this.protocols = protocols;
     this.admission = new Admission(sessions, problems);
     this.twins = new Twins(self, monitor.members(), sessions, links, problems);
-    this.forgetting = new Forgetting(sessions, monitor, connector, links);
+    this.forgetting = new Forgetting(sessions, monitor, protocols, links);
     this.intervalNanos = health.pingInterval().toNanos();
     this.downAfterNanos = health.downAfter().toNanos();
   }
@@ -122,19 +101,17 @@ public final class SessionManager implements Timed {
       return;
     }
     if (twins.refuse(now, peer)) {
-      connector.handleConnected(now, peer.node());
-      connector.handleGivenUp(now, peer.node());
+      protocols.handleEnded(now, peer.node(), Ending.REFUSED);
       return;
     }
     Session session =
         new Session(
             peer,
-            rights().of(peer.node()),
+            sessions.rights().of(peer.node()),
             now.nanos() + intervalNanos,
             now.nanos() - peer.handshakeNanos());
     sessions.add(session);
     links.open(now, session);
-    connector.handleConnected(now, peer.node());
     protocols.handleConnected(now, peer);
     if (closeIfOutdated(now, session)) {
       return;
@@ -150,32 +127,10 @@ public final class SessionManager implements Timed {
   /** A connection ended that this node did not close. */
   public void handleDisconnected(Now now, String node) {
     twins.handleDisconnected(node);
-    if (topology.participation(now).stageOf(node) == Profile.Stage.GONE) {
-      handleLeft(now, node);
-    } else if (sessions.remove(node)) {
-      protocols.handleDisconnected(now, node);
-      monitor.handleDisconnected(now, node);
-      connector.handleDisconnected(now, node);
-    }
-  }
-
-  /** A dial started by {@link Transport#dial} failed. */
-  public void handleDialFailed(Now now, String node, DialFailure failure, String detail) {
-    long dialedNanos = connector.selection().dialedNanos(now, node);
-    connector.handleDialFailed(now, node, failure, detail);
-    if (sessions.contains(node) || failure == DialFailure.SUPERSEDED) {
-      return;
-    }
-    view.handleDialFailed(node);
-    if (monitor.members().hasJoinedAfter(node, dialedNanos)) {
-      return; // The failure may concern an earlier process of that node.
-    }
-    if (failure.confirmsDeath()) {
-      DownReason reason =
-          failure == DialFailure.NAME_GONE ? DownReason.NAME_GONE : DownReason.REFUSED;
-      monitor.handleConfirmedDown(now, node, reason);
-    } else {
-      monitor.handleUnreachable(now, node);
+    if (hasSaidItIsGone.test(now, node)) {
+      end(now, node, Ending.LEFT);
+    } else if (sessions.isConnected(node)) {
+      end(now, node, Ending.BROKEN);
     }
   }
 
@@ -186,7 +141,7 @@ public final class SessionManager implements Timed {
    * @param text the cause, and how to fix it, in one line
    */
   public void handleTurnedAway(Now now, String node, String text) {
-    if (!sessions.contains(node) && !problems.has(Problem.Kind.PEER, node)) {
+    if (!sessions.isConnected(node) && !problems.has(Problem.Kind.PEER, node)) {
       problems.occurred(now, Problem.Kind.CANDIDATE, node, 1, text);
     }
   }
@@ -201,11 +156,10 @@ public final class SessionManager implements Timed {
       join(now, session, now.nanos());
       if (session.member && !session.supports(Feature.COMMS)) {
         // A Starling node would have sent a hello before. Treat this one as a plain BEAM node.
-        comms.handleConnected(now, node, PeerKind.BEAM, 0, session.peer.creation());
+        protocols.handleBeamNode(now, session.peer);
       }
     }
-    handleAnswer(now, node, sequence);
-    comms.handleAnswered(node, sequence);
+    handleAnswer(now, node, PeerKind.BEAM, sequence);
   }
 
   /** A Starling node sent a message. */
@@ -215,9 +169,7 @@ public final class SessionManager implements Timed {
       return;
     }
     if (!admission.admits(now, session, message)) {
-      if (message instanceof OverlayMessage.Changes changes) {
-        overlay.handleRefused(from, changes);
-      }
+      protocols.handleRefused(from, message);
     } else if (message instanceof SessionMessage own) {
       own.passTo(new Received(now, session));
     } else {
@@ -239,16 +191,6 @@ public final class SessionManager implements Timed {
         links.disconnect(session.node());
       }
     }
-  }
-
-  /** Returns the rights of all members. */
-  public Rights rights() {
-    return sessions.rights();
-  }
-
-  /** Returns the rights of this node itself. */
-  public Set<Right> ownRights() {
-    return sessions.ownRights();
   }
 
   /** This node refused a request or a message of a BEAM node, which lacks the right for it. */
@@ -287,7 +229,7 @@ public final class SessionManager implements Timed {
     @Override
     public void handle(SessionMessage.Pong pong) {
       if (!links.handleAnswer(now, from, pong.sequence())) {
-        handleAnswer(now, from, pong.sequence());
+        handleAnswer(now, from, PeerKind.STARLING, pong.sequence());
       }
     }
 
@@ -299,7 +241,7 @@ public final class SessionManager implements Timed {
     @Override
     public void handle(SessionMessage.Probed probed) {
       monitor.handleProbed(now, from, probed.target());
-      comms.handleReachabilityChanged(now, probed.target());
+      protocols.handleReachabilityChanged(now, probed.target());
     }
 
     @Override
@@ -323,17 +265,16 @@ public final class SessionManager implements Timed {
 
     @Override
     public void handle(SessionMessage.Leave leave) {
-      topology.handleLeft(now, from);
+      protocols.handleFarewell(now, from);
       links.disconnect(from);
-      handleLeft(now, from);
+      end(now, from, Ending.LEFT);
     }
   }
 
-  private void handleLeft(Now now, String node) {
+  private void end(Now now, String node, Ending ending) {
     sessions.remove(node);
     protocols.handleDisconnected(now, node);
-    monitor.handleLeft(now, node);
-    connector.handleLeft(now, node);
+    protocols.handleEnded(now, node, ending);
   }
 
   private void handleHello(Now now, Session session, SessionMessage.Hello hello) {
@@ -374,16 +315,13 @@ public final class SessionManager implements Timed {
     }
   }
 
-  private void handleAnswer(Now now, String node, long sequence) {
-    connector.handleAnswered(now, node);
+  private void handleAnswer(Now now, String node, PeerKind kind, long sequence) {
     boolean wasReachable = monitor.members().isReachable(node);
     monitor.handleAnswered(now, node, sequence);
     if (!wasReachable) {
-      comms.handleReachabilityChanged(now, node);
+      protocols.handleReachabilityChanged(now, node);
     }
-    if (sequence != FIRST_PING) {
-      sampler.handleAnswered(now, node);
-    }
+    protocols.handleAnswered(now, node, kind, sequence);
   }
 
   /**
@@ -417,7 +355,7 @@ public final class SessionManager implements Timed {
     }
     if (monitor.handleConnected(now, session.peer, session.kind, silentSinceNanos)) {
       sessions.joined(session);
-      connector.handleJoined(session.node());
+      protocols.handleJoined(session.node());
       problems.solved(SILENT, session.node());
     } else {
       String text =
@@ -429,11 +367,20 @@ public final class SessionManager implements Timed {
     }
   }
 
+  @Override
+  public void handleGivenUp(Now now, String node) {
+    close(now, node);
+  }
+
+  /** Closes a connection that neither side needs. */
+  public void closeUnneeded(Now now, String node) {
+    handleDisconnected(now, node);
+    links.disconnect(node);
+  }
+
   /** Closes a connection. The node is dialed again after a pause. */
-  public void close(Now now, String node) {
-    sessions.remove(node);
-    protocols.handleDisconnected(now, node);
-    connector.handleGivenUp(now, node);
+  private void close(Now now, String node) {
+    end(now, node, Ending.CLOSED);
     links.disconnect(node);
   }
 
@@ -449,7 +396,7 @@ public final class SessionManager implements Timed {
     problems.occurred(now, Problem.Kind.STATE, from, 1, text);
     Session session = sessions.get(from);
     if (lostState && session != null && session.rights.contains(Right.WRITE)) {
-      overlay.handleLost(now, from);
+      protocols.handleLost(now, from);
     }
   }
 
@@ -459,7 +406,6 @@ public final class SessionManager implements Timed {
    */
   public void handleLeave(Now now) {
     left = true;
-    connector.handleLeave();
     protocols.handleLeave(now);
     for (Session session : sessions.all()) {
       // A peer that is not a member yet may be a Starling node whose hello has not arrived. BEAM
@@ -470,27 +416,9 @@ public final class SessionManager implements Timed {
     }
   }
 
-  /** Returns whether a connected node has not become a member yet. */
-  public boolean isJoining() {
-    return sessions.firstPending() != null;
-  }
-
-  /**
-   * Returns whether the members refuse this process, because an older one runs under the same name.
-   * It keeps dialing them, and is admitted once the other process is down.
-   */
-  public boolean isRefusedTwin() {
-    return twins.isRefused();
-  }
-
   /** Returns the name of the swarm, configured or adopted; empty if it has none. */
   public String swarmName() {
     return swarm.get();
-  }
-
-  /** Returns why the members refuse this process; null unless {@link #isRefusedTwin}. */
-  public @Nullable String twinRefusal() {
-    return twins.isRefused() ? twins.refusal() : null;
   }
 
   /**
@@ -507,13 +435,13 @@ public final class SessionManager implements Timed {
     if (node.equals(self)) {
       throw new IllegalStateException(node + " is this node");
     }
-    if (!ownRights().contains(Right.LEAD)) {
+    if (!sessions.ownRights().contains(Right.LEAD)) {
       throw new IllegalStateException("this node lacks the right lead");
     }
     forgetting.forget(now, node);
   }
 
-  /** The monitor has forgotten a member. */
+  @Override
   public void handleForgotten(String node) {
     twins.handleForgotten(node);
   }

@@ -68,10 +68,6 @@ public final class Sessions implements PeerView {
     return sessions.get(node);
   }
 
-  public boolean contains(String node) {
-    return sessions.containsKey(node);
-  }
-
   @Override
   public boolean supports(String node, Feature feature) {
     Session session = sessions.get(node);

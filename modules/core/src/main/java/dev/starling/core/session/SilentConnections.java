@@ -1,10 +1,11 @@
 package dev.starling.core.session;
 
 import dev.starling.core.api.Problem;
-import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
+import dev.starling.core.port.SlownessView;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ public final class SilentConnections implements Protocol {
   private final Transport transport;
   private final Problems problems;
   private final long quietNanos;
-  private final Punctuality punctuality;
+  private final SlownessView slowness;
 
   /** When each connection was established, unless it has been unanswered since. */
   private final Map<String, Long> connectedNanos = new HashMap<>();
@@ -58,8 +59,8 @@ public final class SilentConnections implements Protocol {
    * @param quietNanos how long the monitor waits until it reports a connection as unanswered
    */
   public SilentConnections(
-      long quietNanos, Punctuality punctuality, Transport transport, Problems problems) {
-    this.punctuality = punctuality;
+      long quietNanos, SlownessView slowness, Transport transport, Problems problems) {
+    this.slowness = slowness;
     this.transport = transport;
     this.problems = problems;
     this.quietNanos = quietNanos;
@@ -76,21 +77,28 @@ public final class SilentConnections implements Protocol {
     handleAnswering(node);
   }
 
+  @Override
+  public void handleContact(Now now, String node, Contact contact) {
+    if (contact == Contact.ANSWERING) {
+      handleAnswering(node);
+    } else {
+      handleUnanswered(now, node);
+    }
+  }
+
   /** The pings on the connection to a node get no answers. */
-  public void handleUnanswered(Now now, String node) {
+  private void handleUnanswered(Now now, String node) {
     if (unanswered.add(node) && !dialing.contains(node)) {
-      dueNanos.put(node, now.nanos() + punctuality.patienceNanos());
+      dueNanos.put(node, now.nanos() + slowness.patienceNanos());
     }
     Long sinceNanos = connectedNanos.remove(node);
-    if (sinceNanos != null
-        && !punctuality.isSlow()
-        && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
+    if (sinceNanos != null && !slowness.isSlow() && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
       problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
     }
   }
 
   /** A node answers on its connection again. */
-  public void handleAnswering(String node) {
+  private void handleAnswering(String node) {
     unanswered.remove(node);
     resumed.remove(node);
     dueNanos.remove(node);
@@ -99,7 +107,7 @@ public final class SilentConnections implements Protocol {
   /** A call of {@link Transport#redial} has ended, with a new socket or without. */
   public void handleRedialed(Now now, String node, boolean succeeded) {
     if (dialing.remove(node) && unanswered.contains(node)) {
-      dueNanos.put(node, now.nanos() + PAUSE_NANOS + punctuality.patienceNanos());
+      dueNanos.put(node, now.nanos() + PAUSE_NANOS + slowness.patienceNanos());
       if (succeeded && !resumed.add(node)) {
         problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
       }

@@ -162,7 +162,7 @@ final class Twins implements Timed {
     while (untilCloseNanos(now) <= 0) {
       String node = closeNanos.keySet().iterator().next();
       closeNanos.remove(node);
-      if (!sessions.contains(node)) {
+      if (!sessions.isConnected(node)) {
         links.disconnect(node);
       }
     }

@@ -24,6 +24,7 @@ import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.ElectionView;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.LeasePort;
+import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
@@ -59,7 +60,7 @@ public final class TopologyManager implements Protocol, ElectionView {
    * Minimum time between two decisions in a large swarm, since each takes time for every member.
    * Votes, and news of a commander, are processed at once.
    */
-  private static final long DECISION_GAP_NANOS_PER_MEMBER = 250_000;
+  private static final MemberGap DECISIONS = new MemberGap(0, 250_000);
 
   private final String self;
   private final TopologyConfig config;
@@ -244,7 +245,8 @@ public final class TopologyManager implements Protocol, ElectionView {
   }
 
   /** A member has announced on its connection that it leaves. The connection ends next. */
-  public void handleLeft(Now now, String node) {
+  @Override
+  public void handleFarewell(Now now, String node) {
     PeerState peer = peers.get(node);
     if (peer != null && peer.connected) {
       running(now).election.handleLeft(now, peer);
@@ -611,7 +613,7 @@ public final class TopologyManager implements Protocol, ElectionView {
       return 0;
     }
     long untilDueNanos = run.dueNanos - now.nanos();
-    long gapNanos = connected.known() * DECISION_GAP_NANOS_PER_MEMBER;
+    long gapNanos = DECISIONS.gapNanos(connected.known());
     return run.dirty
         ? Math.min(untilDueNanos, run.decidedNanos + gapNanos - now.nanos())
         : untilDueNanos;

@@ -11,12 +11,15 @@ import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.ForwardingTree;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.SlownessView;
 import dev.starling.core.port.Timed;
 import dev.starling.core.topology.TopologyManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a {@link PartialView} from the moment in which the swarm has become large. */
@@ -40,7 +43,9 @@ final class ActiveView implements Timed, DistantMembers {
   private final NodeMonitor monitor;
   private final TacticalOverlay overlay;
   private final TopologyManager topology;
-  private final PartialView.Effects effects;
+  private final LongSupplier ownIncarnation;
+  private final SlownessView slowness;
+  private final ProtocolEffects effects;
   private final DialSelection dials;
   private final OwnRecord own;
   private final UpdateThrottle throttle;
@@ -84,7 +89,9 @@ final class ActiveView implements Timed, DistantMembers {
       TacticalOverlay overlay,
       TopologyManager topology,
       MemberReports reports,
-      PartialView.Effects effects) {
+      LongSupplier ownIncarnation,
+      SlownessView slowness,
+      ProtocolEffects effects) {
     this.config = config;
     this.table = table;
     this.connections = connections;
@@ -92,6 +99,8 @@ final class ActiveView implements Timed, DistantMembers {
     this.monitor = monitor;
     this.overlay = overlay;
     this.topology = topology;
+    this.ownIncarnation = ownIncarnation;
+    this.slowness = slowness;
     this.effects = effects;
     this.dials = dials;
     this.own = new OwnRecord(table.self());
@@ -240,7 +249,15 @@ final class ActiveView implements Timed, DistantMembers {
   }
 
   private boolean needsAll() {
-    return (!large && !growing) || effects.needsAllMembers();
+    return (!large && !growing) || needsAllMembers();
+  }
+
+  /** Only the commander collects confirmations. The others adopt what it has retired. */
+  private boolean needsAllMembers() {
+    return demand.wantsAll()
+        || overlay.awaitsManyAcks()
+        || topology.votes()
+        || (overlay.awaitsConfirmations() && topology.commands());
   }
 
   @Override
@@ -258,8 +275,10 @@ final class ActiveView implements Timed, DistantMembers {
   private void tick(Now now) {
     nextTickNanos = now.nanos() + TICK_NANOS;
     outdated |=
-        demand.expire(now) || waiting || effects.incarnation() != table.self().record.incarnation();
-    exchange.repair(now, effects.patienceNanos());
+        demand.expire(now)
+            || waiting
+            || ownIncarnation.getAsLong() != table.self().record.incarnation();
+    exchange.repair(now, slowness.patienceNanos());
     if (!growing) {
       strangers.dialOverdue(now);
     }
@@ -284,12 +303,12 @@ final class ActiveView implements Timed, DistantMembers {
     int lost = table.others().size() + 1 - size;
     long quietNanos = Math.min(discovered.update(now, rings.size()), joined.update(now, size));
     growing = quietNanos < Growth.QUIET_NANOS + patienceNanos;
-    growingHere = quietNanos < Growth.QUIET_NANOS + effects.patienceNanos();
+    growingHere = quietNanos < Growth.QUIET_NANOS + slowness.patienceNanos();
     hasStoppedGrowing |= !growing;
     incomplete = growing && (rings.size() > size || lost > 0 || table.lacksRecords());
     waiting = growing || !demand.neighbors().equals(rings.neighbors()) || !reported || lost > 0;
     overlay.setTree(config.isLarge(size) ? tree(size) : null);
-    throttle.handleUpdate(now, size, growing, effects.patienceNanos());
+    throttle.handleUpdate(now, size, growing, slowness.patienceNanos());
   }
 
   /** Publishes the links of this node, and follows them to the other members. */
@@ -303,7 +322,13 @@ final class ActiveView implements Timed, DistantMembers {
     boolean complete = seniority != null && neighbors.size() == demand.neighbors().size();
     boolean urgent = own.isPublished() ? linkFailed : complete;
     own.update(
-        now, effects.incarnation(), seniority, neighbors, bridges, urgent, effects.patienceNanos());
+        now,
+        ownIncarnation.getAsLong(),
+        seniority,
+        neighbors,
+        bridges,
+        urgent,
+        slowness.patienceNanos());
     // The rings change if members are lost or found.
     outdated = table.findPaths(now, neighbors, bridges, connections.doubted());
   }

@@ -7,6 +7,8 @@ import dev.starling.core.message.NameHash;
 import dev.starling.core.message.ViewMessage;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.SlownessView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +79,9 @@ final class Connections {
   private final Demand demand;
   private final NodeMonitor monitor;
   private final CommsManager comms;
-  private final PartialView.Effects effects;
+  private final SlownessView slowness;
+  private final BiConsumer<Now, String> disconnect;
+  private final ProtocolEffects effects;
 
   /** The connections that are links, or become links when they work. */
   private final List<Connection> watched = new ArrayList<>();
@@ -86,7 +91,15 @@ final class Connections {
   /** Unneeded links are withdrawn together, since every member receives each new record. */
   private @Nullable Long unlinkNanos;
 
-  Connections(Demand demand, NodeMonitor monitor, CommsManager comms, PartialView.Effects effects) {
+  Connections(
+      Demand demand,
+      NodeMonitor monitor,
+      CommsManager comms,
+      SlownessView slowness,
+      BiConsumer<Now, String> disconnect,
+      ProtocolEffects effects) {
+    this.slowness = slowness;
+    this.disconnect = disconnect;
     this.demand = demand;
     this.monitor = monitor;
     this.comms = comms;
@@ -120,9 +133,9 @@ final class Connections {
 
   /** Returns how much longer than usual to wait for news, which slow nodes pass on late. */
   long patienceNanos() {
-    long longest = effects.patienceNanos();
+    long longest = slowness.patienceNanos();
     for (String node : connections.keySet()) {
-      longest = Math.max(longest, effects.patienceNanos(node));
+      longest = Math.max(longest, slowness.patienceNanos(node));
     }
     return longest;
   }
@@ -158,12 +171,12 @@ final class Connections {
     return connection.heard
         && monitor
             .members()
-            .answersPings(now, connection.node, effects.patienceNanos(connection.node));
+            .answersPings(now, connection.node, slowness.patienceNanos(connection.node));
   }
 
   private boolean answers(Now now, Connection connection) {
     return connection.heard
-        && monitor.members().answersPings(now, connection.node, effects.patienceNanos());
+        && monitor.members().answersPings(now, connection.node, slowness.patienceNanos());
   }
 
   /** Returns whether a link has ended since the last {@link #selectLinks}. */
@@ -295,7 +308,7 @@ final class Connections {
     if (isNeeded(now, Objects.requireNonNull(connections.get(from)))) {
       effects.send(from, new ViewMessage.Keep());
     } else {
-      effects.disconnect(now, from);
+      disconnect.accept(now, from);
     }
   }
 

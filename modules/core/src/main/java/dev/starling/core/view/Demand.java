@@ -13,6 +13,8 @@ final class Demand {
 
   private final Set<String> pinned = new HashSet<>();
   private final Map<String, Long> lastMessageNanos = new HashMap<>();
+
+  private boolean wantsAll;
   private Set<String> neighbors = Set.of();
   private boolean all;
 
@@ -35,6 +37,14 @@ final class Demand {
 
   boolean includes(String node) {
     return all || isNeighbor(node) || pinned.contains(node) || lastMessageNanos.containsKey(node);
+  }
+
+  void wantAll() {
+    wantsAll = true;
+  }
+
+  boolean wantsAll() {
+    return wantsAll;
   }
 
   void pin(String node) {

@@ -10,12 +10,16 @@ import dev.starling.core.message.ViewMessage;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.SlownessView;
 import dev.starling.core.topology.TopologyManager;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,23 +33,6 @@ import org.jspecify.annotations.Nullable;
  * for a full mesh, or when a member uses it. Not thread-safe.
  */
 public final class PartialView implements Protocol {
-  /** Effects on the outside, and what the view has to know about this node. */
-  public interface Effects extends ProtocolEffects {
-    /** Closes a connection that neither side needs. */
-    void disconnect(Now now, String node);
-
-    /** Returns the current incarnation of this node. */
-    long incarnation();
-
-    /** Returns whether this node needs a connection to every member at the moment. */
-    boolean needsAllMembers();
-
-    /** Returns how much longer than usual to wait for others, because this node is slow. */
-    long patienceNanos();
-
-    /** Returns how much longer than usual to wait for a member, because either node is slow. */
-    long patienceNanos(String node);
-  }
 
   private final String self;
   private final long creation;
@@ -57,7 +44,9 @@ public final class PartialView implements Protocol {
   private final CommsManager comms;
   private final TopologyManager topology;
   private final RandomGenerator random;
-  private final Effects effects;
+  private final LongSupplier ownIncarnation;
+  private final SlownessView slowness;
+  private final ProtocolEffects effects;
   private final Demand demand = new Demand();
   private final Connections connections;
   private @Nullable ActiveView active;
@@ -66,6 +55,7 @@ public final class PartialView implements Protocol {
    * Creates the view of a node that starts.
    *
    * @param creation the creation of this node in the distribution protocol
+   * @param disconnect closes a connection that neither side needs
    */
   public PartialView(
       String self,
@@ -78,7 +68,12 @@ public final class PartialView implements Protocol {
       CommsManager comms,
       TopologyManager topology,
       RandomGenerator random,
-      Effects effects) {
+      LongSupplier ownIncarnation,
+      SlownessView slowness,
+      BiConsumer<Now, String> disconnect,
+      ProtocolEffects effects) {
+    this.ownIncarnation = ownIncarnation;
+    this.slowness = slowness;
     this.self = self;
     this.creation = creation;
     this.config = config;
@@ -90,7 +85,7 @@ public final class PartialView implements Protocol {
     this.topology = topology;
     this.random = random;
     this.effects = effects;
-    this.connections = new Connections(demand, monitor, comms, effects);
+    this.connections = new Connections(demand, monitor, comms, slowness, disconnect, effects);
   }
 
   /** Returns whether a node may forward records, changes and messages for others. */
@@ -115,6 +110,16 @@ public final class PartialView implements Protocol {
     demand.pin(node);
   }
 
+  /** Undoes {@link #pin} for a node that will not be dialed. */
+  public void unpin(String node) {
+    demand.unpin(node);
+  }
+
+  /** From now on this node connects to all members, however many there are. */
+  public void connectToAll() {
+    demand.wantAll();
+  }
+
   /** Opens a connection to a member, or keeps it open for a while. */
   public void connect(Now now, String node) {
     if (active != null) {
@@ -122,8 +127,8 @@ public final class PartialView implements Protocol {
     }
   }
 
-  /** A node could not be connected. */
-  public void handleDialFailed(String node) {
+  @Override
+  public void handleNotReached(Now now, String node, DialFailure failure, long dialedNanos) {
     demand.unpin(node);
   }
 
@@ -180,7 +185,7 @@ public final class PartialView implements Protocol {
 
   private ActiveView start(Now now) {
     if (active == null) {
-      long incarnation = effects.incarnation();
+      long incarnation = ownIncarnation.getAsLong();
       MemberRecord first =
           new MemberRecord(
               self,
@@ -203,6 +208,8 @@ public final class PartialView implements Protocol {
               overlay,
               topology,
               new MemberReports(demand, connector, monitor, comms, topology, random),
+              ownIncarnation,
+              slowness,
               effects);
       comms.setDistantMembers(active);
       connector.selection().deferStrangers();

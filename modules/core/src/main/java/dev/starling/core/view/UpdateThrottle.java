@@ -1,5 +1,6 @@
 package dev.starling.core.view;
 
+import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 
 /**
@@ -9,9 +10,8 @@ import dev.starling.core.port.Now;
  * <p>Source: the back-off of link-state protocols, RFC 8405.
  */
 final class UpdateThrottle {
-  private static final long SHORT_GAP_NANOS = 5_000_000;
-  private static final long LONG_GAP_NANOS = 100_000_000;
-  private static final long GAP_NANOS_PER_MEMBER = 50_000;
+  private static final MemberGap SHORT = new MemberGap(5_000_000, 50_000);
+  private static final MemberGap LONG = new MemberGap(100_000_000, 50_000);
 
   /** The number of short gaps that are allowed after a quiet time. */
   private static final int BURST = 10;
@@ -48,14 +48,13 @@ final class UpdateThrottle {
    *     update
    */
   void handleUpdate(Now now, int members, boolean growing, long patienceNanos) {
-    long searchNanos = members * GAP_NANOS_PER_MEMBER;
-    long longGapNanos = LONG_GAP_NANOS + searchNanos;
+    long longGapNanos = LONG.gapNanos(members);
     long untilSteadyNanos =
         Math.min(Math.max(steadyNanos - now.nanos(), -BURST * longGapNanos), 0) + longGapNanos;
     slowNanos = patienceNanos / UPDATES_IN_PATIENCE;
     steadyNanos = now.nanos() + untilSteadyNanos;
     nextNanos =
         now.nanos()
-            + (growing ? longGapNanos : Math.max(SHORT_GAP_NANOS + searchNanos, untilSteadyNanos));
+            + (growing ? longGapNanos : Math.max(SHORT.gapNanos(members), untilSteadyNanos));
   }
 }

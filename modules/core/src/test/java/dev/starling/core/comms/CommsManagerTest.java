@@ -164,12 +164,12 @@ class CommsManagerTest {
     assertEquals(
         new CommsMessage.Ordinary(Priority.CRITICAL, Value.of("now")), a.sent.remove().message());
     a.links.writing = true;
-    a.comms.handlePinged("b", 1);
-    a.comms.handleAnswered("b", 1);
+    a.comms.handlePinging("b", PeerKind.BEAM, 1);
+    a.comms.handleAnswered(world.now(), "b", PeerKind.BEAM, 1);
     assertEquals(List.of(), ended);
     a.links.writing = false;
-    a.comms.handlePinged("b", 2);
-    a.comms.handleAnswered("b", 2);
+    a.comms.handlePinging("b", PeerKind.BEAM, 2);
+    a.comms.handleAnswered(world.now(), "b", PeerKind.BEAM, 2);
     assertEquals(List.of(SendOutcome.DELIVERED), ended);
   }
 

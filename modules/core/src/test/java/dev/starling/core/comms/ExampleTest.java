@@ -11,7 +11,10 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
+import dev.starling.core.monitor.FakeMembers;
+import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -25,37 +28,11 @@ import org.junit.jupiter.api.Test;
 class ExampleTest {
   /** Everything that the embedding program has to implement. */
   private record Embedder(BiConsumer<String, Message> network, List<SwarmEvent> events)
-      implements CommsManager.Effects {
+      implements ProtocolEffects {
     @Override
     public void send(String node, Message message) {
       network.accept(node, message);
     }
-
-    @Override
-    public boolean isKnown(String node) {
-      return true;
-    }
-
-    @Override
-    public boolean readsBatches(String node) {
-      return true;
-    }
-
-    @Override
-    public void measureAgain(String node) {}
-
-    @Override
-    public boolean isJoiningLargeSwarm() {
-      return false;
-    }
-
-    @Override
-    public boolean hasAnsweredRecently(Now now, String node) {
-      return true;
-    }
-
-    @Override
-    public void reachableVia(Now now, Route route) {}
 
     @Override
     public void emit(SwarmEvent event) {
@@ -75,10 +52,24 @@ class ExampleTest {
         new Embedder((node, message) -> toDrone.add((CommsMessage) message), atTower);
     CommsManager drone =
         new CommsManager(
-            "drone", 1, CommsConfig.DEFAULT, new UnlimitedLinks(() -> now, ofDrone::send), ofDrone);
+            "drone",
+            1,
+            CommsConfig.DEFAULT,
+            new UnlimitedLinks(() -> now, ofDrone::send),
+            new FakePeers(),
+            new FakeMembers(),
+            new Monitoring() {},
+            ofDrone);
     CommsManager tower =
         new CommsManager(
-            "tower", 2, CommsConfig.DEFAULT, new UnlimitedLinks(() -> now, ofTower::send), ofTower);
+            "tower",
+            2,
+            CommsConfig.DEFAULT,
+            new UnlimitedLinks(() -> now, ofTower::send),
+            new FakePeers(),
+            new FakeMembers(),
+            new Monitoring() {},
+            ofTower);
     drone.handleConnected(now, "tower", PeerKind.STARLING, 2, 2);
     tower.handleConnected(now, "drone", PeerKind.STARLING, 1, 1);
     drone.handleSample(now, "tower", 60_000_000, 0);

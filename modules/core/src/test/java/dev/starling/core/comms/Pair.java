@@ -4,8 +4,12 @@ import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.CommsMessage;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
+import dev.starling.core.monitor.FakeMembers;
+import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +28,7 @@ final class Pair {
   record Sent(String to, Message message) {}
 
   /** One manager and its recorded effects. */
-  final class Node implements CommsManager.Effects {
+  final class Node extends FakeMembers implements Monitoring, ProtocolEffects {
     final String name;
     final long incarnation;
     final CommsManager comms;
@@ -38,7 +42,14 @@ final class Pair {
     Node(String name, long incarnation, CommsConfig config) {
       this.name = name;
       this.incarnation = incarnation;
-      this.comms = new CommsManager(name, incarnation, config, links, this);
+      FakePeers peers =
+          new FakePeers() {
+            @Override
+            public boolean supports(String node, Feature feature) {
+              return feature != Feature.BATCHES || readsBatches;
+            }
+          };
+      this.comms = new CommsManager(name, incarnation, config, links, peers, this, this, this);
     }
 
     /** Receives a message from another node. */
@@ -54,24 +65,6 @@ final class Pair {
     @Override
     public void send(String node, Message message) {
       sent.add(new Sent(node, message));
-    }
-
-    @Override
-    public boolean isKnown(String node) {
-      return true;
-    }
-
-    @Override
-    public boolean readsBatches(String node) {
-      return readsBatches;
-    }
-
-    @Override
-    public void measureAgain(String node) {}
-
-    @Override
-    public boolean isJoiningLargeSwarm() {
-      return false;
     }
 
     @Override

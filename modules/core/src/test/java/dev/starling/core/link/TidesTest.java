@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 class TidesTest {
   @Test
   void theClockOfMarksIgnoresStepsOfTheWallClock() {
-    Tides tides = new Tides(() -> 0);
+    DrainPauses pauses = new DrainPauses(() -> 0);
     long startNanos = Long.MAX_VALUE - 1_500_000_000;
 
-    assertEquals(5_000_000, tides.millis(new Now(startNanos, 5_000_000)));
-    assertEquals(5_001_000, tides.millis(new Now(startNanos + 1_000_000_000, 9_000_000)));
-    assertEquals(5_002_000, tides.millis(new Now(startNanos + 2_000_000_000, -1)));
+    assertEquals(5_000_000, pauses.millis(new Now(startNanos, 5_000_000)));
+    assertEquals(5_001_000, pauses.millis(new Now(startNanos + 1_000_000_000, 9_000_000)));
+    assertEquals(5_002_000, pauses.millis(new Now(startNanos + 2_000_000_000, -1)));
   }
 }

@@ -1,8 +1,14 @@
 package dev.starling.core.monitor;
 
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.FakePeers;
+import dev.starling.core.port.HealthListener;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,11 +17,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** A {@link Connector} in virtual time. The test plays the network. */
-final class ConnectorBench implements Connector.Effects {
+final class ConnectorBench {
   final Connector connector;
   final List<String> dials = new ArrayList<>();
   final List<SwarmEvent> events = new ArrayList<>();
-  final Set<String> failing = new TreeSet<>();
+  private final Problems problems = new Problems();
 
   private final List<String> dialing = new ArrayList<>();
 
@@ -23,28 +29,26 @@ final class ConnectorBench implements Connector.Effects {
   private long nanos = Long.MAX_VALUE - Duration.ofSeconds(1).toNanos() - 7;
 
   ConnectorBench(long seed) {
-    connector = new Connector("self", new Random(seed), this);
+    connector =
+        new Connector(
+            "self",
+            new Random(seed),
+            this::dial,
+            new FakePeers(),
+            new FakeMembers(),
+            new Punctuality(HealthConfig.DEFAULT, problems, node -> false),
+            problems,
+            new HealthListener() {},
+            events::add);
   }
 
-  @Override
-  public void dial(String node) {
+  private void dial(String node) {
     dials.add(node);
     dialing.add(node);
   }
 
-  @Override
-  public void emit(SwarmEvent event) {
-    events.add(event);
-  }
-
-  @Override
-  public void failing(Now now, String node, boolean isStranger, String detail) {
-    failing.add(node);
-  }
-
-  @Override
-  public void noLongerFailing(String node) {
-    failing.remove(node);
+  Set<String> failing() {
+    return new TreeSet<>(problems.all().stream().map(Problem::subject).toList());
   }
 
   Now now() {
@@ -114,7 +118,7 @@ final class ConnectorBench implements Connector.Effects {
     connected(node);
     connector.handleJoined(node);
     sleep(Duration.ofSeconds(1));
-    connector.handleAnswered(now(), node);
+    connector.handleAnswered(now(), node, PeerKind.STARLING, 1);
   }
 
   /** Advances the time while each dial times out after 7 s. */

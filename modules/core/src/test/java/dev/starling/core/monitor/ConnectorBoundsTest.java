@@ -92,7 +92,7 @@ class ConnectorBoundsTest {
       bench.sighted("gossip", 256, "invented" + i + "@host", HOUR);
     }
     bench.advance(SECOND);
-    bench.connector.handleDisconnected(bench.now(), B);
+    bench.connector.handleBroken(bench.now(), B);
     bench.connector.handleRequested(bench.now(), "c@host");
     bench.advance();
 
@@ -121,7 +121,7 @@ class ConnectorBoundsTest {
   void dialsAtOnceAreBoundedEvenWhenAllMembersAreLost() {
     List<String> nodes = IntStream.range(0, 100).mapToObj(i -> "n" + i + "@host").toList();
     nodes.forEach(bench::steadyMember);
-    nodes.forEach(node -> bench.connector.handleDisconnected(bench.now(), node));
+    nodes.forEach(node -> bench.connector.handleBroken(bench.now(), node));
     nodes.forEach(node -> bench.connector.handleRequested(bench.now(), "other-" + node));
     bench.advance();
 
@@ -170,7 +170,7 @@ class ConnectorBoundsTest {
       bench.sighted("epmd", 1_024, "n" + i + "@host", HOUR);
     }
     bench.sleep(SECOND);
-    bench.connector.handleDisconnected(bench.now(), B);
+    bench.connector.handleBroken(bench.now(), B);
     bench.advance();
 
     assertEquals(B, bench.dials.get(0));

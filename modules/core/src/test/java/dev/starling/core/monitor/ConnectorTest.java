@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.port.DialFailure;
 import java.time.Duration;
@@ -119,22 +120,22 @@ class ConnectorTest {
     bench.advance();
     bench.fail("b", DialFailure.REJECTED);
     bench.failFor("c", SECOND);
-    assertEquals(Set.of("b"), bench.failing, "c has not failed for long enough");
+    assertEquals(Set.of("b"), bench.failing(), "c has not failed for long enough");
     bench.failFor("c", Duration.ofSeconds(20));
-    assertEquals(Set.of("b", "c"), bench.failing);
+    assertEquals(Set.of("b", "c"), bench.failing());
 
     bench.failFor("c", Duration.ofMinutes(2));
-    assertEquals(Set.of("b"), bench.failing, "no strategy reports c any more");
+    assertEquals(Set.of("b"), bench.failing(), "no strategy reports c any more");
 
     bench.connected("b");
-    assertEquals(Set.of(), bench.failing);
+    assertEquals(Set.of(), bench.failing());
   }
 
   @Test
   void aForgottenMemberThatNoStrategyReportsIsDialedEveryFewMinutes() {
     bench.steadyMember("other");
     bench.steadyMember(B);
-    bench.connector.handleDisconnected(bench.now(), B);
+    bench.connector.handleBroken(bench.now(), B);
     bench.failFor(B, HOUR);
     bench.connector.handleForgotten(B);
     bench.dials.clear();
@@ -144,7 +145,7 @@ class ConnectorTest {
     int days = 30;
     assertTrue(bench.dials.size() >= days * 24 * 12, "at least every five minutes");
     assertTrue(bench.dials.size() <= days * 24 * 24 + 10, "not much more often");
-    assertEquals(Set.of(), bench.failing, "a forgotten node is not a problem");
+    assertEquals(Set.of(), bench.failing(), "a forgotten node is not a problem");
   }
 
   @Test
@@ -153,7 +154,7 @@ class ConnectorTest {
     bench.steadyMember("reported@h");
     bench.sighted("reported@h", SECOND);
     bench.connector.handleLeft(bench.now(), "left@h");
-    bench.connector.handleGivenUp(bench.now(), "reported@h");
+    bench.connector.handleClosed(bench.now(), "reported@h");
     bench.connector.handleForgotten("reported@h");
     bench.sleep(HOUR);
     bench.advance();
@@ -166,7 +167,7 @@ class ConnectorTest {
     for (int i = 0; i < 1_000; i++) {
       String node = "n" + i + "@h";
       bench.steadyMember(node);
-      bench.connector.handleGivenUp(bench.now(), node);
+      bench.connector.handleClosed(bench.now(), node);
       bench.connector.handleForgotten(node);
     }
     bench.advance();
@@ -251,7 +252,7 @@ class ConnectorTest {
   @Test
   void aLostMemberIsDialedImmediatelyAndThenWithPauses() {
     bench.steadyMember(B);
-    bench.connector.handleDisconnected(bench.now(), B);
+    bench.connector.handleBroken(bench.now(), B);
     bench.advance();
     assertEquals(List.of(B), bench.dials);
     bench.fail(B, DialFailure.TIMEOUT);
@@ -264,7 +265,7 @@ class ConnectorTest {
   @Test
   void aConnectionThatReplacesAnotherPreventsTheRetry() {
     bench.steadyMember(B);
-    bench.connector.handleDisconnected(bench.now(), B);
+    bench.connector.handleBroken(bench.now(), B);
     bench.connected(B);
     bench.advance(HOUR);
 
@@ -275,14 +276,14 @@ class ConnectorTest {
   void connectionsThatBreakAtOnceAreRetriedWithGrowingPauses() {
     bench.steadyMember(B);
     for (int i = 0; i < 60; i++) {
-      bench.connector.handleDisconnected(bench.now(), B);
+      bench.connector.handleBroken(bench.now(), B);
       bench.advance(Duration.ofMinutes(1));
       assertEquals(i + 1, bench.dials.size(), "only one dial at a time");
       bench.connected(B);
-      bench.connector.handleAnswered(bench.now(), B);
+      bench.connector.handleAnswered(bench.now(), B, PeerKind.STARLING, 1);
     }
     int dialed = bench.dials.size();
-    bench.connector.handleDisconnected(bench.now(), B);
+    bench.connector.handleBroken(bench.now(), B);
     bench.advance(Duration.ofSeconds(29));
 
     assertEquals(dialed, bench.dials.size(), "the pause has grown to at least 30 s");
@@ -298,7 +299,7 @@ class ConnectorTest {
     }
     bench.steadyMember(B);
     bench.dials.clear();
-    bench.connector.handleGivenUp(bench.now(), B);
+    bench.connector.handleClosed(bench.now(), B);
     bench.advance(SECOND);
 
     assertEquals(List.of(B), bench.dials);
@@ -309,13 +310,13 @@ class ConnectorTest {
     bench.steadyMember(B);
     int dialed = 0;
     for (int i = 0; i < 6; i++) {
-      bench.connector.handleGivenUp(bench.now(), B);
+      bench.connector.handleClosed(bench.now(), B);
       dialed = bench.dials.size();
       bench.advance(Duration.ofMinutes(1));
       bench.connected(B);
       bench.advance(Duration.ofSeconds(5));
     }
-    bench.connector.handleGivenUp(bench.now(), B);
+    bench.connector.handleClosed(bench.now(), B);
     dialed = bench.dials.size();
     bench.advance(Duration.ofSeconds(7));
 
@@ -326,7 +327,7 @@ class ConnectorTest {
   void aFormerMemberThatDiscoveryFoundIsDialedUntilItIsForgotten() {
     bench.steadyMember(B);
     bench.sighted(B, SECOND);
-    bench.connector.handleGivenUp(bench.now(), B);
+    bench.connector.handleClosed(bench.now(), B);
     for (int i = 0; i < 50; i++) {
       bench.advance(Duration.ofSeconds(61));
       bench.fail(B, DialFailure.TIMEOUT);
@@ -342,7 +343,7 @@ class ConnectorTest {
   @Test
   void aNodeThatWasNoMemberIsNotDialedWhenItsConnectionEnds() {
     bench.connected(B);
-    bench.connector.handleDisconnected(bench.now(), B);
+    bench.connector.handleBroken(bench.now(), B);
     bench.advance(HOUR);
 
     assertEquals(List.of(), bench.dials);
@@ -386,11 +387,11 @@ class ConnectorTest {
       bench.sighted(B, holds);
       bench.failFor(B, Departures.GRACE.minus(SECOND));
       assertTrue(bench.dials.size() > 4);
-      assertEquals(Set.of(), bench.failing);
+      assertEquals(Set.of(), bench.failing());
       assertEquals(List.of(), bench.events);
 
       bench.failFor(B, Duration.ofMinutes(2));
-      assertEquals(Set.of(B), bench.failing);
+      assertEquals(Set.of(B), bench.failing());
     }
   }
 
@@ -401,12 +402,12 @@ class ConnectorTest {
     bench.connector.handleLeft(bench.now(), B);
     bench.advance(SECOND);
     bench.fail(B, DialFailure.REJECTED);
-    assertEquals(Set.of(B), bench.failing);
+    assertEquals(Set.of(B), bench.failing());
 
     bench.steadyMember(B);
-    bench.connector.handleDisconnected(bench.now(), B);
+    bench.connector.handleBroken(bench.now(), B);
     bench.failFor(B, SECOND);
-    assertEquals(Set.of(B), bench.failing);
+    assertEquals(Set.of(B), bench.failing());
   }
 
   @Test

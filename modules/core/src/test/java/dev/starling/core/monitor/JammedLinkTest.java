@@ -27,11 +27,11 @@ class JammedLinkTest {
       String link, long firstMillis, long lastMillis, boolean voters, boolean skips) {
     WatchSchedule schedule = new WatchSchedule("a", new Deadlines(HealthConfig.DEFAULT));
     MonitoredNode member = new MonitoredNode("b", 1, PeerKind.STARLING, at(0));
-    member.pinged(1, at(10_000).nanos());
-    member.answered(1, at(10_000 + firstMillis).nanos());
-    member.pinged(2, at(20_000).nanos());
-    member.answered(2, at(20_000 + lastMillis).nanos());
-    member.pinged(3, at(30_000).nanos());
+    member.pings.sent(1, at(10_000).nanos());
+    member.pings.answered(1, at(10_000 + firstMillis).nanos());
+    member.pings.sent(2, at(20_000).nanos());
+    member.pings.answered(2, at(20_000 + lastMillis).nanos());
+    member.pings.sent(3, at(30_000).nanos());
 
     assertEquals(skips, schedule.skipsPing(at(31_000), member, node -> voters), link);
     assertFalse(schedule.skipsPing(at(32_000), member, node -> false), "never two in a row");

@@ -114,7 +114,7 @@ class MembershipTest {
     bench.join(B, Duration.ofMillis(1));
     bench.advance(Duration.ofSeconds(10));
     bench.events.clear();
-    bench.monitor.handleDisconnected(bench.now(), B);
+    bench.monitor.handleBroken(B);
     bench.connect(B, 2);
 
     assertEquals(
@@ -148,7 +148,7 @@ class MembershipTest {
     bench.join(B, Duration.ofMillis(1));
     bench.advance(Duration.ofSeconds(10));
     long joined = bench.health(B).joinedAtMillis();
-    bench.monitor.handleDisconnected(bench.now(), B);
+    bench.monitor.handleBroken(B);
     assertFalse(bench.health(B).connected());
     bench.connect(B, 1);
 
@@ -229,7 +229,7 @@ class MembershipTest {
     MonitorBench full = withMaxMembers(2);
     for (String node : List.of("z@h", "c@h")) {
       full.connect(node, 1);
-      full.monitor.handleDisconnected(full.now(), node);
+      full.monitor.handleBroken(node);
       full.monitor.handleConfirmedDown(full.now(), node, DownReason.REFUSED);
       full.advance(Duration.ofSeconds(1));
     }
@@ -245,7 +245,7 @@ class MembershipTest {
   void aFullListDoesNotForgetADownNodeThatIsJustTried() {
     MonitorBench full = withMaxMembers(1);
     full.connect("c@h", 1);
-    full.monitor.handleDisconnected(full.now(), "c@h");
+    full.monitor.handleBroken("c@h");
     full.monitor.handleConfirmedDown(full.now(), "c@h", DownReason.REFUSED);
     full.connect("c@h", 1);
 
@@ -282,7 +282,7 @@ class MembershipTest {
   @Test
   void inputsAboutUnknownNodesHaveNoEffect() {
     bench.monitor.handleAnswered(bench.now(), B, 1);
-    bench.monitor.handleDisconnected(bench.now(), B);
+    bench.monitor.handleBroken(B);
     bench.monitor.handleUnreachable(bench.now(), B);
     bench.monitor.handleConfirmedDown(bench.now(), B, DownReason.REFUSED);
     bench.monitor.handleLeft(bench.now(), B);

@@ -10,11 +10,18 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Contact;
+import dev.starling.core.port.FakePeers;
+import dev.starling.core.port.HealthListener;
+import dev.starling.core.port.NoElection;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
@@ -23,7 +30,7 @@ import java.util.Random;
  * A {@link NodeMonitor} in virtual time, and nodes that answer its pings until told to stop. Times
  * are nanoseconds since the bench began.
  */
-final class MonitorBench implements NodeMonitor.Effects {
+final class MonitorBench extends FakePeers implements HealthListener, ProtocolEffects {
   record Ping(String node, long sequence, long atNanos) {}
 
   record Probe(String helper, String target, long atNanos) {}
@@ -70,7 +77,17 @@ final class MonitorBench implements NodeMonitor.Effects {
    * @param originNanos what the monotonic clock shows at the start
    */
   MonitorBench(HealthConfig config, long originNanos) {
-    this.monitor = new NodeMonitor("self", config, new Random(3), this);
+    this.monitor =
+        new NodeMonitor(
+            "self",
+            config,
+            new Random(3),
+            this,
+            new Punctuality(config, new Problems(), node -> false),
+            NoElection::new,
+            () -> false,
+            this,
+            this);
     this.originNanos = originNanos;
   }
 
@@ -188,7 +205,7 @@ final class MonitorBench implements NodeMonitor.Effects {
   }
 
   @Override
-  public void ping(String node, PeerKind kind, long sequence) {
+  public void handlePinging(String node, PeerKind kind, long sequence) {
     pings.add(new Ping(node, sequence, elapsedNanos));
     Long oneWay = oneWayNanos.get(node);
     if (oneWay != null) {
@@ -226,22 +243,17 @@ final class MonitorBench implements NodeMonitor.Effects {
   }
 
   @Override
-  public void unanswered(Now now, String node, boolean silent) {
-    contacts.add(silent ? "silent" : "unanswered");
+  public void handleContact(Now now, String node, Contact contact) {
+    contacts.add(contact.name().toLowerCase(Locale.ROOT));
   }
 
   @Override
-  public void answering(Now now, String node) {
-    contacts.add("answering");
-  }
-
-  @Override
-  public void disconnect(Now now, String node) {
+  public void handleGivenUp(Now now, String node) {
     disconnects.add(node);
   }
 
   @Override
-  public void forgotten(String node) {
+  public void handleForgotten(String node) {
     forgotten.add(node);
   }
 

@@ -72,7 +72,7 @@ class ProbeTest {
         bench.now().nanos());
     bench.joinSilent(B);
     bench.joinSilent("silent@h");
-    bench.monitor.handleDisconnected(bench.now(), "cut@h");
+    bench.monitor.handleBroken("cut@h");
     bench.advance(Duration.ofMillis(5_500));
     bench.probes.clear();
     bench.advance(Duration.ofSeconds(20));
@@ -147,7 +147,7 @@ class ProbeTest {
     bench.join(B, Duration.ofMillis(2));
     bench.join("c@h", Duration.ofMillis(2));
     bench.advance(Duration.ofSeconds(10));
-    bench.monitor.handleDisconnected(bench.now(), B);
+    bench.monitor.handleBroken(B);
     bench.monitor.handleUnreachable(bench.now(), B);
     bench.advance(Duration.ZERO);
 
@@ -159,7 +159,7 @@ class ProbeTest {
   void aNodeThatOthersReachIsNotSuspectAfterAFailedDial() {
     bench.join(B, Duration.ofMillis(2));
     bench.join("c@h", Duration.ofMillis(2));
-    bench.monitor.handleDisconnected(bench.now(), B);
+    bench.monitor.handleBroken(B);
     bench.monitor.handleUnreachable(bench.now(), B);
     bench.monitor.handleProbed(bench.now(), "c@h", B);
     bench.monitor.handleUnreachable(bench.now(), B);
@@ -249,7 +249,7 @@ class ProbeTest {
   @Test
   void aNodeWithoutAConnectionCannotHelp() {
     bench.join(B, Duration.ofMillis(2));
-    bench.monitor.handleDisconnected(bench.now(), B);
+    bench.monitor.handleBroken(B);
     int pings = bench.pings.size();
     bench.monitor.handleProbe(bench.now(), "c@h", B);
 

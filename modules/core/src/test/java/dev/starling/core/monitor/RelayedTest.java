@@ -68,7 +68,7 @@ class RelayedTest {
     bench.join("r", Duration.ofMillis(1));
     bench.connect("x", 5);
     bench.advance(Duration.ofSeconds(1));
-    bench.monitor.handleDisconnected(bench.now(), "x");
+    bench.monitor.handleBroken("x");
     bench.monitor.handleConfirmedDown(bench.now(), "x", DownReason.REFUSED);
     bench.advance(Duration.ofSeconds(10));
     saidSinceNanos = bench.now().nanos();

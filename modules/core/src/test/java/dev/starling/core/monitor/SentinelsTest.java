@@ -20,7 +20,7 @@ class SentinelsTest {
   private void lose(String... members) {
     List.of(members).forEach(bench::steadyMember);
     for (String member : members) {
-      bench.connector.handleDisconnected(bench.now(), member);
+      bench.connector.handleBroken(bench.now(), member);
     }
     bench.advanceWithTimeouts(MINUTE.multipliedBy(5));
     bench.dials.clear();

@@ -158,7 +158,7 @@ class SilenceTest {
     MonitorBench bench = new MonitorBench();
     bench.joinSilent(B);
     bench.advance(Duration.ofMillis(2_500));
-    bench.monitor.handleDisconnected(bench.now(), B);
+    bench.monitor.handleBroken(B);
 
     assertEquals(1.0, bench.health(B).loss(), "the three unanswered pings count as lost");
   }

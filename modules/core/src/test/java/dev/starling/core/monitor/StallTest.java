@@ -119,7 +119,7 @@ class StallTest {
   void aStallIsNoticedEvenWithoutConnections() {
     bench.join(B, Duration.ofMillis(3));
     bench.advance(Duration.ofSeconds(10));
-    bench.monitor.handleDisconnected(bench.now(), B);
+    bench.monitor.handleBroken(B);
     bench.stall(Duration.ofSeconds(45), false);
 
     assertEquals(NodeStatus.HEALTHY, bench.status(B));

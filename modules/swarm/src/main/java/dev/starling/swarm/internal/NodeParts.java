@@ -243,7 +243,7 @@ final class NodeParts {
     return new BeamView(
         node,
         connector::reach,
-        () -> loop.input((core, now) -> core.connectToAll()),
+        () -> loop.input((core, now) -> core.view().connectToAll()),
         mesh::completeIfHidden,
         executor,
         receivers,
@@ -299,7 +299,7 @@ final class NodeParts {
       DialFailure counted = isFound ? DialFailure.SUPERSEDED : failure;
       loop.input(
           (core, now) -> {
-            core.sessions().handleDialFailed(now, to, counted, detail);
+            core.connector().handleDialFailed(now, to, counted, detail);
             if (!core.connector().isRequested(to)) {
               connector.handleDialFailed(to, detail);
             }

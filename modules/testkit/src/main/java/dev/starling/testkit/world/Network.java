@@ -306,7 +306,8 @@ final class Network {
         acceptor.core.handle(
             acceptor.now(),
             (core, now) ->
-                core.sessions().handleDialFailed(now, dialer.node, DialFailure.SUPERSEDED, detail));
+                core.connector()
+                    .handleDialFailed(now, dialer.node, DialFailure.SUPERSEDED, detail));
       }
     }
     VirtualSocket socket =
@@ -412,7 +413,7 @@ final class Network {
             dial.dialer.outOfReach.remove(dial.target);
           }
           if (dial.reportsFailure) {
-            core.sessions().handleDialFailed(now, dial.target, failure, failure.name());
+            core.connector().handleDialFailed(now, dial.target, failure, failure.name());
           }
           interruptions.handleDialFailed(dial, failure);
         });
@@ -422,7 +423,8 @@ final class Network {
     DialFailure failure = DialFailure.SUPERSEDED;
     dialer.input(
         CoreInput.dialFailed(target, failure),
-        (core, now) -> core.sessions().handleDialFailed(now, target, failure, "connected already"));
+        (core, now) ->
+            core.connector().handleDialFailed(now, target, failure, "connected already"));
   }
 
   /** Closes the connection at one end, at the request of its core. */

@@ -12,6 +12,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.internal.events.ProblemLog;
 import java.util.List;
@@ -26,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * rate: every 2 ms among 3 nodes, and every 50 ms among 100 nodes.
  */
 final class CoreSnapshots {
-  private static final long GAP_NANOS = 1_000_000;
-  private static final long GAP_NANOS_PER_MEMBER = 500_000;
-  private static final long MAX_GAP_NANOS = 100_000_000;
+  private static final MemberGap UPDATES = new MemberGap(1_000_000, 500_000, 100_000_000);
 
   /** Burst allowance of the rate limit. */
   private static final long BURST_NANOS = 50_000_000;
@@ -108,8 +107,7 @@ final class CoreSnapshots {
   /** Updates all other views. */
   void update(Now now) {
     updatedNanos = now.nanos();
-    long gapNanos = Math.min(GAP_NANOS + nodes.size() * GAP_NANOS_PER_MEMBER, MAX_GAP_NANOS);
-    allowedNanos = now.nanos() + Math.max(untilAllowedNanos(now), -BURST_NANOS) + gapNanos;
+    allowedNanos = UPDATES.nextNanos(now, allowedNanos, BURST_NANOS, nodes.size());
     nodes = core.monitor().members().snapshot(now);
     links = core.comms().links();
     traffic = core.links().traffic(now);

@@ -110,7 +110,7 @@ public final class CommsView implements Comms {
     @Override
     public void accept(SwarmCore core, Now now) {
       loop.backlog().leave(all.size(), bytes);
-      boolean allowed = core.sessions().ownRights().contains(Right.SEND);
+      boolean allowed = core.peers().ownRights().contains(Right.SEND);
       for (Call call : all) {
         if (!allowed) {
           SendOutcome refused = SendOutcome.rejected(SendOutcome.Reason.NOT_ALLOWED);

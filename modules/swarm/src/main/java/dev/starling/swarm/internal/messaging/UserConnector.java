@@ -80,7 +80,7 @@ public final class UserConnector {
               }
               transport.rejoin(to);
               if (connecting.add(to, call) && !core.connector().handleRequested(now, to)) {
-                core.view().handleDialFailed(to);
+                core.view().unpin(to);
                 connecting.failed(
                     to,
                     "connect: "

@@ -142,7 +142,7 @@ final class OverlayWrites {
   }
 
   private static boolean mayWrite(SwarmCore core) {
-    return core.sessions().ownRights().contains(Right.WRITE);
+    return core.peers().ownRights().contains(Right.WRITE);
   }
 
   /** What remains of a write while it waits for other nodes. It keeps no values in memory. */

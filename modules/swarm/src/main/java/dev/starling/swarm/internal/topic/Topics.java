@@ -199,7 +199,7 @@ public final class Topics {
       for (Call call : all) {
         values.add(call.value());
       }
-      if (core.sessions().ownRights().contains(Right.SEND)) {
+      if (core.peers().ownRights().contains(Right.SEND)) {
         hub.published.add(values.size());
         core.topics()
             .publish(
@@ -274,7 +274,7 @@ public final class Topics {
 
   private void announce(SwarmCore core, Now now, String topic, Opened opened) {
     CompletableFuture<Void> announced = opened.announced();
-    if (!core.sessions().ownRights().contains(Right.SEND)) {
+    if (!core.peers().ownRights().contains(Right.SEND)) {
       loop.afterInput(
           () -> {
             opened.close();

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * pass for a longer path, and another one would be added to it, again and again. Connections that
  * share a radio must therefore all pause at once, so the nodes take the time from the same clock.
  */
-final class Tides {
+final class DrainPauses {
   static final long PERIOD_MILLIS = 8_000;
 
   /** A shorter delay is noise. */
@@ -36,7 +36,7 @@ final class Tides {
    *
    * @param commonClockAheadMillis how far the clock that all nodes follow is ahead of this one
    */
-  Tides(LongSupplier commonClockAheadMillis) {
+  DrainPauses(LongSupplier commonClockAheadMillis) {
     this.commonClockAheadMillis = commonClockAheadMillis;
   }
 

@@ -1,0 +1,176 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.api.LinkQuality;
+import dev.starling.core.api.Rtt;
+import dev.starling.core.port.Now;
+import org.jspecify.annotations.Nullable;
+
+/** The pings to one member: when the next is due, and what the answers have shown. */
+final class Pings {
+  /**
+   * A starting JVM answers slowly on any link. For this time after a member joins, slow round-trip
+   * times are therefore ignored, unless a fast one was already measured.
+   */
+  private static final long START_NANOS = 3_000_000_000L;
+
+  /**
+   * When the last ping that it answered was sent. It was alive then, no matter how late the answer
+   * arrived.
+   */
+  private long provenNanos;
+
+  private boolean proven;
+
+  /** When its last answer arrived; valid if {@link #proven}. */
+  private long answeredNanos;
+
+  private long pingedNanos;
+
+  private long leastRttNanos = Long.MAX_VALUE;
+
+  private PingLog log = new PingLog();
+
+  private RttWindow rtts = new RttWindow();
+
+  /** When the first ping since its last answer was sent; null if there was none. */
+  private @Nullable Long awaitedSinceNanos;
+
+  /** Whether it has pinged this node since this node last pinged it. */
+  private boolean hasPinged;
+
+  /** Number of further pings that it gets as if it were watched. */
+  private int extraPings;
+
+  private long nextPingNanos;
+  private final long joinedNanos;
+
+  Pings(Now now) {
+    joinedNanos = now.nanos();
+    nextPingNanos = now.nanos();
+  }
+
+  long untilNextNanos(long nowNanos) {
+    return nextPingNanos - nowNanos;
+  }
+
+  void sendNextAt(long nanos) {
+    nextPingNanos = nanos;
+  }
+
+  void sendNextNoLaterThan(long nanos) {
+    nextPingNanos = WatchSchedule.earlier(nextPingNanos, nanos);
+  }
+
+  void setExtra(int count) {
+    extraPings = count;
+  }
+
+  boolean hasExtra() {
+    return extraPings > 0;
+  }
+
+  /** The member has pinged this node. */
+  void received() {
+    hasPinged = true;
+  }
+
+  boolean hasPinged() {
+    return hasPinged;
+  }
+
+  @Nullable Long awaitedSinceNanos() {
+    return awaitedSinceNanos;
+  }
+
+  /** This process was delayed, which is not the member's fault. */
+  void excuse(long delayNanos) {
+    if (awaitedSinceNanos != null) {
+      awaitedSinceNanos += delayNanos;
+    }
+  }
+
+  /** The connection has ended. */
+  void abandon() {
+    awaitedSinceNanos = null;
+    log.abandon();
+  }
+
+  void sent(long sequence, long nowNanos) {
+    extraPings = Math.max(0, extraPings - 1);
+    log.sent(sequence, nowNanos);
+    pingedNanos = nowNanos;
+    hasPinged = false;
+    if (awaitedSinceNanos == null) {
+      awaitedSinceNanos = nowNanos;
+    }
+  }
+
+  void answered(long sequence, long nowNanos) {
+    long rtt = log.answered(sequence, nowNanos);
+    awaitedSinceNanos = null;
+    if (rtt == PingLog.UNKNOWN) {
+      return;
+    }
+    // Answers that a stall has held back arrive much closer together than their pings were sent.
+    boolean inBurst = proven && nowNanos - answeredNanos < (nowNanos - rtt - provenNanos) / 4;
+    answeredNanos = nowNanos;
+    leastRttNanos = Math.min(leastRttNanos, rtt);
+    if (!proven || nowNanos - rtt - provenNanos > 0) {
+      provenNanos = nowNanos - rtt;
+      proven = true;
+    }
+    if (isMeasured() || !isSlow(rtt) || nowNanos - joinedNanos >= START_NANOS) {
+      rtts.add(rtt, inBurst);
+    }
+  }
+
+  void forget() {
+    log = new PingLog();
+    rtts = new RttWindow();
+  }
+
+  private static boolean isSlow(long rttNanos) {
+    return LinkQuality.of(rttNanos, 0).compareTo(LinkQuality.GOOD) > 0;
+  }
+
+  /** Returns whether it answered a ping that was sent less than {@code withinNanos} ago. */
+  boolean isProven(long nowNanos, long withinNanos) {
+    return proven && nowNanos - provenNanos < withinNanos;
+  }
+
+  /** Returns whether any round-trip time was measured. */
+  boolean isMeasured() {
+    return !rtts.isEmpty();
+  }
+
+  /** Returns the median of the last {@code most} round-trip times; -1 if there is none. */
+  long medianNanos(int most) {
+    return rtts.medianNanos(most);
+  }
+
+  /** Returns the shortest round trip that this process of the node has ever had. */
+  long leastRttNanos() {
+    return leastRttNanos;
+  }
+
+  long sincePingNanos(long nowNanos) {
+    return nowNanos - pingedNanos;
+  }
+
+  double loss(long nowNanos) {
+    return log.lossOfLink(nowNanos);
+  }
+
+  boolean awaitsAnswer(long sinceNanos) {
+    return log.awaitsAnswer(sinceNanos);
+  }
+
+  /** Returns the share of lost pings as users see it, with each ping of an outage. */
+  double shownLoss(long nowNanos) {
+    return log.loss(nowNanos);
+  }
+
+  Rtt rtt() {
+    return rtts.snapshot();
+  }
+}
