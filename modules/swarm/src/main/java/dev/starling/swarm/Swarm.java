@@ -203,6 +203,11 @@ public interface Swarm extends AutoCloseable {
   /** Returns the message service, which sends and receives messages by priority. */
   Comms comms();
 
+  /** Returns the messages that wait on this node's disk for their receivers. */
+  default Outbox outbox() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no outbox");
+  }
+
   /**
    * Returns the topic with this name. Sends nothing yet.
    *

@@ -1,0 +1,61 @@
+package dev.starling.swarm;
+
+import dev.starling.core.api.OutboxException;
+import dev.starling.core.api.OutboxMessage;
+import dev.starling.core.api.Value;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Messages that wait in the data directory until their receiver has handled them. They outlast
+ * restarts and power cuts of both nodes.
+ *
+ * <pre>{@code
+ * String id = swarm.outbox().send("truck7@fleet", order, Duration.ofHours(24))
+ *     .toCompletableFuture().join();
+ * swarm.outbox().outcome(id).ifPresent(message -> System.out.println(message.state()));
+ * }</pre>
+ *
+ * <p>The receiver gets them in order, as critical messages, at its {@linkplain Comms#onMessage
+ * handlers}. A repeat is marked as {@linkplain
+ * dev.starling.core.api.SwarmEvent.MessageReceived#redelivered redelivered}. Messages of {@link
+ * Comms#send} overtake them. Reads never wait for the disk.
+ */
+public interface Outbox {
+  /** The longest lifetime of a message. */
+  Duration MAX_LIFETIME = Duration.ofDays(90);
+
+  /**
+   * Stores a message for a node, which need not be running or known.
+   *
+   * @param node the full node name, {@code name@host}
+   * @param lifetime 1 ms to {@link #MAX_LIFETIME}
+   * @return the id of the message, once it is on the disk; fails with an {@link OutboxException}
+   * @throws IllegalArgumentException if {@code node} or {@code lifetime} is not usable
+   */
+  CompletionStage<String> send(String node, Value message, Duration lifetime);
+
+  /** Returns the messages that have no outcome yet, the oldest first. */
+  default List<OutboxMessage> pending() {
+    return pending(Integer.MAX_VALUE);
+  }
+
+  /** Returns the oldest {@code limit} of the {@linkplain #pending() pending} messages. */
+  List<OutboxMessage> pending(int limit);
+
+  /**
+   * Returns a message with its state, which may be pending. Empty if the id is unknown, or 100,000
+   * other messages have ended since this one.
+   */
+  Optional<OutboxMessage> outcome(String id);
+
+  /**
+   * Stops sending a message. If it has left already, it {@linkplain OutboxMessage#mayHaveArrived
+   * may have arrived}, until the receiver tells more. A message that has ended stays as it is.
+   *
+   * @return the {@link #outcome}, once it is on the disk; fails with an {@link OutboxException}
+   */
+  CompletionStage<Optional<OutboxMessage>> cancel(String id);
+}
