@@ -4,11 +4,14 @@ import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
+import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.PartialView;
 import dev.starling.core.view.ViewConfig;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settings for a {@link SwarmCore}.
@@ -20,6 +23,7 @@ import java.util.List;
  * @param rights the rights of all members, including this one
  * @param swarm the name of the swarm; empty if this node takes the first that it meets
  * @param pacing whether links have a window
+ * @param leaf whether this node is a leaf; it is then an observer without partial views
  */
 public record CoreConfig(
     String node,
@@ -34,10 +38,14 @@ public record CoreConfig(
     Rights rights,
     ElectionOptions election,
     String swarm,
-    boolean pacing) {
+    boolean pacing,
+    boolean leaf) {
   public CoreConfig {
     features = List.copyOf(features);
-    if (!PartialView.mayTakePart(rights.of(node))) {
+    if (leaf) {
+      topology = topology.withRole(Role.OBSERVER);
+    }
+    if (leaf || !PartialView.mayTakePart(rights.of(node))) {
       view = ViewConfig.OFF;
     }
   }
@@ -67,6 +75,12 @@ public record CoreConfig(
         rights,
         ElectionOptions.DEFAULT,
         "",
-        true);
+        true,
+        false);
+  }
+
+  /** Returns the intervals that this node announces; null unless it is a leaf. */
+  @Nullable LeafPace leafPace() {
+    return leaf ? LeafPace.of(health, overlay) : null;
   }
 }

@@ -146,7 +146,7 @@ public final class SwarmCore implements Timed {
       Transport transport,
       EventSink events) {
     String self = config.node();
-    this.peers = new Sessions(self, config.rights(), transport);
+    this.peers = new Sessions(self, config.rights(), config.leafPace(), transport);
     this.punctuality = new Punctuality(config.health(), problems, node -> topology().isSlow(node));
     this.links =
         new LinkScheduler(self, config.pacing(), transport, problems, punctuality::busyNanos);

@@ -22,6 +22,7 @@ import org.springframework.util.unit.DataSize;
  * @param role Initial role: auto, observer or relay. Default: auto.
  * @param hidden Whether to hide this node from nodes() on Erlang nodes. Default: false.
  * @param mesh Which nodes connect to each other. Default: auto.
+ * @param leaf Whether the node connects only to its bases, and never commands. Default: false.
  * @param epmd How nodes look up each other's ports. Default: auto.
  * @param epmdPort TCP port of EPMD. Default: ERL_EPMD_PORT, or 4369.
  * @param busyPolling Whether the node polls its sockets before it sleeps. Default: false.
@@ -48,6 +49,7 @@ record NodeProperties(
     @Nullable Role role,
     @Nullable Boolean hidden,
     @Nullable Mesh mesh,
+    @Nullable Boolean leaf,
     @Nullable EpmdMode epmd,
     @Nullable Integer epmdPort,
     @Nullable Boolean busyPolling,
@@ -73,6 +75,7 @@ record NodeProperties(
     ifSet(role, builder::role);
     ifSet(hidden, builder::hidden);
     ifSet(mesh, builder::mesh);
+    ifSet(leaf, builder::leaf);
     ifSet(epmd, builder::epmd);
     ifSet(epmdPort, builder::epmdPort);
     ifSet(busyPolling, builder::busyPolling);

@@ -63,6 +63,7 @@ public final class SwarmBuilder {
   private boolean hidden;
   private boolean busyPolling;
   private boolean pacing = true;
+  private boolean leaf;
   private Mesh mesh = Mesh.AUTO;
   private @Nullable String listen;
   private int distPort;
@@ -261,6 +262,18 @@ public final class SwarmBuilder {
    */
   public SwarmBuilder mesh(Mesh mesh) {
     this.mesh = Objects.requireNonNull(mesh);
+    return this;
+  }
+
+  /**
+   * Whether this node is a leaf, such as a vehicle behind a mobile router. A leaf connects only to
+   * its bases: the nodes that discovery finds, and those given to {@link Swarm#connect}. It reaches
+   * other nodes through them, nobody dials it, and it never commands or votes. The bases need no
+   * setting: they keep to its {@link #pingInterval}, {@link #suspectAfter}, {@link #downAfter} and
+   * {@link #syncInterval}. Default: false.
+   */
+  public SwarmBuilder leaf(boolean leaf) {
+    this.leaf = leaf;
     return this;
   }
 
@@ -576,6 +589,7 @@ public final class SwarmBuilder {
             hidden,
             busyPolling,
             pacing,
+            leaf,
             mesh,
             listen,
             distPort,

@@ -94,6 +94,13 @@ public final class IdentityOptions {
   private Mesh mesh = Mesh.AUTO;
 
   @Option(
+      names = "--leaf",
+      description =
+          "Connect only to the given nodes, the bases, and reach others through them. Nobody dials a leaf,"
+              + " it never commands or votes, and its bases keep to its intervals.")
+  private boolean leaf;
+
+  @Option(
       names = "--listen",
       converter = Word.class,
       paramLabel = "ADDRESS",
@@ -190,6 +197,6 @@ public final class IdentityOptions {
     if (distPort != null) {
       builder.distPort(distPort);
     }
-    builder.hidden(hidden).mesh(mesh).epmd(epmd);
+    builder.hidden(hidden).mesh(mesh).leaf(leaf).epmd(epmd);
   }
 }

@@ -52,6 +52,7 @@ public sealed interface SessionMessage extends Message {
    * @param features protocol features that the sender supports beyond version 1
    * @param swarm the name of the sender's swarm; empty if it has none
    * @param labels those of the sender; null if it has none, or sends them later
+   * @param leaf null unless the sender is a leaf
    */
   record Hello(
       long incarnation,
@@ -59,7 +60,8 @@ public sealed interface SessionMessage extends Message {
       String release,
       List<String> features,
       String swarm,
-      @Nullable LabelRecord labels)
+      @Nullable LabelRecord labels,
+      @Nullable LeafPace leaf)
       implements SessionMessage {
     public Hello {
       features = List.copyOf(features);
@@ -68,7 +70,7 @@ public sealed interface SessionMessage extends Message {
     /** Creates a hello without labels. */
     public Hello(
         long incarnation, OptionalLong seen, String release, List<String> features, String swarm) {
-      this(incarnation, seen, release, features, swarm, null);
+      this(incarnation, seen, release, features, swarm, null, null);
     }
 
     /** Creates the hello of a node whose swarm has no name. */
@@ -82,6 +84,9 @@ public sealed interface SessionMessage extends Message {
       seen.ifPresent(known -> check.incarnation("seen", known));
       if (labels != null) {
         labels.check(check);
+      }
+      if (leaf != null) {
+        leaf.check(check);
       }
     }
 

@@ -3,6 +3,7 @@ package dev.starling.core.port;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LeafPace;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,4 +35,22 @@ public interface PeerView {
    * do not.
    */
   @Nullable String twinRefusal();
+
+  /** Returns whether this node is a leaf. */
+  default boolean isLeaf() {
+    return false;
+  }
+
+  /** Returns whether a node is known to be a leaf, connected or not. */
+  default boolean isLeaf(String node) {
+    return false;
+  }
+
+  /**
+   * Returns the intervals of the link to a node: those of this node if it is a leaf, and otherwise
+   * those that a connected leaf has announced, capped. Null if neither is a leaf.
+   */
+  default @Nullable LeafPace leafPace(String node) {
+    return null;
+  }
 }

@@ -136,7 +136,8 @@ public final class OwnIncarnation {
     }
     links.send(
         to,
-        new SessionMessage.Hello(micros, seen, release, features, swarm.get(), labels.forHello()));
+        new SessionMessage.Hello(
+            micros, seen, release, features, swarm.get(), labels.forHello(), sessions.ownPace()));
   }
 
   /** Tells a node that has greeted this one when this process has started. */

@@ -4,6 +4,7 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
 import dev.starling.core.link.LinkPeer;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.ConnectedPeer;
@@ -28,6 +29,9 @@ public final class Session implements LinkPeer {
 
   /** The features in the peer's hello; null before it. */
   @Nullable Set<Feature> features;
+
+  /** What the peer has announced as a leaf, capped; null for other nodes. */
+  @Nullable LeafPace leafPace;
 
   boolean member;
 

@@ -7,6 +7,7 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.NodeMonitor;
@@ -297,6 +298,8 @@ public final class SessionManager implements Timed, HealthListener {
     features.addAll(before);
     features.addAll(Feature.named(hello.features()));
     session.features = features;
+    LeafPace pace = hello.leaf();
+    session.leafPace = pace == null ? null : pace.capped();
     links.open(now, session);
     join(now, session, now.nanos());
     monitor.handleIdentified(node, PeerKind.STARLING, hello.incarnation());

@@ -3,6 +3,7 @@ package dev.starling.core.session;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Transport;
 import java.util.Collection;
@@ -27,12 +28,14 @@ public final class Sessions implements PeerView {
 
   private final String self;
   private final Transport transport;
+  private final @Nullable LeafPace ownPace;
   private Rights rights;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
 
   /** Creates the empty table of a node that starts. */
-  public Sessions(String self, Rights rights, Transport transport) {
+  public Sessions(String self, Rights rights, @Nullable LeafPace ownPace, Transport transport) {
+    this.ownPace = ownPace;
     this.self = self;
     this.transport = transport;
     this.rights = rights;
@@ -108,6 +111,31 @@ public final class Sessions implements PeerView {
   @Override
   public @Nullable String twinRefusal() {
     return twinRefusal;
+  }
+
+  @Override
+  public boolean isLeaf() {
+    return ownPace != null;
+  }
+
+  @Override
+  public boolean isLeaf(String node) {
+    Session session = sessions.get(node);
+    return session != null && session.leafPace != null;
+  }
+
+  @Override
+  public @Nullable LeafPace leafPace(String node) {
+    if (ownPace != null) {
+      return ownPace;
+    }
+    Session session = sessions.get(node);
+    return session == null ? null : session.leafPace;
+  }
+
+  /** Returns what this node announces; null unless it is a leaf. */
+  @Nullable LeafPace ownPace() {
+    return ownPace;
   }
 
   public Collection<Session> all() {

@@ -104,7 +104,7 @@ final class LockBench implements ProtocolEffects {
             ? Set.of(Feature.LOCKS)
             : Set.of(Feature.LOCKS, Feature.LARGE_TABLES);
     SessionMessage.Hello hello =
-        new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(), "", null);
+        new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(), "");
     ConnectedPeer peer = new ConnectedPeer(node, 1, true, true, 0);
     locks.handleGreeted(now(), new Greeting(peer, hello, Set.of(Right.WRITE), features, Set.of()));
     locks.settle(now());

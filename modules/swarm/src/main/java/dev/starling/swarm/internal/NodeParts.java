@@ -177,7 +177,8 @@ final class NodeParts {
             settings.rights(),
             new ElectionOptions(deployment.lease(), deployment.joinOnly(), discovers, leases),
             deployment.swarmName(),
-            settings.pacing());
+            settings.pacing(),
+            settings.leaf());
     StateJournal.Image kept = disk == null ? StateJournal.Image.EMPTY : disk.recoveredState();
     return new SwarmCore(
         config, incarnation, kept, disk, new SplittableRandom(), transport, events);

@@ -32,6 +32,7 @@ public record SwarmSettings(
     boolean hidden,
     boolean busyPolling,
     boolean pacing,
+    boolean leaf,
     Mesh mesh,
     @Nullable String listen,
     int distPort,

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 public final class World {
   private static final long SECOND_NANOS = 1_000_000_000;
 
+  private record Leaf(HealthConfig health, OverlayConfig overlay, List<String> bases) {}
+
   private final WorldSettings settings;
   private final SplittableRandom random;
   private final Trace trace;
@@ -54,6 +56,7 @@ public final class World {
   private final Set<String> hidden = new TreeSet<>();
   private final Map<String, HostClock> clocks = new HashMap<>();
   private final Map<String, Role> roles = new HashMap<>();
+  private final Map<String, Leaf> leaves = new HashMap<>();
   private final Disks disks;
   private final Set<String> left = new HashSet<>();
   private final Set<Long> alive = new HashSet<>();
@@ -128,8 +131,18 @@ public final class World {
     return trace;
   }
 
-  OverlayConfig overlayConfig() {
-    return settings.overlay();
+  OverlayConfig overlayConfig(String host) {
+    Leaf leaf = leaves.get(host);
+    return leaf == null ? settings.overlay() : leaf.overlay();
+  }
+
+  /** Makes a node a leaf from its next start on. Without bases, it discovers as all nodes do. */
+  public void setLeaf(String host, HealthConfig health, OverlayConfig overlay, String... bases) {
+    leaves.put(host, new Leaf(health, overlay, List.of(bases)));
+  }
+
+  boolean isLeaf(String host) {
+    return leaves.containsKey(host);
   }
 
   CommsConfig commsConfig() {
@@ -193,8 +206,9 @@ public final class World {
     staticHosts = nodes;
   }
 
-  HealthConfig healthConfig() {
-    return health;
+  HealthConfig healthConfig(String host) {
+    Leaf leaf = leaves.get(host);
+    return leaf == null ? health : leaf.health();
   }
 
   /** Limits the list of members of processes that start from now on. */
@@ -380,7 +394,10 @@ public final class World {
     processes.put(name, process);
     alive.add(creation);
     electionBug.begin(process);
-    if (settings.staticHosts()) {
+    Leaf leaf = leaves.get(name);
+    if (leaf != null && !leaf.bases().isEmpty()) {
+      leaf.bases().forEach(process::discoverStatic);
+    } else if (settings.staticHosts()) {
       staticHosts.forEach(process::discoverStatic);
     } else {
       heartbeats.sendFrom(process);

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.wire;
 
 import dev.starling.core.message.LabelRecord;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.SessionMessage.Hello;
 import dev.starling.core.message.SessionMessage.Leave;
@@ -11,7 +12,9 @@ import dev.starling.core.message.SessionMessage.Probed;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -74,6 +77,16 @@ final class SessionCodec {
     if (labels != null) {
       out.put("labels", LabelCodec.encode(labels));
     }
+    LeafPace leaf = hello.leaf();
+    if (leaf != null) {
+      out.put(
+          "leaf",
+          TupleTerm.of(
+              millis(leaf.pingInterval()),
+              millis(leaf.suspectAfter()),
+              millis(leaf.downAfter()),
+              millis(leaf.syncInterval())));
+    }
     out.put("versions", ListTerm.of(IntegerTerm.of(MessageCodec.VERSION)));
   }
 
@@ -101,13 +114,27 @@ final class SessionCodec {
         in.get("seen") == null ? OptionalLong.empty() : OptionalLong.of(in.integer("seen"));
     String swarm = in.get("swarm") == null ? "" : in.text("swarm");
     Term labels = in.get("labels");
+    Term leaf = in.get("leaf");
     return new Hello(
         in.integer("incarnation"),
         seen,
         in.text("release"),
         features,
         swarm,
-        labels == null ? null : LabelCodec.record(labels));
+        labels == null ? null : LabelCodec.record(labels),
+        leaf == null ? null : pace(FieldReader.tuple("leaf", leaf, 4)));
+  }
+
+  private static LeafPace pace(TupleTerm millis) throws FieldException {
+    return new LeafPace(
+        Duration.ofMillis(FieldReader.integer("ping", millis.get(0))),
+        Duration.ofMillis(FieldReader.integer("suspect", millis.get(1))),
+        Duration.ofMillis(FieldReader.integer("down", millis.get(2))),
+        Duration.ofMillis(FieldReader.integer("sync", millis.get(3))));
+  }
+
+  private static Term millis(Duration interval) {
+    return IntegerTerm.of(interval.toMillis());
   }
 
   private static List<Term> bounded(String key, ListTerm list) throws FieldException {
