@@ -13,6 +13,7 @@ import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.internal.NettyVersion;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.BuilderAccess;
 import dev.starling.swarm.internal.SwarmNode;
 import dev.starling.swarm.internal.SwarmSettings;
 import dev.starling.swarm.internal.SwarmSettings.NamedStrategy;
@@ -54,6 +55,10 @@ public final class SwarmBuilder {
   private static final int MAX_SWARM_NAME_BYTES = 64;
   private static final Duration MIN_LEASE = Duration.ofMillis(100);
   private static final Duration LONGEST_WAIT = Duration.ofHours(1);
+
+  static {
+    BuilderAccess.grant(SwarmBuilder::settings);
+  }
 
   private @Nullable String name;
   private @Nullable String cookie;
@@ -575,55 +580,48 @@ public final class SwarmBuilder {
    * @throws IllegalArgumentException if settings contradict each other
    */
   public Swarm start() {
+    return SwarmNode.start(settings());
+  }
+
+  private SwarmSettings settings() {
     if (leases != null && quorum.size() > 1) {
       throw new IllegalArgumentException(
           "leases: a store for leases replaces the voters; set either it or a quorum");
     }
-    return SwarmNode.start(
-        new SwarmSettings(
-            name,
-            cookie,
-            cookieFile,
-            formerCookie,
-            tls,
-            hidden,
-            busyPolling,
-            pacing,
-            leaf,
-            mesh,
-            listen,
-            distPort,
-            epmd,
-            epmdPort,
-            List.copyOf(strategies),
-            List.copyOf(namedStrategies),
-            new HealthConfig(
-                pingInterval,
-                suspectAfter,
-                downAfter,
-                forgetAfter,
-                HealthConfig.DEFAULT.maxMembers()),
-            OverlayConfig.DEFAULT
-                .withMemory(OverlayMemory.of(storeMemory))
-                .withIntervals(syncInterval, antiEntropyInterval)
-                .withReplicaRetention(replicaRetention),
-            CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
-            new TopologyConfig(quorum, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
-            rights,
-            rightsFile,
-            dataDirectory,
-            fsync,
-            listenerExecutor,
-            bufferMemory,
-            tags,
-            new SwarmSettings.Deployment(
-                swarmName,
-                lease,
-                leases,
-                joinOnly,
-                leaveTimeout,
-                handOverOnShutdown,
-                grantsCarryData)));
+    return new SwarmSettings(
+        name,
+        cookie,
+        cookieFile,
+        formerCookie,
+        tls,
+        hidden,
+        busyPolling,
+        pacing,
+        leaf,
+        mesh,
+        listen,
+        distPort,
+        epmd,
+        epmdPort,
+        List.copyOf(strategies),
+        List.copyOf(namedStrategies),
+        new HealthConfig(
+            pingInterval, suspectAfter, downAfter, forgetAfter, HealthConfig.DEFAULT.maxMembers()),
+        OverlayConfig.DEFAULT
+            .withMemory(OverlayMemory.of(storeMemory))
+            .withIntervals(syncInterval, antiEntropyInterval)
+            .withReplicaRetention(replicaRetention),
+        CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
+        new TopologyConfig(quorum, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
+        rights,
+        rightsFile,
+        dataDirectory,
+        fsync,
+        listenerExecutor,
+        bufferMemory,
+        tags,
+        new SwarmSettings.Deployment(
+            swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown, grantsCarryData));
   }
 
   private static Duration positive(String option, Duration value) {

@@ -1,6 +1,8 @@
 package dev.starling.testkit;
 
+import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.message.LabelKind;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
@@ -30,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** The listeners of each simulated process. */
 final class EventHubs {
+  private static final System.Logger LOG = System.getLogger("dev.starling.testkit");
+
   private final Map<Long, Listeners> all = new HashMap<>();
 
   /** The tags with which each node starts. */
@@ -57,6 +61,7 @@ final class EventHubs {
     final Topics topics;
     private final SimulatedProcess process;
     private final Runnable forget;
+    private boolean hasWarned;
 
     Listeners(SimulatedProcess process, EventHubs hubs, Runnable forget) {
       this.process = process;
@@ -79,7 +84,7 @@ final class EventHubs {
           new Labels(
               new ProcessAccess(process, hubs),
               process.core().labels(),
-              hubs.startTags.getOrDefault(process.node(), Map.of()),
+              hubs.startTagsOf(process),
               process.now());
       this.topics =
           new Topics(
@@ -128,7 +133,22 @@ final class EventHubs {
 
     @Override
     public void messageHandled(SwarmEvent.MessageReceived message) {
+      if (message.priority() == Priority.CRITICAL && inbox.subscriptions.isEmpty()) {
+        warnOfMissingHandler(message.from());
+      }
       due.add(() -> inbox.add(message));
+    }
+
+    private void warnOfMissingHandler(String sender) {
+      if (!hasWarned) {
+        hasWarned = true;
+        LOG.log(
+            System.Logger.Level.WARNING,
+            process.node()
+                + " has no handler for a critical message from "
+                + sender
+                + ". The test kit reports it as DELIVERED, but a real node lets it expire; call comms().onMessage first");
+      }
     }
 
     /**
@@ -165,6 +185,16 @@ final class EventHubs {
 
     @Override
     public void expired(List<Long> numbers) {}
+  }
+
+  private Map<String, String> startTagsOf(SimulatedProcess process) {
+    Map<String, String> tags = startTags.getOrDefault(process.node(), Map.of());
+    for (Map.Entry<String, String> tag : process.configuredTags().entrySet()) {
+      if (!tags.containsKey(tag.getKey())) {
+        tags = LabelKind.TAG.adding(tags, tag.getKey(), tag.getValue());
+      }
+    }
+    return tags;
   }
 
   EventHub of(SimulatedProcess process) {

@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.RemoteFunction;
@@ -111,6 +112,13 @@ final class VirtualCalls {
     hubs.afterInput(
         process,
         () -> {
+          if (!process.config().rights().allows(caller, Right.CALL)) {
+            answer.accept(
+                null,
+                new SwarmException(
+                    "not allowed: " + caller + " has no right to call on this node"));
+            return;
+          }
           RemoteFunction function = functions.get(name);
           CompletionStage<Value> result;
           try {

@@ -5,8 +5,10 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.message.LabelKind;
+import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.world.Bottlenecks;
+import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A swarm in memory whose nodes, network and time are controlled by a test. Nodes discover each
@@ -28,6 +31,7 @@ import java.util.function.BooleanSupplier;
 public final class VirtualSwarm {
   private final EventHubs hubs = new EventHubs();
   private final World world;
+  private boolean checksHealth = true;
 
   /** Creates a swarm without nodes. All random decisions depend only on {@code seed}. */
   public VirtualSwarm(long seed) {
@@ -62,7 +66,22 @@ public final class VirtualSwarm {
                 TopologyConfig.DEFAULT.withQuorum(quorum),
                 false,
                 false,
-                List.of(HealthChecker::new, hubs::observe)));
+                List.of(this::healthChecker, hubs::observe)));
+  }
+
+  private Observer healthChecker(SimulatedProcess process) {
+    return checksHealth ? new HealthChecker(process) : new Observer() {};
+  }
+
+  /** The checker's rules hold only for default settings, and where each node can be dialed. */
+  private void stopCheckingHealth() {
+    checksHealth = false;
+    for (String node : world.nodes()) {
+      SimulatedProcess process = world.process(node);
+      if (process != null) {
+        process.dismiss(HealthChecker.class);
+      }
+    }
   }
 
   World world() {
@@ -84,12 +103,49 @@ public final class VirtualSwarm {
     return new VirtualNode(world, hubs, known(node));
   }
 
+  /**
+   * Configures a node as a real one, from its next start on. Several calls add up.
+   *
+   * <p>With a {@code dataDirectory}, the node has a disk in memory that outlasts its restarts; the
+   * path is not used. The strategies {@code epmd} and {@code gossip} replace the discovery of this
+   * swarm. Cookies, addresses, ports, {@code busyPolling} and {@code handOverOnShutdown} have no
+   * effect.
+   *
+   * @param settings runs now and at each start, and must not call {@link SwarmBuilder#start}
+   * @throws IllegalArgumentException if a real node would refuse the settings, or they cannot be
+   *     simulated: TLS, another strategy, a store for leases, a listener executor, {@code
+   *     Fsync.OS}, another name, or a cookie that another node would refuse
+   */
+  public void configure(String node, Consumer<SwarmBuilder> settings) {
+    world.configure(known(node), settings);
+    stopCheckingHealth();
+  }
+
+  /**
+   * Puts a node behind a router with NAT: it can dial others, but dials to it time out. A node
+   * whose name has the same host, as {@code a@192.168.8.100} and {@code b@192.168.8.100}, has the
+   * same private address behind another router, and reaches its own host instead.
+   */
+  public void nat(String node) {
+    world.nat(known(node));
+    stopCheckingHealth();
+  }
+
+  /** Puts a node behind a firewall: it can dial others, but dials to it are refused. */
+  public void firewall(String node) {
+    world.firewall(known(node));
+    stopCheckingHealth();
+  }
+
   /** Hides the node from {@code nodes()} in Erlang, from its next start on. */
   public void hide(String node) {
     world.hide(known(node));
   }
 
-  /** Starts nodes, each without any earlier state. Has no effect on nodes that already run. */
+  /**
+   * Starts nodes, without any earlier state unless they have a data directory. Has no effect on
+   * nodes that already run.
+   */
   public void start(String... nodes) {
     for (String node : nodes) {
       world.start(known(node));
@@ -125,6 +181,11 @@ public final class VirtualSwarm {
   /** Kills the process of a node, like {@code kill -9}. */
   public void kill(String node) {
     world.kill(known(node));
+  }
+
+  /** Kills the process of a node, and lets its disk lose what was not synced. */
+  public void cutPower(String node) {
+    world.cutPower(known(node));
   }
 
   /** Shuts a node down cleanly: it announces its departure first. See {@link VirtualNode#close}. */

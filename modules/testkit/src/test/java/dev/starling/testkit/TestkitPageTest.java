@@ -29,6 +29,7 @@ class TestkitPageTest {
   @CsvSource({
     "testkit.md, PartitionExample",
     "testkit.md, RadioExample",
+    "testkit.md, TunnelExample",
     "locks.md, LockExample",
     "slow-links.md, FullRadio"
   })

@@ -9,13 +9,10 @@ import dev.starling.core.message.Message;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
-import dev.starling.core.topology.ElectionOptions;
-import dev.starling.core.view.ViewConfig;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.LeaseStore;
-import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TlsMode;
@@ -92,10 +89,7 @@ final class NodeParts {
   NodeParts(SwarmSettings settings, @Nullable DiskJournal disk) {
     this.settings = settings;
     this.disk = disk;
-    this.memory =
-        settings.bufferBytes() == 0
-            ? BufferMemory.ofHeap()
-            : new BufferMemory(settings.bufferBytes());
+    this.memory = settings.memory();
     long incarnation = disk == null ? Incarnations.next() : disk.incarnation();
     this.cookieFile = ErlNodeFactory.cookieFile(settings);
     ErlNodeBuilder builder = ErlNodeFactory.builder(settings, cookieFile);
@@ -161,24 +155,10 @@ final class NodeParts {
   }
 
   private SwarmCore core(long incarnation, ErlTransport transport, EventSink events) {
-    SwarmSettings.Deployment deployment = settings.deployment();
     boolean discovers = !settings.strategies().isEmpty() || !settings.namedStrategies().isEmpty();
     CoreConfig config =
-        new CoreConfig(
-            node.name(),
-            Incarnations.creation(incarnation),
-            Release.VERSION,
-            List.of(),
-            settings.health(),
-            memory.applyTo(settings.overlay()),
-            memory.applyTo(settings.comms()),
-            settings.topology(),
-            settings.mesh() == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
-            settings.rights(),
-            new ElectionOptions(deployment.lease(), deployment.joinOnly(), discovers, leases),
-            deployment.swarmName(),
-            settings.pacing(),
-            settings.leaf());
+        settings.coreConfig(
+            node.name(), Incarnations.creation(incarnation), Release.VERSION, discovers, leases);
     StateJournal.Image kept = disk == null ? StateJournal.Image.EMPTY : disk.recoveredState();
     return new SwarmCore(
         config, incarnation, kept, disk, new SplittableRandom(), transport, events);

@@ -1,10 +1,14 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.CoreConfig;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.port.LeasePort;
+import dev.starling.core.topology.ElectionOptions;
+import dev.starling.core.view.ViewConfig;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.EpmdMode;
@@ -13,6 +17,7 @@ import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.security.RightsInFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,6 +57,34 @@ public record SwarmSettings(
     long bufferBytes,
     Map<String, String> tags,
     Deployment deployment) {
+
+  BufferMemory memory() {
+    return bufferBytes == 0 ? BufferMemory.ofHeap() : new BufferMemory(bufferBytes);
+  }
+
+  /**
+   * Returns the settings of the protocols, for a real or a simulated process.
+   *
+   * @param discovers whether discovery may find other nodes after the start
+   */
+  public CoreConfig coreConfig(
+      String node, long creation, String release, boolean discovers, @Nullable LeasePort leases) {
+    return new CoreConfig(
+        node,
+        creation,
+        release,
+        List.of(),
+        health,
+        memory().applyTo(overlay),
+        memory().applyTo(comms),
+        topology,
+        mesh == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
+        rights,
+        new ElectionOptions(deployment.lease(), deployment.joinOnly(), discovers, leases),
+        deployment.swarmName(),
+        pacing,
+        leaf);
+  }
 
   /** Omits all values, because some are secret. */
   @Override

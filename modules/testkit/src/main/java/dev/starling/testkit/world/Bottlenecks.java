@@ -63,6 +63,11 @@ public final class Bottlenecks {
     return from.equals(to) ? List.of() : List.copyOf(path);
   }
 
+  /** Returns the path of a packet to a private address, which never reaches that host's modem. */
+  List<Bottleneck> pathBeforeDownlink(String from, String to) {
+    return path(from, to).stream().filter(hop -> !hop.equals(downlinks.get(to))).toList();
+  }
+
   private static <K> void addIfPresent(List<Bottleneck> path, Map<K, Bottleneck> known, K key) {
     Bottleneck bottleneck = known.get(key);
     if (bottleneck != null) {

@@ -50,6 +50,10 @@ public final class Disks {
     }
   }
 
+  private boolean keepsState(String node) {
+    return settings.persistentState() || world.setups.hasDisk(node);
+  }
+
   DataDirectory directory(String node) {
     return directories.computeIfAbsent(node, name -> new DataDirectory(random.split()));
   }
@@ -67,7 +71,7 @@ public final class Disks {
           new StateJournal.Image(image.incarnation(), kept.vote, image.store(), kept.locks.table()),
           new VoteJournal(world, random, kept::add));
     }
-    if (!settings.persistentState()) {
+    if (!keepsState(node)) {
       return new Content(image, null);
     }
     try {
@@ -82,7 +86,7 @@ public final class Disks {
   /** Saves a copy of the current state of a node, as if its disk were copied. */
   public void save(String node) {
     SimulatedProcess process = world.process(node);
-    if (settings.persistentState()) {
+    if (keepsState(node)) {
       directory(node).save();
     } else if (process != null) {
       saved.put(
@@ -96,7 +100,7 @@ public final class Disks {
 
   /** Replaces the contents of a disk by the saved copy, and returns the saved state. */
   StateJournal.Image restore(String node) {
-    if (settings.persistentState()) {
+    if (keepsState(node)) {
       directory(node).restore();
       lossListeners.forEach(each -> each.accept(node));
     }
@@ -117,14 +121,14 @@ public final class Disks {
 
   /** Ends the use by a process. Data that it passed to the operating system is written. */
   void kill(String node) {
-    if (settings.persistentState()) {
+    if (keepsState(node)) {
       directory(node).disk.kill();
     }
   }
 
   /** Loses data that was not synced. */
   void cutPower(String node) {
-    if (settings.persistentState()) {
+    if (keepsState(node)) {
       world.log("power cut", node);
       directory(node).disk.crash();
     }
@@ -132,7 +136,7 @@ public final class Disks {
 
   /** Replaces the disk of a node that does not run by an empty one. */
   public void lose(String node) {
-    if (settings.persistentState() && world.process(node) == null) {
+    if (keepsState(node) && world.process(node) == null) {
       world.log("disk lost", node);
       directory(node).disk.lose();
       lossListeners.forEach(each -> each.accept(node));
@@ -173,8 +177,6 @@ public final class Disks {
   }
 
   void healAll() {
-    if (settings.persistentState()) {
-      world.nodes().forEach(this::heal);
-    }
+    world.nodes().stream().filter(this::keepsState).forEach(this::heal);
   }
 }

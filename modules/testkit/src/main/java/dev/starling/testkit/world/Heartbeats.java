@@ -54,7 +54,7 @@ final class Heartbeats {
   }
 
   private static void sight(@Nullable SimulatedProcess listener, String node) {
-    if (listener != null) {
+    if (listener != null && listener.hearsGossip()) {
       listener.input(
           CoreInput.of(CoreInput.Kind.SIGHTED, node),
           (core, now) -> {

@@ -21,6 +21,9 @@ final class Network {
   private static final long DIAL_TIMEOUT_NANOS = 7_000_000_000L;
   private static final long TICK_TIMEOUT_NANOS = 60_000_000_000L;
   private static final long RESET_SPREAD_NANOS = 5_000_000;
+  private static final long FIRST_SYN_PAUSE_NANOS = 1_000_000_000;
+  private static final int SYN_BYTES = 60;
+  private static final int RESET_BYTES = 40;
 
   private final World world;
   private final SplittableRandom random;
@@ -28,6 +31,7 @@ final class Network {
   private final Set<Wire.Lane> stalled = new LinkedHashSet<>();
   final Codec codec = new Codec();
   final Regions regions = new Regions(this);
+  final Routers routers = new Routers();
   final Bottlenecks bottlenecks;
   private final Interruptions interruptions;
   private long messages;
@@ -236,6 +240,15 @@ final class Network {
                 settle(dial, DialFailure.TIMEOUT);
               }
             });
+    Routers.Verdict verdict = routers.judge(dialer.host, dial.targetHost);
+    if (verdict == Routers.Verdict.REACHES_OWN_HOST) {
+      world.eventQueue().after(RESET_SPREAD_NANOS, () -> settle(dial, DialFailure.NAME_GONE));
+      return;
+    }
+    if (verdict != Routers.Verdict.PASSES) {
+      knock(dial, verdict, FIRST_SYN_PAUSE_NANOS);
+      return;
+    }
     if (out.rejects()) {
       world.eventQueue().after(RESET_SPREAD_NANOS, () -> settle(dial, DialFailure.REFUSED));
       return;
@@ -248,6 +261,22 @@ final class Network {
       return;
     }
     out.dial(dial, () -> dialArrived(dial));
+  }
+
+  /** Repeats the first packet of a dial, as Linux does, until a router rejects it or time is up. */
+  private void knock(VirtualDial dial, Routers.Verdict verdict, long pauseNanos) {
+    if (dial.settled || dial.dialer.isDead()) {
+      return;
+    }
+    Wire out = wire(dial.dialer.host, dial.targetHost);
+    if (verdict == Routers.Verdict.REJECTED) {
+      out.carry(
+          SYN_BYTES, () -> out.back().carry(RESET_BYTES, () -> settle(dial, DialFailure.REFUSED)));
+    } else {
+      out.carryAndLose(
+          bottlenecks.pathBeforeDownlink(dial.dialer.host, dial.targetHost), SYN_BYTES);
+    }
+    world.eventQueue().after(pauseNanos, () -> knock(dial, verdict, 2 * pauseNanos));
   }
 
   private void dialArrived(VirtualDial dial) {

@@ -1,12 +1,12 @@
 package dev.starling.testkit.world;
 
 import dev.starling.core.lifecycle.Lifecycle;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** Takes a process through the steps of {@link Lifecycle}, as {@code Swarm.close} does. */
 public final class Shutdown {
-  private static final long TIMEOUT_NANOS = Lifecycle.DEFAULT_LEAVE_TIMEOUT.toNanos();
   private static final long LOOK_NANOS = 2_000_000;
 
   private final SimulatedProcess process;
@@ -23,13 +23,12 @@ public final class Shutdown {
     this.process = process;
     this.world = process.world();
     this.startNanos = world.nowNanos();
+    Duration timeout = process.leaveTimeout();
     world.log("hand over", process.host);
-    process.input(
-        CoreInput.HANDOVER,
-        (core, now) -> core.lifecycle().handleLeaving(now, Lifecycle.DEFAULT_LEAVE_TIMEOUT));
+    process.input(CoreInput.HANDOVER, (core, now) -> core.lifecycle().handleLeaving(now, timeout));
     when(
         Lifecycle::mayEndTasks,
-        TIMEOUT_NANOS / 4,
+        timeout.toNanos() / 4,
         () -> {
           endTasks.run();
           process.input(
@@ -38,7 +37,7 @@ public final class Shutdown {
                 core.lifecycle().handleTasksEnded(now);
                 core.lifecycle().handleLastWrite(now);
               });
-          when(Lifecycle::isHandoverOver, TIMEOUT_NANOS, this::finish);
+          when(Lifecycle::isHandoverOver, timeout.toNanos(), this::finish);
         });
   }
 

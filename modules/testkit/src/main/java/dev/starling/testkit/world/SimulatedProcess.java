@@ -3,6 +3,7 @@ package dev.starling.testkit.world;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
@@ -11,6 +12,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.swarm.discovery.DiscoveryContext;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -53,12 +55,14 @@ public final class SimulatedProcess implements Transport {
   final Queue<VirtualDial> pendingDials = new ArrayDeque<>();
 
   private final World world;
+  private final @Nullable NodeSetup setup;
+  private final CoreConfig config;
   private final boolean visible;
   private final @Nullable ProcessJournal journal;
   private final HostClock clock;
   private final long originNanos;
   private final SplittableRandom random;
-  private final List<Observer> observers;
+  private List<Observer> observers;
   private final WakeTimer timer;
   private final Turns turns;
   private final LostTime lostTime = new LostTime();
@@ -82,7 +86,7 @@ public final class SimulatedProcess implements Transport {
   SimulatedProcess(
       World world,
       String host,
-      boolean visible,
+      @Nullable NodeSetup setup,
       long creation,
       StateJournal.Image kept,
       @Nullable ProcessJournal journal,
@@ -90,7 +94,8 @@ public final class SimulatedProcess implements Transport {
     this.world = world;
     this.host = host;
     this.node = world.nodeOn(host);
-    this.visible = visible;
+    this.setup = setup;
+    this.visible = !(setup == null ? world.isHidden(host) : setup.settings().hidden());
     this.creation = creation;
     this.clock = world.clockOf(host);
     this.random = random;
@@ -107,34 +112,58 @@ public final class SimulatedProcess implements Transport {
         Math.max(
             now().epochMillis() * 1_000 + creation % 1_000,
             kept.incarnation() + 1 + (kept.incarnation() == 0 ? 0 : random.nextInt(1_000_000)));
-    this.core =
-        new SwarmCore(
-            new CoreConfig(
-                node,
-                creation,
-                VERSION,
-                List.of(),
-                world.healthConfig(host),
-                world.overlayConfig(host),
-                world.commsConfig(),
-                world.topologyConfig(host),
-                world.viewConfig(node),
-                world.rights(),
-                world.electionOptions(this),
-                world.swarmName(),
-                world.pacing(),
-                world.isLeaf(host)),
-            incarnation,
-            kept,
-            journal,
-            random.split(),
-            this,
-            this::emit);
+    this.config =
+        setup == null
+            ? configOfWorld()
+            : setup.settings().coreConfig(node, creation, VERSION, true, null);
+    this.core = new SwarmCore(config, incarnation, kept, journal, random.split(), this, this::emit);
     this.journal = journal;
     this.observers = world.createObservers(this);
     if (journal != null) {
       journal.begin(this);
     }
+  }
+
+  private CoreConfig configOfWorld() {
+    return new CoreConfig(
+        node,
+        creation,
+        VERSION,
+        List.of(),
+        world.healthConfig(host),
+        world.overlayConfig(host),
+        world.commsConfig(),
+        world.topologyConfig(host),
+        world.viewConfig(node),
+        world.rights(),
+        world.electionOptions(this),
+        world.swarmName(),
+        world.pacing(),
+        world.isLeaf(host));
+  }
+
+  public CoreConfig config() {
+    return config;
+  }
+
+  /** Returns the tags that its builder has. */
+  public Map<String, String> configuredTags() {
+    return setup == null ? Map.of() : setup.settings().tags();
+  }
+
+  Duration leaveTimeout() {
+    return setup == null
+        ? Lifecycle.DEFAULT_LEAVE_TIMEOUT
+        : setup.settings().deployment().leaveTimeout();
+  }
+
+  boolean hearsGossip() {
+    return setup == null || setup.gossips() || !setup.hasStrategy();
+  }
+
+  /** Removes the observers of a class. */
+  public void dismiss(Class<? extends Observer> type) {
+    observers = observers.stream().filter(observer -> !type.isInstance(observer)).toList();
   }
 
   public String node() {

@@ -121,7 +121,7 @@ final class VirtualConnection {
   long untilTooLateNanos(SimulatedProcess end) {
     return reset || !isOpenAt(end)
         ? 0
-        : end.world().healthConfig(end.host).downAfter().toNanos() - silentNanos(end);
+        : end.config().health().downAfter().toNanos() - silentNanos(end);
   }
 
   void interruptAt(SimulatedProcess end) {

@@ -151,6 +151,11 @@ final class Wire {
     carry(path, 0, bytes, arrival);
   }
 
+  /** Lets a packet use a part of the path. */
+  void carryAndLose(List<Bottleneck> hops, int bytes) {
+    carry(hops, 0, bytes, () -> {});
+  }
+
   private void carry(List<Bottleneck> hops, int passed, int bytes, Runnable arrival) {
     if (passed < hops.size()) {
       hops.get(passed).carry(this, bytes, () -> carry(hops, passed + 1, bytes, arrival));

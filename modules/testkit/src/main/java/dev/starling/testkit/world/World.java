@@ -14,6 +14,7 @@ import dev.starling.core.port.StateJournal;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.journal.JournalException;
+import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ public final class World {
 
   private record Leaf(HealthConfig health, OverlayConfig overlay, List<String> bases) {}
 
+  final NodeSetups setups = new NodeSetups(this);
   private final WorldSettings settings;
   private final SplittableRandom random;
   private final Trace trace;
@@ -96,6 +99,24 @@ public final class World {
   public void collectInputs(Duration period) {
     turnNanos = period.toNanos();
     network.codec.shareMessages();
+  }
+
+  /**
+   * Adds to the settings of a node from its next start on. Of the settings of this world, it then
+   * takes only the quorum, role, pacing, rights, and whether it is hidden.
+   */
+  public void configure(String node, Consumer<SwarmBuilder> change) {
+    setups.add(node, change);
+  }
+
+  /** Drops all dials to a node. Those from the same host name reach the dialer's own host. */
+  public void nat(String node) {
+    network.routers.set(node, Routers.Verdict.DROPPED);
+  }
+
+  /** Refuses all dials to a node. */
+  public void firewall(String node) {
+    network.routers.set(node, Routers.Verdict.REJECTED);
   }
 
   /** Sets whether the links of nodes that start from now on have a window. */
@@ -334,6 +355,10 @@ public final class World {
     hidden.add(node);
   }
 
+  boolean isHidden(String node) {
+    return hidden.contains(node);
+  }
+
   public HostClock clockOf(String node) {
     return clocks.computeIfAbsent(node, name -> new HostClock(eventQueue, () -> skippedMillis));
   }
@@ -372,6 +397,7 @@ public final class World {
   }
 
   private void startProcess(String name, StateJournal.Image image) {
+    NodeSetup setup = setups.forStart(name);
     Disks.Content disk;
     try {
       disk = disks.open(name, image);
@@ -384,18 +410,20 @@ public final class World {
     long creation = ++creations;
     SimulatedProcess process =
         new SimulatedProcess(
-            this,
-            name,
-            !hidden.contains(name),
-            creation,
-            disk.kept(),
-            disk.journal(),
-            random.split());
+            this, name, setup, creation, disk.kept(), disk.journal(), random.split());
     processes.put(name, process);
     alive.add(creation);
     electionBug.begin(process);
     Leaf leaf = leaves.get(name);
-    if (leaf != null && !leaf.bases().isEmpty()) {
+    if (setup != null) {
+      process.input(CoreInput.of(CoreInput.Kind.WRITE, name), setup::begin);
+    }
+    if (setup != null && setup.hasStrategy()) {
+      setup.seeds().forEach(process::discoverStatic);
+      if (setup.gossips()) {
+        heartbeats.sendFrom(process);
+      }
+    } else if (leaf != null && !leaf.bases().isEmpty()) {
       leaf.bases().forEach(process::discoverStatic);
     } else if (settings.staticHosts()) {
       staticHosts.forEach(process::discoverStatic);

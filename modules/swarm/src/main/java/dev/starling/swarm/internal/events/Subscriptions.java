@@ -15,6 +15,10 @@ public final class Subscriptions {
     return () -> close(subscription);
   }
 
+  public boolean isEmpty() {
+    return open.isEmpty();
+  }
+
   /** Closes those that are open now. */
   public void closeAll() {
     List.copyOf(open).forEach(this::close);

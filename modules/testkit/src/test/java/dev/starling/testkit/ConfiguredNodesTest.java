@@ -1,0 +1,206 @@
+package dev.starling.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.Value;
+import dev.starling.swarm.Fsync;
+import dev.starling.swarm.Mesh;
+import dev.starling.swarm.SwarmBuilder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The settings of a real builder, routers and disks in the test kit. */
+class ConfiguredNodesTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final VirtualSwarm swarm = new VirtualSwarm(1);
+
+  private void seed(String node, String hosts) {
+    swarm.add(node);
+    swarm.configure(node, builder -> builder.discovery("epmd", Map.of("hosts", hosts)));
+  }
+
+  private void startAll() {
+    swarm.nodes().forEach(swarm::start);
+    swarm.advance(Duration.ofSeconds(20));
+  }
+
+  private Set<String> neighbors(String node) {
+    return swarm.world().requireProcess(node).connectedTo();
+  }
+
+  private CompletableFuture<SendOutcome> order(String from, String to) {
+    return swarm
+        .node(from)
+        .comms()
+        .send(to, Value.of("go"), Priority.CRITICAL)
+        .completion()
+        .toCompletableFuture();
+  }
+
+  @Test
+  void eachNodeHasItsOwnDeadlineAndIntervals() {
+    swarm.add("patient", "plain");
+    swarm.start("plain");
+    swarm.configure("patient", builder -> builder.criticalDeadline(Duration.ofMinutes(10)));
+    swarm.configure("patient", builder -> builder.suspectAfter(Duration.ofSeconds(20)));
+    startAll();
+    swarm.nodes().forEach(node -> swarm.node(node).comms().onMessage(message -> {}));
+    swarm.cut("patient", "plain");
+    var kept = order("patient", "plain");
+    var lost = order("plain", "patient");
+
+    swarm.advance(Duration.ofSeconds(10));
+    assertEquals(1, swarm.node("patient").monitor().healthy().size());
+    assertEquals(0, swarm.node("plain").monitor().healthy().size());
+    swarm.advance(Duration.ofMinutes(3));
+    swarm.heal("patient", "plain");
+
+    assertEquals(SendOutcome.Kind.DELIVERED, kept.join().kind());
+    assertNotEquals(SendOutcome.Kind.DELIVERED, lost.join().kind());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Mesh.class)
+  void nodesWithOneSeedMeetUnlessTheMeshIsPartial(Mesh mesh) {
+    swarm.add("base");
+    for (String truck : List.of("a", "b")) {
+      seed(truck, "base");
+      swarm.configure(truck, builder -> builder.mesh(mesh));
+    }
+    startAll();
+
+    assertEquals(mesh == Mesh.PARTIAL ? Set.of("base") : Set.of("base", "b"), neighbors("a"));
+  }
+
+  @Test
+  void aNodeWithSeedsTakesNoPartInGossip() {
+    swarm.add("base");
+    seed("truck", "absent");
+    startAll();
+
+    assertEquals(Set.of(), neighbors("truck"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, b@10.0.0.2, TIMEOUT",
+    "true, b@10.0.0.1, NAME_GONE",
+    "false, b@10.0.0.2, REFUSED"
+  })
+  void aRouterLetsDialsOutButNotIn(boolean nat, String hidden, String failure) {
+    seed("a@10.0.0.1", hidden);
+    swarm.add(hidden);
+    if (nat) {
+      swarm.nat(hidden);
+    } else {
+      swarm.firewall(hidden);
+    }
+    VirtualLink modem = swarm.link(hidden);
+    startAll();
+    swarm.advance(MINUTE);
+
+    assertEquals(Set.of(), neighbors(hidden));
+    String problems = swarm.node("a@10.0.0.1").problems().toString();
+    assertTrue(problems.contains(failure), problems);
+    assertEquals(nat, modem.bytes() == 0);
+    swarm.node(hidden).connect("a@10.0.0.1").toCompletableFuture().join();
+    assertEquals(Set.of("a@10.0.0.1"), neighbors(hidden));
+  }
+
+  @Test
+  void onlyANodeWithADataDirectoryKeepsItsData(@TempDir Path folder) {
+    swarm.add("disk", "memory");
+    swarm.configure("disk", builder -> builder.dataDirectory(folder.resolve("data")));
+    swarm.cut("disk", "memory");
+    startAll();
+    for (String node : swarm.nodes()) {
+      swarm.node(node).counter("trips").add(3).toCompletableFuture().join();
+      swarm.cutPower(node);
+      swarm.start(node);
+    }
+
+    assertEquals(3, swarm.node("disk").counter("trips").value());
+    assertEquals(0, swarm.node("memory").counter("trips").value());
+    assertFalse(Files.exists(folder.resolve("data")));
+  }
+
+  @Test
+  void theBuilderAddsToWhatTheSwarmSets() {
+    swarm.add("a");
+    swarm.configure("a", builder -> builder.tag("kind", "truck"));
+    swarm.tag("a", "zone", "north");
+    swarm.hide("a");
+    startAll();
+
+    assertTrue(swarm.node("a").self().hidden());
+    assertEquals(Map.of("kind", "truck", "zone", "north"), swarm.node("a").monitor().tags("a"));
+  }
+
+  @Test
+  void refusesWhatItCannotSimulateAndKeepsTheEarlierSettings() {
+    swarm.add("a", "b");
+    swarm.configure("b", builder -> builder.cookie("one"));
+    Path file = Path.of("unread.pem");
+    Map<String, Consumer<SwarmBuilder>> refused =
+        Map.of(
+            "tls:", builder -> builder.tls(file, file, file),
+            "name:", builder -> builder.name("c"),
+            "fsync OS:", builder -> builder.fsync(Fsync.OS),
+            "listenerExecutor:", builder -> builder.listenerExecutor(Runnable::run),
+            "discovery dns:", builder -> builder.discovery("dns", Map.of()),
+            "hosts:", builder -> builder.discovery("epmd", Map.of("host", "b")),
+            "a second cookie:", builder -> builder.cookie("two"),
+            "suspect-after", builder -> builder.pingInterval(MINUTE));
+
+    refused.forEach(
+        (setting, change) -> {
+          var error =
+              assertThrows(IllegalArgumentException.class, () -> swarm.configure("a", change));
+          assertTrue(error.getMessage().contains(setting), error.getMessage());
+        });
+    startAll();
+    assertTrue(swarm.isFullyConnected());
+  }
+
+  @Test
+  void warnsOnceOfACriticalMessageWithoutAHandler() {
+    swarm.add("deaf-truck", "alert-truck");
+    startAll();
+    swarm.node("alert-truck").comms().onMessage(message -> {});
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger("dev.starling.testkit");
+    log.setFilter(
+        line -> !line.getMessage().contains("deaf-truck") || warnings.add(line.getMessage()));
+    try {
+      for (int i = 0; i < 2; i++) {
+        assertEquals(SendOutcome.Kind.DELIVERED, order("alert-truck", "deaf-truck").join().kind());
+        assertEquals(SendOutcome.Kind.DELIVERED, order("deaf-truck", "alert-truck").join().kind());
+      }
+    } finally {
+      log.setFilter(null);
+    }
+
+    assertEquals(1, warnings.size(), warnings::toString);
+    assertTrue(warnings.get(0).startsWith("deaf-truck has no handler"), warnings::toString);
+  }
+}
