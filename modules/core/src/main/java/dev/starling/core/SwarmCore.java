@@ -215,6 +215,7 @@ public final class SwarmCore implements Timed {
             peers,
             monitor.members(),
             Monitoring.of(monitor, connector),
+            problems,
             output);
     this.topology =
         new TopologyManager(
@@ -239,6 +240,7 @@ public final class SwarmCore implements Timed {
             random,
             output);
     comms.preferRelays(topology::isRelay);
+    comms.whenOutdated(this::raiseIncarnation);
     this.locks =
         new LockManager(
             self,

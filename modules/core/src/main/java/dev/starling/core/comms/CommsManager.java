@@ -22,9 +22,11 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.problem.Problems;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,7 @@ public final class CommsManager implements Protocol {
   private final Outbound outbound;
   private final SendAdmission admission;
   private final TopicChannel topics;
+  private final RelayedIncarnations incarnations;
 
   public CommsManager(
       String self,
@@ -60,6 +63,7 @@ public final class CommsManager implements Protocol {
       PeerView connected,
       MembershipView members,
       Monitoring monitoring,
+      Problems problems,
       ProtocolEffects effects) {
     this.members = members;
     this.self = self;
@@ -76,6 +80,9 @@ public final class CommsManager implements Protocol {
     this.topics =
         new TopicChannel(
             new Inbound(self, config, event -> {}), peers, links, relays, outbound, admission);
+    this.incarnations =
+        new RelayedIncarnations(
+            relays, outbound, connected, members, this::incarnationOf, problems);
     for (Priority priority : Priority.values()) {
       links.pullFrom(Lane.of(priority), outbound);
     }
@@ -89,6 +96,11 @@ public final class CommsManager implements Protocol {
   /** Sets which nodes have the role of a relay. Routes through them are preferred. */
   public void preferRelays(Predicate<String> isRelay) {
     relays.routes().prefer(isRelay);
+  }
+
+  /** Sets who is told that a node behind relays knows a higher incarnation of this one. */
+  public void whenOutdated(ObjLongConsumer<Now> raiseAbove) {
+    incarnations.raiseWith(raiseAbove);
   }
 
   /** From now on, this node connects to most members only when it has messages for them. */
@@ -426,6 +438,7 @@ public final class CommsManager implements Protocol {
     public void handle(CommsMessage.Relayed message) {
       CommsMessage.Relayable content = relays.handleRelayed(now, from, message);
       if (content != null) {
+        incarnations.handleRelayed(now, from, message);
         content.passTo(new Received(now, message.origin(), from));
       }
     }
@@ -488,6 +501,7 @@ public final class CommsManager implements Protocol {
     topics.acknowledge();
     if (relays.advance(now)) {
       handleRoutesChanged(now);
+      incarnations.remindOutdated(now);
     }
     outbound.endGathering();
     for (CommsPeer peer : outbound.busy()) {

@@ -15,6 +15,7 @@ import dev.starling.core.monitor.FakeMembers;
 import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.problem.Problems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -59,6 +60,7 @@ class ExampleTest {
             new FakePeers(),
             new FakeMembers(),
             new Monitoring() {},
+            new Problems(),
             ofDrone);
     CommsManager tower =
         new CommsManager(
@@ -69,6 +71,7 @@ class ExampleTest {
             new FakePeers(),
             new FakeMembers(),
             new Monitoring() {},
+            new Problems(),
             ofTower);
     drone.handleConnected(now, "tower", PeerKind.STARLING, 2, 2);
     tower.handleConnected(now, "drone", PeerKind.STARLING, 1, 1);

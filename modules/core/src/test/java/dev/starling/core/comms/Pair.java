@@ -10,6 +10,7 @@ import dev.starling.core.monitor.FakeMembers;
 import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.problem.Problems;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +50,9 @@ final class Pair {
               return feature != Feature.BATCHES || readsBatches;
             }
           };
-      this.comms = new CommsManager(name, incarnation, config, links, peers, this, this, this);
+      this.comms =
+          new CommsManager(
+              name, incarnation, config, links, peers, this, this, new Problems(), this);
     }
 
     /** Receives a message from another node. */

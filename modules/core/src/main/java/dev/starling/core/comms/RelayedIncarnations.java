@@ -1,0 +1,124 @@
+package dev.starling.core.comms;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Right;
+import dev.starling.core.message.CommsMessage;
+import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.Problems;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
+import java.util.function.ToLongFunction;
+
+/**
+ * Does through relays what the hello does on a connection: tells a process that an earlier one of
+ * its name had a higher incarnation. Until it has raised its own, no critical message passes.
+ *
+ * <p>Each message of a critical session names the incarnation of its receiver, so any of them tells
+ * it. The <i>reminder</i> is an acknowledgement that belongs to no session. Relays of earlier
+ * releases forward that, which they would not do with a new type of message.
+ */
+final class RelayedIncarnations {
+  private static final long FIRST_PAUSE_NANOS = 1_000_000_000;
+  private static final int MAX_DOUBLINGS = 5;
+
+  /** No process has this incarnation. */
+  private static final long NO_SESSION = 0;
+
+  private static final Problems.Cause OUTDATED =
+      new Problems.Cause(Problem.Kind.PEER, "incarnation-outdated");
+
+  private static final String OUTDATED_TEXT =
+      "it has restarted behind a relay with an earlier clock, and no critical message passes;"
+          + " upgrade it, and grant \"write\" there to this node and the relay, or restart it with"
+          + " the right time";
+
+  private record Reminders(int count, long nextNanos) {}
+
+  private final Relays relays;
+  private final Outbound outbound;
+  private final PeerView connected;
+  private final MembershipView members;
+  private final ToLongFunction<String> ofSessions;
+  private final Problems problems;
+
+  /** Only for nodes with a route, so the routes bound its size. */
+  private final Map<String, Reminders> outdated = new HashMap<>();
+
+  private ObjLongConsumer<Now> raiseAbove = (now, seen) -> {};
+
+  RelayedIncarnations(
+      Relays relays,
+      Outbound outbound,
+      PeerView connected,
+      MembershipView members,
+      ToLongFunction<String> ofSessions,
+      Problems problems) {
+    this.relays = relays;
+    this.outbound = outbound;
+    this.connected = connected;
+    this.members = members;
+    this.ofSessions = ofSessions;
+    this.problems = problems;
+  }
+
+  void raiseWith(ObjLongConsumer<Now> action) {
+    raiseAbove = action;
+  }
+
+  /** Reminds the nodes that relays report with a lower incarnation than this node has known. */
+  void remindOutdated(Now now) {
+    Map<String, Reminders> before = new HashMap<>(outdated);
+    outdated.clear();
+    for (Route route : relays.routes().all().values()) {
+      String node = route.node();
+      long seen = Math.max(ofSessions.applyAsLong(node), members.incarnation(node).orElse(0));
+      if (route.incarnation() < seen) {
+        Reminders sent = before.getOrDefault(node, new Reminders(0, now.nanos()));
+        outdated.put(
+            node, now.nanos() - sent.nextNanos() < 0 ? sent : remind(now, route, seen, sent));
+        before.remove(node);
+      }
+    }
+    before.keySet().forEach(node -> problems.solved(OUTDATED, node));
+  }
+
+  private Reminders remind(Now now, Route route, long seen, Reminders sent) {
+    CommsMessage.CriticalAck reminder = new CommsMessage.CriticalAck(seen, NO_SESSION, 0, 0);
+    relays.answer(route.node(), outbound.incarnation(), reminder, route.via());
+    if (sent.count() == MAX_DOUBLINGS) {
+      problems.report(now.epochMillis(), OUTDATED, route.node(), OUTDATED_TEXT);
+    }
+    return new Reminders(
+        Math.min(sent.count() + 1, MAX_DOUBLINGS),
+        now.nanos() + (FIRST_PAUSE_NANOS << sent.count()));
+  }
+
+  /**
+   * A relayed message has arrived. As with a hello, only nodes that may write are believed, because
+   * a commander with a new incarnation steps down.
+   */
+  void handleRelayed(Now now, String relay, CommsMessage.Relayed message) {
+    long seen = addressee(message.payload());
+    if (seen > outbound.incarnation()
+        && !members.isReachable(message.origin())
+        && connected.may(relay, Right.WRITE)
+        && connected.rights().allows(message.origin(), Right.WRITE)) {
+      raiseAbove.accept(now, seen);
+    }
+  }
+
+  /** Returns the incarnation that a message is meant for, or the lowest value if it names none. */
+  private static long addressee(CommsMessage.Relayable message) {
+    if (message instanceof CommsMessage.Topical topical) {
+      return addressee(topical.payload());
+    } else if (message instanceof CommsMessage.Critical critical) {
+      return critical.receiver();
+    } else if (message instanceof CommsMessage.CriticalProbe probe) {
+      return probe.receiver();
+    }
+    return message instanceof CommsMessage.CriticalAck ack ? ack.session() : Long.MIN_VALUE;
+  }
+}
