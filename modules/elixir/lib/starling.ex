@@ -59,14 +59,22 @@ defmodule Starling do
   `:messages` belong to one node, so they come only from a node that you have named, or from the
   one in use if the client has `nodes: :auto`.
 
+  With `{:via, :messages}` or `{:via, {:topic, name}}`, each message arrives as
+  `{:starling, {:via, relay, event}}`. `relay` is the node that has relayed it, or `nil`.
+
   All subscribers of a client to one topic share one place on the JVM node. If a node refuses the
   subscription, the result is an error; if a later one does, that is logged, and the process
   receives `:missed`. See also `Starling.Topic.subscribe/2` and `Starling.Tags.watch/2`.
   """
-  @spec subscribe(nodes(), :data | :commander | :nodes | :messages) ::
+  @spec subscribe(
+          nodes(),
+          :data | :commander | :nodes | :messages | {:via, :messages | {:topic, String.t()}}
+        ) ::
           {:ok, pid()} | {:error, reason()}
   def subscribe(nodes, topic) when topic in [:data, :commander, :nodes, :messages],
     do: Starling.Subscription.start(nodes, topic, self())
+
+  def subscribe(nodes, {:via, _} = topic), do: Starling.Subscription.start(nodes, topic, self())
 
   @doc "Ends a subscription. Events that have already arrived stay in the mailbox."
   @spec unsubscribe(pid()) :: :ok

@@ -36,6 +36,7 @@ defmodule Starling.Feed do
 
   @doc "Returns the event that tells of an unknown number of lost ones."
   @spec missed(term()) :: {:starling, tuple()}
+  def missed({:via, topic}), do: missed(topic)
   def missed(topic) when is_atom(topic), do: {:starling, {:missed, :unknown}}
   def missed(topic), do: {:starling, {:missed, topic, :unknown}}
 
@@ -203,6 +204,7 @@ defmodule Starling.Feed do
   end
 
   @spec bound?(Client.t(), term()) :: boolean()
+  defp bound?(client, {:via, topic}), do: bound?(client, topic)
   defp bound?(client, topic), do: topic == :messages and client.listed != []
 
   @spec on_listed(Client.t(), term(), [pid()]) :: term()

@@ -45,7 +45,7 @@ public record CoreConfig(
     if (leaf) {
       topology = topology.withRole(Role.OBSERVER);
     }
-    if (leaf || !PartialView.mayTakePart(rights.of(node))) {
+    if (leaf || !PartialView.mayTakePart(rights.of(node), rights.mayRelay(node))) {
       view = ViewConfig.OFF;
     }
   }

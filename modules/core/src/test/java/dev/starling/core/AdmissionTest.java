@@ -132,6 +132,29 @@ class AdmissionTest {
   }
 
   @Test
+  void aNodeWithSendOwnSpeaksOnlyForItself() {
+    Rights rights = Rights.parse("self@* all\nmember@* send\n*@* Send-Own");
+    bench.input((core, now) -> core.sessions().handleRights(rights));
+    join(MEMBER);
+    join(READER);
+    bench.receive(READER, relayed(MEMBER, 1));
+    bench.receive(READER, relayed(READER, 2));
+    bench.receive(READER, new CommsMessage.Ordinary(Priority.HIGH, Value.of(3)));
+    bench.receive(MEMBER, relayed(READER, 4));
+
+    assertEquals(
+        List.of(Value.of(2), Value.of(3), Value.of(4)),
+        bench.events.stream()
+            .filter(SwarmEvent.MessageReceived.class::isInstance)
+            .map(event -> ((SwarmEvent.MessageReceived) event).body())
+            .toList());
+    assertEquals(List.of(READER), problems());
+
+    bench.input((core, now) -> core.sessions().handleRights(rights.grant(READER, Right.SEND)));
+    assertEquals(List.of(READER), bench.disconnects, "it connects again as a relay");
+  }
+
+  @Test
   void aMemberWithNewRightsConnectsAgain() {
     join(MEMBER);
     join(READER);

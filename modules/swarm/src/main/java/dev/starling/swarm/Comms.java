@@ -7,9 +7,11 @@ import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.internal.notes.RecordNotes;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages to other nodes and receives theirs. Low priorities are dropped on slow links, see
@@ -70,4 +72,14 @@ public interface Comms {
    * SwarmBuilder#criticalDeadline} has passed; others are dropped.
    */
   Subscription onMessage(Consumer<? super MessageReceived> handler);
+
+  /**
+   * Returns the neighbor that has relayed a message to this node; null if its sender has handed it
+   * over itself. TLS proves only the name of that neighbor, and {@code from} is what it claims.
+   *
+   * @param message the instance that a handler or listener has received, and not a copy
+   */
+  static @Nullable String via(MessageReceived message) {
+    return RecordNotes.VIA.get(message);
+  }
 }

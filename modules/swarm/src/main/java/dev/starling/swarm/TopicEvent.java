@@ -1,6 +1,8 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Priority;
+import dev.starling.swarm.internal.notes.RecordNotes;
+import org.jspecify.annotations.Nullable;
 
 /** What a subscriber of a {@link Topic} receives. */
 public sealed interface TopicEvent<T> {
@@ -9,7 +11,12 @@ public sealed interface TopicEvent<T> {
    *
    * @param from the full name of the publisher's node
    */
-  record Message<T>(String from, Priority priority, T value) implements TopicEvent<T> {}
+  record Message<T>(String from, Priority priority, T value) implements TopicEvent<T> {
+    /** Returns the neighbor that has relayed this message, or null, as {@link Comms#via} does. */
+    public @Nullable String via() {
+      return RecordNotes.VIA.get(this);
+    }
+  }
 
   /**
    * Stands for messages that this subscriber does not get.

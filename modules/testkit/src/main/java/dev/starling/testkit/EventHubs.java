@@ -13,6 +13,7 @@ import dev.starling.swarm.internal.lock.ShardGroups;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.swarm.internal.messaging.MessageInbox;
+import dev.starling.swarm.internal.notes.RecordNotes;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;
 import dev.starling.testkit.world.Observer;
@@ -80,6 +81,7 @@ final class EventHubs {
               Runnable::run,
               this::updateTasks);
       this.forget = forget;
+      process.core().comms().whenRelayed(RecordNotes.VIA::put);
       this.labels =
           new Labels(
               new ProcessAccess(process, hubs),

@@ -78,6 +78,29 @@ class RightsBeamTest {
     }
   }
 
+  @Test
+  void aSubscriberCanAskForTheRelayOfEachMessage() throws Exception {
+    try (Epmd epmd = Epmd.start();
+        Swarm jvm =
+            Swarm.builder().name("jvm@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port()).start();
+        Beam relay = Beam.start("relay@127.0.0.1", COOKIE, epmd.port())) {
+      String next = "receive {starling, {via, _, _} = %1$s} -> %1$s end";
+      relay.eval(
+          "S = {starling, 'jvm@127.0.0.1'}, ok = gen_server:call(S, {subscribe, {via, messages}, self()})");
+      relay.eval("ok = gen_server:call(S, {subscribe, {via, {topic, t}}, self()})");
+
+      var unused = jvm.topic("t", Integer.class).publish(1);
+      assertEquals("{via,nil,{topic,t,'jvm@127.0.0.1',1}}", relay.eval(next.formatted("Direct")));
+
+      relay.eval(
+          "S ! {starling, 1, hello, #{incarnation => 1, release => <<>>, versions => [1], features => [<<\"comms\">>]}},"
+              + " S ! {starling, 1, relayed, #{origin => <<\"far@h\">>, incarnation => 1, seq => 1, hops => 2,"
+              + " target => <<\"jvm@127.0.0.1\">>, kind => message, payload => #{priority => high, body => 2}}}");
+      assertEquals(
+          "{via,'relay@127.0.0.1',{message,far@h,high,2}}", relay.eval(next.formatted("Relayed")));
+    }
+  }
+
   private static void assertRefused(String right, String answer) {
     assertEquals(REFUSED + right + " on this node\">>}", answer);
   }

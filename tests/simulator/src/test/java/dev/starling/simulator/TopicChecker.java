@@ -80,7 +80,8 @@ final class TopicChecker {
     }
 
     @Override
-    public boolean take(String topic, String from, Priority priority, List<Value> values) {
+    public boolean take(
+        String topic, String from, @Nullable String via, Priority priority, List<Value> values) {
       boolean taken = true;
       for (Value value : values) {
         taken &= take(topic, from, priority, value.as(Integer.class));

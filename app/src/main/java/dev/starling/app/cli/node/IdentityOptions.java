@@ -73,7 +73,7 @@ public final class IdentityOptions {
       names = "--rights-file",
       paramLabel = "FILE",
       description =
-          "File with the rights of nodes, one pattern per line, such as \"sensor-*@* send\""
+          "File with the rights of nodes, one pattern per line, such as \"sensor-*@* send-own\""
               + " (default: all nodes may do everything).")
   private @Nullable Path rightsFile;
 

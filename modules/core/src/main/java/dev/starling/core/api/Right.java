@@ -11,7 +11,10 @@ public enum Right {
   LEAD,
   /** Changes the shared state. */
   WRITE,
-  /** Sends messages, relays those of others, and subscribes to those that others receive. */
+  /**
+   * Sends messages, relays those of others, and subscribes to those that others receive. {@link
+   * Rights#grantSendOwn} grants it without relaying.
+   */
   SEND,
   /** Calls functions of the program. */
   CALL;

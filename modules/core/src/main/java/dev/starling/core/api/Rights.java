@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * Rights rights =
  *     Rights.NONE
  *         .grant("app-*@10.0.0.*", Right.values())
- *         .grant("sensor-*@*", Right.SEND);
+ *         .grantSendOwn("sensor-*@*");
  * }</pre>
  */
 public final class Rights {
@@ -30,6 +30,7 @@ public final class Rights {
   public static final Rights ALL = NONE.grant("*@*", Right.values());
 
   private static final String ALL_RIGHTS = "all";
+  private static final String SEND_OWN = "send-own";
   private static final int MAX_GRANTS = 10_000;
   private static final int MAX_LINE_CHARACTERS = 1_000;
   private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\h)#.*");
@@ -55,14 +56,29 @@ public final class Rights {
   public Rights grant(String nodes, Right... rights) {
     Set<Right> granted = EnumSet.noneOf(Right.class);
     Collections.addAll(granted, rights);
+    return with(Grant.of(nodes, granted, granted.contains(Right.SEND)));
+  }
+
+  /**
+   * Adds {@link Right#SEND} without permission to relay. A relay can name any sender, so grant this
+   * to nodes that may only speak for themselves. In a file, it is {@code send-own}.
+   *
+   * @throws IllegalArgumentException if {@code nodes} is no pattern, see {@link #grant}
+   */
+  public Rights grantSendOwn(String nodes) {
+    return with(Grant.of(nodes, EnumSet.of(Right.SEND), false));
+  }
+
+  private Rights with(Grant grant) {
     List<Grant> more = new ArrayList<>(grants);
-    more.add(Grant.of(nodes, Collections.unmodifiableSet(granted)));
+    more.add(grant);
     return new Rights(List.copyOf(more));
   }
 
   /**
-   * Reads one grant from each line: a pattern, and the names of rights or {@code all} in any case,
-   * separated by blanks or commas. Ignores empty lines, and what follows a {@code #}.
+   * Reads one grant from each line: a pattern, and the names of rights, {@code send-own} or {@code
+   * all} in any case, separated by blanks or commas. Ignores empty lines, and what follows a {@code
+   * #}.
    *
    * @throws IllegalArgumentException if a line has another form or more than 1,000 characters
    *     before its comment, or if there are more than 10,000 grants; the message names the line
@@ -83,7 +99,7 @@ public final class Rights {
               "too much text; accepted: %s grants of %s characters"
                   .formatted(MAX_GRANTS, MAX_LINE_CHARACTERS));
         }
-        grants.add(Grant.of(pattern(nodes.group()), read(content.substring(nodes.end()))));
+        grants.add(read(pattern(nodes.group()), content.substring(nodes.end())));
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
       }
@@ -96,9 +112,14 @@ public final class Rights {
     return word.replaceFirst("(@[^:]+):$", "$1").replaceFirst("^([\"'])(.*)\\1$", "$2");
   }
 
-  private static Set<Right> read(String list) {
+  private static Grant read(String nodes, String list) {
+    boolean relays = false;
     Set<Right> rights = EnumSet.noneOf(Right.class);
     for (String word : WORD.matcher(list).results().map(MatchResult::group).toList()) {
+      if (word.equalsIgnoreCase(SEND_OWN)) {
+        rights.add(Right.SEND);
+        continue;
+      }
       List<Right> named =
           Arrays.stream(Right.values())
               .filter(
@@ -106,11 +127,19 @@ public final class Rights {
               .toList();
       if (named.isEmpty()) {
         throw new IllegalArgumentException(
-            "\"" + word + "\" is no right; accepted: " + ALL_RIGHTS + ", " + names());
+            "\""
+                + word
+                + "\" is no right; accepted: "
+                + ALL_RIGHTS
+                + ", "
+                + names()
+                + ", "
+                + SEND_OWN);
       }
       rights.addAll(named);
+      relays |= named.contains(Right.SEND);
     }
-    return Collections.unmodifiableSet(rights);
+    return Grant.of(nodes, rights, relays);
   }
 
   private static String names() {
@@ -136,9 +165,14 @@ public final class Rights {
     return of(node).contains(right);
   }
 
+  /** Returns whether a node may pass on the messages, links and tags of other nodes. */
+  public boolean mayRelay(String node) {
+    return this == ALL || grants.stream().anyMatch(grant -> grant.relays && grant.matches(node));
+  }
+
   /** The rights of the nodes with matching names. */
-  private record Grant(Pattern name, Pattern host, Set<Right> rights) {
-    static Grant of(String nodes, Set<Right> rights) {
+  private record Grant(Pattern name, Pattern host, Set<Right> rights, boolean relays) {
+    static Grant of(String nodes, Set<Right> rights, boolean relays) {
       int at = nodes.indexOf('@');
       if (at <= 0 || at == nodes.length() - 1 || at != nodes.lastIndexOf('@')) {
         throw new IllegalArgumentException(
@@ -151,7 +185,8 @@ public final class Rights {
       return new Grant(
           Pattern.compile(regex(nodes.substring(0, at))),
           Pattern.compile(regex(nodes.substring(at + 1)), Pattern.CASE_INSENSITIVE),
-          rights);
+          Collections.unmodifiableSet(rights),
+          relays);
     }
 
     private static String regex(String pattern) {

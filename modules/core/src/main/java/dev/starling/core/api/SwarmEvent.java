@@ -88,7 +88,8 @@ public sealed interface SwarmEvent {
    * A message was received.
    *
    * @param number counts the messages that this process has received, from 1
-   * @param from the full name of the sender
+   * @param from the full name of the sender. If the message was relayed, that is what the neighbor
+   *     {@code Comms.via(message)} claims
    * @param priority its priority; null if the sender is a plain BEAM node
    * @param redelivered whether the message may have been received before, by this process or an
    *     earlier one with the same node name

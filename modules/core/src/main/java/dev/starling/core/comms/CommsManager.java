@@ -26,6 +26,7 @@ import dev.starling.core.problem.Problems;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,11 @@ public final class CommsManager implements Protocol {
   /** Sets who is told that a node behind relays knows a higher incarnation of this one. */
   public void whenOutdated(ObjLongConsumer<Now> raiseAbove) {
     incarnations.raiseWith(raiseAbove);
+  }
+
+  /** Sets who learns, before its event is emitted, which neighbor has relayed a message. */
+  public void whenRelayed(BiConsumer<SwarmEvent.MessageReceived, String> listener) {
+    inbound.whenRelayed(listener);
   }
 
   /** From now on, this node connects to most members only when it has messages for them. */
@@ -388,14 +394,18 @@ public final class CommsManager implements Protocol {
       this.lastHop = lastHop;
     }
 
+    private @Nullable String via() {
+      return lastHop.equals(from) ? null : lastHop;
+    }
+
     @Override
     public void handle(CommsMessage.Ordinary message) {
-      inbound.handle(now, from, message.priority(), message.body());
+      inbound.handle(now, from, via(), message.priority(), message.body());
     }
 
     @Override
     public void handle(CommsMessage.Critical message) {
-      answer(inbound.handleCritical(now, from, message, outbound.incarnation()));
+      answer(inbound.handleCritical(now, from, via(), message, outbound.incarnation()));
     }
 
     @Override
@@ -445,7 +455,7 @@ public final class CommsManager implements Protocol {
 
     @Override
     public void handle(CommsMessage.Topical message) {
-      topics.handle(now, from, message);
+      topics.handle(now, from, via(), message);
     }
 
     @Override
@@ -457,7 +467,7 @@ public final class CommsManager implements Protocol {
   /** A plain BEAM node has sent a message. */
   public void handlePlain(Now now, String from, Value body) {
     if (!admission.isClosed()) {
-      inbound.handle(now, from, null, body);
+      inbound.handle(now, from, null, null, body);
     }
   }
 

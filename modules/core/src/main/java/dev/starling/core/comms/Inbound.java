@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class Inbound {
   /** Critical messages that are not handled yet, by the number of their event. */
   private final Map<Long, Open> open = new HashMap<>();
 
+  private BiConsumer<SwarmEvent.MessageReceived, String> relayed = (message, via) -> {};
   private long received;
   private long openBytes;
   private int openToSelf;
@@ -59,6 +61,10 @@ final class Inbound {
     this.events = events;
   }
 
+  void whenRelayed(BiConsumer<SwarmEvent.MessageReceived, String> listener) {
+    relayed = listener;
+  }
+
   SendOutcome sendToSelf(Now now, Value body, long bytes, Priority priority, Completion last) {
     if (priority != Priority.CRITICAL) {
       last.complete(SendOutcome.SENT);
@@ -72,13 +78,13 @@ final class Inbound {
       openBytesToSelf += bytes;
       open.put(received + 1, new Open(self, 0, 0, 0, bytes, last));
     }
-    emit(now, self, priority, false, body);
+    emit(now, self, null, priority, false, body);
     return SendOutcome.SENT;
   }
 
   /** A message that is not critical. */
-  void handle(Now now, String from, @Nullable Priority priority, Value body) {
-    emit(now, from, priority, false, body);
+  void handle(Now now, String from, @Nullable String via, @Nullable Priority priority, Value body) {
+    emit(now, from, via, priority, false, body);
   }
 
   /**
@@ -108,7 +114,11 @@ final class Inbound {
 
   /** Returns the acknowledgement to send now, or null. */
   CommsMessage.@Nullable CriticalAck handleCritical(
-      Now now, String from, CommsMessage.Critical critical, long incarnation) {
+      Now now,
+      String from,
+      @Nullable String via,
+      CommsMessage.Critical critical,
+      long incarnation) {
     CriticalReceiver receiver =
         receiver(from, critical.session(), critical.receiver(), critical.floor(), incarnation);
     if (receiver == null) {
@@ -124,7 +134,7 @@ final class Inbound {
         open.put(
             received + 1,
             new Open(from, critical.session(), critical.receiver(), number, bytes, null));
-        emit(now, from, Priority.CRITICAL, critical.again(), body);
+        emit(now, from, via, Priority.CRITICAL, critical.again(), body);
       } else {
         allTaken = false;
       }
@@ -220,8 +230,18 @@ final class Inbound {
     openBytes = 0;
   }
 
-  private void emit(Now now, String from, @Nullable Priority priority, boolean again, Value body) {
-    events.accept(
-        new SwarmEvent.MessageReceived(now.epochMillis(), ++received, from, priority, again, body));
+  private void emit(
+      Now now,
+      String from,
+      @Nullable String via,
+      @Nullable Priority priority,
+      boolean again,
+      Value body) {
+    SwarmEvent.MessageReceived message =
+        new SwarmEvent.MessageReceived(now.epochMillis(), ++received, from, priority, again, body);
+    if (via != null) {
+      relayed.accept(message, via);
+    }
+    events.accept(message);
   }
 }

@@ -30,7 +30,7 @@ public final class TopicChannel {
   /** Receives the messages of topics. */
   public interface Receiver {
     /** Returns false to refuse a message. Only the sender of a critical one learns that. */
-    default boolean take(String from, Priority priority, Value body) {
+    default boolean take(String from, @Nullable String via, Priority priority, Value body) {
       return false;
     }
 
@@ -120,12 +120,12 @@ public final class TopicChannel {
     receiver.handle(now, from, message);
   }
 
-  void handle(Now now, String from, CommsMessage.Topical topical) {
+  void handle(Now now, String from, @Nullable String via, CommsMessage.Topical topical) {
     CommsMessage.Relayable message = topical.payload();
     if (message instanceof CommsMessage.Ordinary ordinary) {
-      receiver.take(from, ordinary.priority(), ordinary.body());
+      receiver.take(from, via, ordinary.priority(), ordinary.body());
     } else if (message instanceof CommsMessage.Critical critical) {
-      handleCritical(from, critical);
+      handleCritical(from, via, critical);
     } else if (message instanceof CommsMessage.CriticalProbe probe) {
       CriticalReceiver session = enter(from, probe.session(), probe.receiver(), probe.floor());
       if (session != null) {
@@ -141,13 +141,13 @@ public final class TopicChannel {
     }
   }
 
-  private void handleCritical(String from, CommsMessage.Critical critical) {
+  private void handleCritical(String from, @Nullable String via, CommsMessage.Critical critical) {
     CriticalReceiver session =
         enter(from, critical.session(), critical.receiver(), critical.floor());
     if (session != null) {
       long number = critical.number();
       for (Value body : critical.bodies()) {
-        session.handleAtOnce(number++, () -> receiver.take(from, Priority.CRITICAL, body));
+        session.handleAtOnce(number++, () -> receiver.take(from, via, Priority.CRITICAL, body));
       }
     }
   }

@@ -3,7 +3,6 @@ package dev.starling.core.label;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
-import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelMessage;
@@ -154,8 +153,7 @@ public final class LabelExchange implements Protocol {
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
     if (greeting.supports(Feature.LABELS)) {
-      handleConnected(
-          now, greeting.node(), greeting.rights().contains(Right.SEND), greeting.hello().labels());
+      handleConnected(now, greeting.node(), greeting.mayRelay(), greeting.hello().labels());
     }
   }
 

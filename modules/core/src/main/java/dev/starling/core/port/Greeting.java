@@ -9,6 +9,7 @@ import java.util.Set;
  * The hello of a member, with what its session knows about it.
  *
  * @param rights what the member may do on this node
+ * @param mayRelay whether it may pass on what other nodes have sent
  * @param features what it has announced on this connection, including this hello
  * @param before what it had announced on this connection before this hello
  */
@@ -16,6 +17,7 @@ public record Greeting(
     ConnectedPeer peer,
     SessionMessage.Hello hello,
     Set<Right> rights,
+    boolean mayRelay,
     Set<Feature> features,
     Set<Feature> before) {
   /** Returns the name of the member. */

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * themselves, such as links and forwarded changes, are refused silently.
  */
 final class Admission {
+  private static final String MAY_NOT_RELAY =
+      "it has handed over a message in the name of another node, which is refused here, because the"
+          + " rights of this node grant it only \"send-own\"; if it is a trusted relay, grant it \"send\"";
+
   private final PeerView peers;
   private final Problems problems;
   private long refusals;
@@ -44,7 +48,18 @@ final class Admission {
     if (refused != null && used != null) {
       refuse(now, refused, used);
     }
-    return refused == null;
+    return refused == null && (session.mayRelay || admitsWithoutRelaying(now, session, message));
+  }
+
+  /** Without its links, no route leads through a member. */
+  private boolean admitsWithoutRelaying(Now now, Session session, Message message) {
+    if (message instanceof CommsMessage.Relayed relayed
+        && !relayed.origin().equals(session.node())) {
+      refusals++;
+      problems.occurred(now, Problem.Kind.RIGHTS, session.node(), 1, MAY_NOT_RELAY);
+      return false;
+    }
+    return !(message instanceof CommsMessage.Links || message instanceof CommsMessage.LinksDigest);
   }
 
   /** Returns the node that lacks a right for this message; null if none does. */

@@ -2,6 +2,7 @@ package dev.starling.core.session;
 
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
 import dev.starling.core.link.LinkPeer;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
@@ -19,6 +20,9 @@ public final class Session implements LinkPeer {
   /** What the peer may do on this node. */
   Set<Right> rights;
 
+  /** Whether it may pass on what other nodes have sent. */
+  boolean mayRelay;
+
   /** Until when a visible peer may take to show its kind, on the clock of {@code Now.nanos}. */
   long joinNanos;
 
@@ -35,9 +39,10 @@ public final class Session implements LinkPeer {
 
   boolean member;
 
-  Session(ConnectedPeer peer, Set<Right> rights, long joinNanos, long handshakeStartNanos) {
+  Session(ConnectedPeer peer, Rights all, long joinNanos, long handshakeStartNanos) {
     this.peer = peer;
-    this.rights = rights;
+    this.rights = all.of(peer.node());
+    this.mayRelay = all.mayRelay(peer.node());
     this.joinNanos = joinNanos;
     this.handshakeStartNanos = handshakeStartNanos;
   }

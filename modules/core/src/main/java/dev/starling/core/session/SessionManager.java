@@ -108,7 +108,7 @@ public final class SessionManager implements Timed, HealthListener {
     Session session =
         new Session(
             peer,
-            sessions.rights().of(peer.node()),
+            sessions.rights(),
             now.nanos() + intervalNanos,
             now.nanos() - peer.handshakeNanos());
     sessions.add(session);
@@ -187,8 +187,11 @@ public final class SessionManager implements Timed, HealthListener {
     protocols.handleRightsChanged();
     for (Session session : sessions.all()) {
       Set<Right> before = session.rights;
+      boolean relayed = session.mayRelay;
       session.rights = changed.of(session.node());
-      if (session.kind == PeerKind.STARLING && !session.rights.equals(before)) {
+      session.mayRelay = changed.mayRelay(session.node());
+      if (session.kind == PeerKind.STARLING
+          && (!session.rights.equals(before) || session.mayRelay != relayed)) {
         links.disconnect(session.node());
       }
     }
@@ -310,7 +313,8 @@ public final class SessionManager implements Timed, HealthListener {
     incarnation.sendStart(session);
     if (session.member) {
       protocols.handleGreeted(
-          now, new Greeting(session.peer, hello, session.rights, features, before));
+          now,
+          new Greeting(session.peer, hello, session.rights, session.mayRelay, features, before));
     }
     long seen = hello.seen().orElse(incarnation.micros());
     if (seen > incarnation.micros() && session.rights.contains(Right.WRITE)) {

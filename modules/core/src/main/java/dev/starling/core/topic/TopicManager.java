@@ -95,8 +95,13 @@ public final class TopicManager implements Protocol {
 
   /** The subscribers of this process. Called within an input, so they must only queue. */
   public interface Subscribers {
-    /** Returns whether the topic has subscribers, and each has taken all values. */
-    default boolean take(String topic, String from, Priority priority, List<Value> values) {
+    /**
+     * Returns whether the topic has subscribers, and each has taken all values.
+     *
+     * @param via the neighbor that has relayed them; null if none has
+     */
+    default boolean take(
+        String topic, String from, @Nullable String via, Priority priority, List<Value> values) {
       return false;
     }
 
@@ -240,7 +245,7 @@ public final class TopicManager implements Protocol {
     joinGaps.handlePublished(now, message.topic);
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
-      boolean taken = subscribers.take(message.topic, self, message.priority, message.values);
+      boolean taken = subscribers.take(message.topic, self, null, message.priority, message.values);
       SendOutcome ifCritical =
           taken ? SendOutcome.DELIVERED : SendOutcome.dropped(SendOutcome.Reason.NOT_TAKEN);
       message
@@ -364,7 +369,7 @@ public final class TopicManager implements Protocol {
 
   private final class FromOthers implements TopicChannel.Receiver {
     @Override
-    public boolean take(String from, Priority priority, Value body) {
+    public boolean take(String from, @Nullable String via, Priority priority, Value body) {
       Envelope message = Envelope.of(body);
       if (message == null || message.to() != audience.ownId(message.topic())) {
         return false;
@@ -386,7 +391,7 @@ public final class TopicManager implements Protocol {
       if (lost > 0) {
         subscribers.lost(message.topic(), lost);
       }
-      return values.isEmpty() || subscribers.take(message.topic(), from, priority, values);
+      return values.isEmpty() || subscribers.take(message.topic(), from, via, priority, values);
     }
 
     @Override

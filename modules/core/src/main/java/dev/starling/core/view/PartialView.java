@@ -89,10 +89,8 @@ public final class PartialView implements Protocol {
   }
 
   /** Returns whether a node may forward records, changes and messages for others. */
-  public static boolean mayTakePart(Set<Right> rights) {
-    return rights.contains(Right.LEAD)
-        && rights.contains(Right.WRITE)
-        && rights.contains(Right.SEND);
+  public static boolean mayTakePart(Set<Right> rights, boolean mayRelay) {
+    return rights.contains(Right.LEAD) && rights.contains(Right.WRITE) && mayRelay;
   }
 
   /** Returns whether the protocol has started. It never stops. */
@@ -134,7 +132,7 @@ public final class PartialView implements Protocol {
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (!greeting.supports(Feature.VIEWS) || !mayTakePart(greeting.rights())) {
+    if (!greeting.supports(Feature.VIEWS) || !mayTakePart(greeting.rights(), greeting.mayRelay())) {
       return;
     }
     String node = greeting.node();

@@ -106,7 +106,8 @@ final class LockBench implements ProtocolEffects {
     SessionMessage.Hello hello =
         new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(), "");
     ConnectedPeer peer = new ConnectedPeer(node, 1, true, true, 0);
-    locks.handleGreeted(now(), new Greeting(peer, hello, Set.of(Right.WRITE), features, Set.of()));
+    locks.handleGreeted(
+        now(), new Greeting(peer, hello, Set.of(Right.WRITE), false, features, Set.of()));
     locks.settle(now());
   }
 

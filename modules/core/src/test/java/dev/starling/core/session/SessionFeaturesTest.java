@@ -3,6 +3,7 @@ package dev.starling.core.session;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.starling.core.api.Rights;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
@@ -10,14 +11,13 @@ import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.ConnectedPeer;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SessionFeaturesTest {
   @Test
   void aPeerGetsOnlyMessagesOfFeaturesThatItHasAnnounced() {
     Session session =
-        new Session(new ConnectedPeer("b@127.0.0.1", 1, true, true, 0), Set.of(), 0, 0);
+        new Session(new ConnectedPeer("b@127.0.0.1", 1, true, true, 0), Rights.NONE, 0, 0);
     Message vote = new VoteMessage.TermReleased(1);
     assertNotNull(session.readable(vote), "its hello has not arrived");
 

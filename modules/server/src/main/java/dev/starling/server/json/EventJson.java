@@ -19,6 +19,7 @@ import dev.starling.core.api.SwarmEvent.RoleChanged;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.SwarmEvent.StatusChange;
 import dev.starling.server.internal.JsonNames;
+import dev.starling.swarm.Comms;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -120,11 +121,14 @@ public final class EventJson {
           .put("to", JsonNames.of(change.to()));
     }
     if (event instanceof MessageReceived message) {
-      return start(message.atMillis(), "message_received")
-          .put("from", message.from())
-          .put("priority", JsonNames.ofNullable(message.priority()))
-          .put("redelivered", message.redelivered())
-          .put("body", message.body());
+      Fields fields =
+          start(message.atMillis(), "message_received")
+              .put("from", message.from())
+              .put("priority", JsonNames.ofNullable(message.priority()))
+              .put("redelivered", message.redelivered())
+              .put("body", message.body());
+      String via = Comms.via(message);
+      return via == null ? fields : fields.put("via", via);
     }
     if (event instanceof EventsMissed missed) {
       return start(missed.atMillis(), "reset");

@@ -9,6 +9,7 @@ import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.server.internal.JsonNames;
+import dev.starling.swarm.internal.notes.RecordNotes;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -153,6 +154,17 @@ class MessagesTest {
     assertEquals(
         "[{\"at\":8,\"from\":\"beam@h\",\"priority\":null,\"redelivered\":false,\"body\":[\"ok\",1.5]},"
             + "{\"at\":7,\"from\":\"b@h\",\"priority\":\"critical\",\"redelivered\":true,\"body\":{\"a\":null}}]",
+        api.get(MESSAGES).body());
+  }
+
+  @Test
+  void namesTheRelayOfAMessage() throws Exception {
+    MessageReceived message = new MessageReceived(7, 1, "b@h", Priority.HIGH, false, Value.of(1));
+    RecordNotes.VIA.put(message, "relay@h");
+    api.swarm.emit(message);
+
+    assertEquals(
+        "[{\"at\":7,\"from\":\"b@h\",\"priority\":\"high\",\"redelivered\":false,\"body\":1,\"via\":\"relay@h\"}]",
         api.get(MESSAGES).body());
   }
 

@@ -37,6 +37,7 @@ import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.messaging.PlainMessageServer;
 import dev.starling.swarm.internal.messaging.StarlingServer;
 import dev.starling.swarm.internal.messaging.UserConnector;
+import dev.starling.swarm.internal.notes.RecordNotes;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.topic.TopicHub;
@@ -160,8 +161,10 @@ final class NodeParts {
         settings.coreConfig(
             node.name(), Incarnations.creation(incarnation), Release.VERSION, discovers, leases);
     StateJournal.Image kept = disk == null ? StateJournal.Image.EMPTY : disk.recoveredState();
-    return new SwarmCore(
-        config, incarnation, kept, disk, new SplittableRandom(), transport, events);
+    SwarmCore core =
+        new SwarmCore(config, incarnation, kept, disk, new SplittableRandom(), transport, events);
+    core.comms().whenRelayed(RecordNotes.VIA::put);
+    return core;
   }
 
   /**

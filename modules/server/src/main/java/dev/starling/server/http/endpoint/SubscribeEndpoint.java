@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 record SubscribeEndpoint(NodeHandle node, EventsEndpoint streams) implements Endpoint {
   private record Message(long at, String type, String from, String priority, Value value) {}
 
+  private record Relayed(
+      long at, String type, String from, String priority, Value value, String via) {}
+
   private record Missed(long at, String type, @Nullable Long count, String cause, String detail) {}
 
   @Override
@@ -92,9 +95,12 @@ record SubscribeEndpoint(NodeHandle node, EventsEndpoint streams) implements End
     }
     TopicEvent.Message<Value> message = (TopicEvent.Message<Value>) event;
     String priority = JsonNames.of(message.priority());
+    long at = System.currentTimeMillis();
+    String via = message.via();
     return data(
-        new Message(
-            System.currentTimeMillis(), "message", message.from(), priority, message.value()));
+        via == null
+            ? new Message(at, "message", message.from(), priority, message.value())
+            : new Relayed(at, "message", message.from(), priority, message.value(), via));
   }
 
   private static String missed(@Nullable Long count, String cause, String detail) {

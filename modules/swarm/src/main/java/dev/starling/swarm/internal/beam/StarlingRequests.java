@@ -16,11 +16,13 @@ import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.Comms;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -192,7 +194,9 @@ public final class StarlingRequests {
         return tags.watch(tuple.get(1), events);
       } else if (tuple.arity() == 2 && tuple.get(0).equals(TopicRequests.TOPIC)) {
         requireSend(args);
-        return topics.listen(tuple.get(1), events);
+        return topics.listen(tuple.get(1), false, events);
+      } else if (tuple.arity() == 2 && tuple.get(0).equals(Via.TAG)) {
+        return sourceWithVia(args, tuple.get(1), events);
       }
       throw args.wrong(0, "an atom, {tags, Map} or {topic, Name}");
     }
@@ -207,6 +211,25 @@ public final class StarlingRequests {
           if (content != null) {
             events.accept(content);
           }
+        });
+  }
+
+  private Subscription sourceWithVia(RequestArguments args, Term topic, Consumer<Term> events) {
+    requireSend(args);
+    if (topic instanceof TupleTerm tuple
+        && tuple.arity() == 2
+        && tuple.get(0).equals(TopicRequests.TOPIC)) {
+      return topics.listen(tuple.get(1), true, events);
+    } else if (!topic.equals(RequestArguments.lowerCase(Topic.MESSAGES))) {
+      throw args.wrong(0, "{via, messages} or {via, {topic, Name}}");
+    }
+    return messages(
+        event -> {
+          Term content = Objects.requireNonNull(content(event));
+          events.accept(
+              event instanceof SwarmEvent.MessageReceived message
+                  ? Via.wrap(Comms.via(message), content)
+                  : content);
         });
   }
 

@@ -83,7 +83,7 @@ record TopicRequests(Topics topics, Executor reads) {
   }
 
   /** Passes on the event for each message and each gap. They name the topic as it was given. */
-  TopicSubscription listen(Term given, Consumer<Term> events) {
+  TopicSubscription listen(Term given, boolean withVia, Consumer<Term> events) {
     String name = RequestArguments.nameOf(given);
     if (name == null) {
       throw new IllegalArgumentException("the name of a topic is an atom or text");
@@ -93,7 +93,8 @@ record TopicRequests(Topics topics, Executor reads) {
             event -> {
               if (event instanceof TopicEvent.Message<Value> message) {
                 Term value = ValueCodec.toTerm(message.value());
-                events.accept(TupleTerm.of(TOPIC, given, Atom.of(message.from()), value));
+                Term content = TupleTerm.of(TOPIC, given, Atom.of(message.from()), value);
+                events.accept(withVia ? Via.wrap(message.via(), content) : content);
               } else if (event instanceof TopicEvent.Missed<Value> missed) {
                 Term count =
                     missed.count() == 0 ? Atom.of("unknown") : IntegerTerm.of(missed.count());

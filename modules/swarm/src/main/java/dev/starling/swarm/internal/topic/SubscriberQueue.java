@@ -7,6 +7,7 @@ import dev.starling.core.api.ValueMemory;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicEvent.Cause;
 import dev.starling.swarm.internal.events.SerialQueue;
+import dev.starling.swarm.internal.notes.RecordNotes;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -34,13 +35,15 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
   private int messages;
 
   /** Messages that arrived together, with their size. All queues of their topic share them. */
-  record Waiting(String from, Priority priority, List<Value> values, long bytes) implements Item {
-    static Waiting of(String from, Priority priority, List<Value> values) {
+  record Waiting(
+      String from, @Nullable String via, Priority priority, List<Value> values, long bytes)
+      implements Item {
+    static Waiting of(String from, @Nullable String via, Priority priority, List<Value> values) {
       long bytes = 0;
       for (Value value : values) {
         bytes += MESSAGE_BYTES + ValueMemory.bytes(value);
       }
-      return new Waiting(from, priority, values, bytes);
+      return new Waiting(from, via, priority, values, bytes);
     }
   }
 
@@ -163,7 +166,11 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
       miss(1, Cause.UNREADABLE, "a value from " + batch.from() + " does not fit: " + why);
       return;
     }
-    call(new TopicEvent.Message<>(batch.from(), batch.priority(), value));
+    TopicEvent.Message<T> event = new TopicEvent.Message<>(batch.from(), batch.priority(), value);
+    if (batch.via() != null) {
+      RecordNotes.VIA.put(event, batch.via());
+    }
+    call(event);
   }
 
   private void miss(long count, Cause cause, String detail) {

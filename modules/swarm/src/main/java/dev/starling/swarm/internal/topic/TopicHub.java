@@ -110,9 +110,10 @@ public final class TopicHub implements TopicManager.Subscribers {
   }
 
   @Override
-  public boolean take(String topic, String from, Priority priority, List<Value> values) {
+  public boolean take(
+      String topic, String from, @Nullable String via, Priority priority, List<Value> values) {
     received.add(values.size());
-    SubscriberQueue.Waiting messages = SubscriberQueue.Waiting.of(from, priority, values);
+    SubscriberQueue.Waiting messages = SubscriberQueue.Waiting.of(from, via, priority, values);
     List<SubscriberQueue<?>> all = of(topic);
     boolean taken = !all.isEmpty();
     for (SubscriberQueue<?> queue : all) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +69,8 @@ class InterruptedPublishingTest {
   private static TopicManager.Subscribers throwing(Error error) {
     return new TopicManager.Subscribers() {
       @Override
-      public boolean take(String topic, String from, Priority priority, List<Value> values) {
+      public boolean take(
+          String topic, String from, @Nullable String via, Priority priority, List<Value> values) {
         throw error;
       }
     };
