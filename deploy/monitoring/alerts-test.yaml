@@ -35,6 +35,48 @@ tests:
       - eval_time: 12m
         alertname: StarlingSwarmMissing
 
+  - name: a single lost critical message, also before the first scrape
+    interval: 1m
+    input_series:
+      - series: starling_critical_lost_total{job="fleet", instance="a"}
+        values: 0x14 1x20
+      - series: starling_critical_lost_total{job="fleet", instance="b"}
+        values: _x15 1x20
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: StarlingCriticalLost
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fleet, instance: a}
+            exp_annotations:
+              summary: a has given up critical messages.
+              runbook: docs/operations/alerts.md#starlingcriticallost
+          - exp_labels: {severity: critical, job: fleet, instance: b}
+            exp_annotations:
+              summary: b has given up critical messages.
+              runbook: docs/operations/alerts.md#starlingcriticallost
+      - eval_time: 30m
+        alertname: StarlingCriticalLost
+
+  - name: messages that end by their lifetime cause no alert, and others do
+    interval: 1m
+    input_series:
+      - series: starling_messages_total{job="fleet", instance="a", priority="high", outcome="dropped"}
+        values: 0+60x20
+      - series: starling_messages_outlived_total{job="fleet", instance="a"}
+        values: 0+60x20
+      - series: starling_messages_total{job="fleet", instance="b", priority="high", outcome="dropped"}
+        values: 0+61x20
+      - series: starling_messages_outlived_total{job="fleet", instance="b"}
+        values: 0+60x20
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: StarlingMessagesDropped
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet, instance: b, priority: high}
+            exp_annotations:
+              summary: b keeps dropping messages of high priority.
+              runbook: docs/operations/alerts.md#starlingmessagesdropped
+
   - name: a split swarm of which each part has a commander
     interval: 1m
     input_series:

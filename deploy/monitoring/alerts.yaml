@@ -108,12 +108,26 @@ groups:
           summary: "{{ $labels.instance }} offers more than its link to {{ $labels.node }} carries."
           runbook: docs/operations/alerts.md#starlinglinkoverloaded
 
-      # Messages of low priority are dropped on purpose while a link is slow.
+      # The second half finds losses before the first scrape, which increase() cannot see.
+      - alert: StarlingCriticalLost
+        expr: |
+          increase(starling_critical_lost_total[10m]) > 0
+            or (starling_critical_lost_total > 0 unless last_over_time(starling_critical_lost_total[1d] offset 10m))
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has given up critical messages."
+          runbook: docs/operations/alerts.md#starlingcriticallost
+
+      # Messages of low priority, and those that end by their chosen lifetime, are dropped on purpose.
       - alert: StarlingMessagesDropped
         expr: |
           sum by (namespace, job, instance, priority) (
             increase(starling_messages_total{outcome=~"dropped|rejected", priority!="low"}[5m])
           ) > 0
+            unless on (namespace, job, instance)
+              sum by (namespace, job, instance) (increase(starling_messages_total{outcome=~"dropped|rejected", priority!="low"}[5m]))
+                < 0.5 + sum by (namespace, job, instance) (increase(starling_messages_outlived_total[5m]))
         for: 10m
         labels:
           severity: warning

@@ -6,6 +6,7 @@ import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.PartialView;
@@ -33,6 +34,7 @@ public record CoreConfig(
     HealthConfig health,
     OverlayConfig overlay,
     CommsConfig comms,
+    WaitForAbsent waitForAbsent,
     TopologyConfig topology,
     ViewConfig view,
     Rights rights,
@@ -70,6 +72,7 @@ public record CoreConfig(
         health,
         overlay,
         comms,
+        WaitForAbsent.WITH_LEAVES,
         topology,
         view,
         rights,

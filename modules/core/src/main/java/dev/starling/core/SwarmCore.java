@@ -7,6 +7,7 @@ import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Monitoring;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lifecycle.JournalStatus;
+import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.lock.LockManager;
@@ -240,6 +241,7 @@ public final class SwarmCore implements Timed {
             random,
             output);
     comms.preferRelays(topology::isRelay);
+    comms.waitForAbsent(config.waitForAbsent(), this::isKnown);
     comms.whenOutdated(this::raiseIncarnation);
     this.locks =
         new LockManager(
@@ -262,7 +264,7 @@ public final class SwarmCore implements Timed {
         new LabelExchange(self, config.creation(), config.health(), monitor.members(), output);
     this.topics =
         new TopicManager(
-            comms.topics(),
+            comms,
             labels,
             monitor.members(),
             peers,
@@ -323,6 +325,7 @@ public final class SwarmCore implements Timed {
             topology,
             locks,
             labels,
+            new LastMessages(comms, topics),
             problems,
             config.election(),
             journal != null);
@@ -363,6 +366,15 @@ public final class SwarmCore implements Timed {
       // A lease store can name a commander that discovery has not reported yet.
       connector.handleReachable(now, node);
     }
+  }
+
+  /**
+   * A program may send at once after the start, before discovery has named the configured nodes.
+   */
+  private boolean isKnown(String node) {
+    return connector.isCandidate(node)
+        || discovery.isSearching()
+        || overlay.latestIncarnation(node).isPresent();
   }
 
   private void raiseIncarnation(Now now, long seen) {

@@ -36,6 +36,8 @@ import org.springframework.util.unit.DataSize;
  * @param antiEntropyInterval How often they compare it otherwise. Default: 60s.
  * @param replicaRetention How long version vectors list earlier processes. Default: 24h.
  * @param criticalDeadline How long to retry a critical message. Default: 60s.
+ * @param waitForAbsent Whether a critical message waits for a known node that is no member.
+ *     Default: with leaves.
  * @param fsync When a write to the data directory is complete. Default: always.
  * @param bufferMemory Memory for queues and buffers, such as 64MB. Default: half of the heap.
  * @param storeMemory Memory for shared data. Default: a quarter of the heap.
@@ -63,6 +65,7 @@ record NodeProperties(
     @Nullable Duration antiEntropyInterval,
     @Nullable Duration replicaRetention,
     @Nullable Duration criticalDeadline,
+    @Nullable Boolean waitForAbsent,
     @Nullable Fsync fsync,
     @Nullable DataSize bufferMemory,
     @Nullable DataSize storeMemory,
@@ -89,6 +92,7 @@ record NodeProperties(
     ifSet(antiEntropyInterval, builder::antiEntropyInterval);
     ifSet(replicaRetention, builder::replicaRetention);
     ifSet(criticalDeadline, builder::criticalDeadline);
+    ifSet(waitForAbsent, builder::waitForAbsent);
     ifSet(fsync, builder::fsync);
     ifSet(bufferMemory, size -> builder.bufferMemory(size.toBytes()));
     ifSet(storeMemory, size -> builder.storeMemory(size.toBytes()));

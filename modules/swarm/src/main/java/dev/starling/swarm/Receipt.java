@@ -1,7 +1,9 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.SendOutcome;
+import dev.starling.swarm.internal.notes.RecordNotes;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,6 +21,18 @@ public record Receipt(SortedMap<String, SendOutcome> outcomes) {
   /** Copies the outcomes. */
   public Receipt {
     outcomes = Collections.unmodifiableSortedMap(new TreeMap<>(outcomes));
+  }
+
+  /**
+   * Returns the subscribing nodes that were down because they had fallen silent. They have no
+   * outcome, since the receipt does not wait for them. A critical message still reaches them if the
+   * same process returns within {@link SwarmBuilder#criticalDeadline}; others do not.
+   *
+   * <p>This is no component of the record: {@code equals} ignores it, and a copy names nobody.
+   */
+  public SortedSet<String> absent() {
+    List<String> nodes = RecordNotes.ABSENT.get(this);
+    return nodes == null ? new TreeSet<>() : new TreeSet<>(nodes);
   }
 
   /** Returns the nodes that have confirmed a critical message. */

@@ -8,6 +8,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.internal.NettyVersion;
@@ -83,6 +84,7 @@ public final class SwarmBuilder {
   private Duration syncInterval = OverlayConfig.DEFAULT.syncInterval();
   private Duration antiEntropyInterval = OverlayConfig.DEFAULT.antiEntropyInterval();
   private Duration criticalDeadline = CommsConfig.DEFAULT.criticalDeadline();
+  private WaitForAbsent waitForAbsent = WaitForAbsent.WITH_LEAVES;
   private Quorum quorum = TopologyConfig.DEFAULT.quorum();
   private @Nullable Duration lease;
   private @Nullable LeaseStore leases;
@@ -403,6 +405,17 @@ public final class SwarmBuilder {
   }
 
   /**
+   * Whether a critical message waits until its {@linkplain #criticalDeadline deadline} for a node
+   * that is no member: one that has left, was forgotten, or is named by discovery and has not been
+   * reached yet. Otherwise it is rejected at once, as it is for a name that this node does not
+   * know. Default: true for messages to and from {@linkplain #leaf leaves}, false for others.
+   */
+  public SwarmBuilder waitForAbsent(boolean wait) {
+    this.waitForAbsent = wait ? WaitForAbsent.ALWAYS : WaitForAbsent.NEVER;
+    return this;
+  }
+
+  /**
    * How many votes a commander needs, including its own. Default: 1, there is no vote and each
    * partition has its own commander.
    *
@@ -612,6 +625,7 @@ public final class SwarmBuilder {
             .withIntervals(syncInterval, antiEntropyInterval)
             .withReplicaRetention(replicaRetention),
         CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
+        waitForAbsent,
         new TopologyConfig(quorum, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
         rights,
         rightsFile,

@@ -69,7 +69,7 @@ class CriticalBatchSizeTest {
   private long batchBytesIfPeersHave(Set<Feature> features) {
     SwarmCore core = publisher();
     return new TopicManager(
-            core.comms().topics(),
+            core.comms(),
             core.labels(),
             core.monitor().members(),
             new Announced(features),

@@ -197,6 +197,7 @@ class TopicsTest {
     assertTrue(swarm.advanceUntil(() -> news("a").subscribers().isEmpty(), ofSeconds(60)));
     assertEquals(Map.of(), await(news("a").publish("one", CRITICAL)).outcomes());
     news("a").publish("two", CRITICAL);
+    swarm.advance(ofSeconds(61)); // Until their deadline, both wait.
     swarm.heal("a", "b");
     assertSeen(60, "b LOST 0", "b LOST 0", "b LOST 2");
   }

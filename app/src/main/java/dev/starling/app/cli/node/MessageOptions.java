@@ -20,6 +20,14 @@ final class MessageOptions {
   private Duration criticalDeadline = CommsConfig.DEFAULT.criticalDeadline();
 
   @Option(
+      names = "--wait-for-absent",
+      fallbackValue = "true",
+      description =
+          "Let critical messages wait for a configured or once known node that is no member now,"
+              + " instead of rejecting them (default: only to and from leaves).")
+  private @Nullable Boolean waitForAbsent;
+
+  @Option(
       names = "--buffer-memory",
       paramLabel = "SIZE",
       converter = SizeText.class,
@@ -47,6 +55,9 @@ final class MessageOptions {
 
   void applyTo(SwarmBuilder builder) {
     builder.criticalDeadline(criticalDeadline).busyPolling(busyPolling).pacing(pacing);
+    if (waitForAbsent != null) {
+      builder.waitForAbsent(waitForAbsent);
+    }
     if (bufferMemory != null) {
       builder.bufferMemory(bufferMemory);
     }

@@ -23,6 +23,7 @@ import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.problem.Problems;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +56,8 @@ public final class CommsManager implements Protocol {
   private final SendAdmission admission;
   private final TopicChannel topics;
   private final RelayedIncarnations incarnations;
+  private final AwaitedNames awaited;
+  private final CriticalLedger ledger;
 
   public CommsManager(
       String self,
@@ -77,7 +80,11 @@ public final class CommsManager implements Protocol {
     this.outbound =
         new Outbound(
             incarnation, peers, links, relays, node -> connected.supports(node, Feature.BATCHES));
-    this.admission = new SendAdmission(self, config, peers, inbound, relays, outbound, monitoring);
+    this.awaited = new AwaitedNames(connected);
+    this.ledger = new CriticalLedger(problems);
+    this.admission =
+        new SendAdmission(
+            self, config, peers, members, awaited, inbound, relays, outbound, monitoring);
     this.topics =
         new TopicChannel(
             new Inbound(self, config, event -> {}), peers, links, relays, outbound, admission);
@@ -107,6 +114,30 @@ public final class CommsManager implements Protocol {
   /** Sets who learns, before its event is emitted, which neighbor has relayed a message. */
   public void whenRelayed(BiConsumer<SwarmEvent.MessageReceived, String> listener) {
     inbound.whenRelayed(listener);
+  }
+
+  /**
+   * Sets which critical messages wait for a node that is no member.
+   *
+   * @param isKnown whether settings, discovery or stored data name a node
+   */
+  public void waitForAbsent(WaitForAbsent which, Predicate<String> isKnown) {
+    awaited.configure(which, isKnown);
+  }
+
+  /** Returns whether critical messages wait for a node even if it is no member. */
+  public boolean waitsFor(String node) {
+    return awaited.contains(node);
+  }
+
+  /** Returns for how long a critical message waits. */
+  public Duration criticalDeadline() {
+    return config.criticalDeadline();
+  }
+
+  /** Returns the part that knows the unconfirmed and the lost critical messages. */
+  public CriticalLedger ledger() {
+    return ledger;
   }
 
   /** From now on, this node connects to most members only when it has messages for them. */
@@ -145,11 +176,14 @@ public final class CommsManager implements Protocol {
    */
   public SendOutcome send(
       Now now, String node, Value body, Priority priority, long lifetimeNanos, Completion last) {
-    return admission.send(now, node, body, priority, lifetimeNanos, outcomes.count(priority, last));
+    Completion counted =
+        outcomes.count(priority, priority == Priority.CRITICAL ? ledger.track(node, last) : last);
+    return admission.send(now, node, body, priority, lifetimeNanos, counted);
   }
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
+    awaited.handleMet(greeting.node());
     // A peer without that feature counts as a plain BEAM node.
     PeerKind kind = greeting.supports(Feature.COMMS) ? PeerKind.STARLING : PeerKind.BEAM;
     handleConnected(
@@ -206,8 +240,7 @@ public final class CommsManager implements Protocol {
       inbound.forget(peer.node);
       topics.inbound().forget(peer.node);
     }
-    peer.incarnation = peerIncarnation;
-    peer.creation = creation;
+    peer.setProcess(peerIncarnation, creation);
   }
 
   /** A connection ended. */
@@ -239,6 +272,8 @@ public final class CommsManager implements Protocol {
   public void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.StatusChange change) {
       handleReachabilityChanged(now, change.node());
+    } else if (event instanceof SwarmEvent.NodeUp up && members.isMember(up.node())) {
+      awaited.handleMet(up.node());
     }
   }
 
@@ -281,6 +316,7 @@ public final class CommsManager implements Protocol {
    */
   @Override
   public void handleForgotten(String node) {
+    awaited.handleForgotten(node);
     CommsPeer peer = peers.get(node);
     if (peer != null && !peer.connected) {
       peers.changed();
@@ -530,6 +566,11 @@ public final class CommsManager implements Protocol {
     }
   }
 
+  @Override
+  public void settle(Now now) {
+    ledger.report(now);
+  }
+
   /** Applies changed routes to peers without a working connection. */
   public void handleRoutesChanged(Now now) {
     peers.changed();
@@ -544,8 +585,7 @@ public final class CommsManager implements Protocol {
     Route route = peer.wantsRelay() ? relays.routeTo(peer.node) : null;
     String via = route == null ? null : route.via();
     if (route != null && route.incarnation() > peer.incarnation) {
-      peer.incarnation = route.incarnation();
-      peer.creation = route.creation();
+      peer.setProcess(route.incarnation(), route.creation());
     }
     if (Objects.equals(via, peer.via)) {
       return;
@@ -570,6 +610,12 @@ public final class CommsManager implements Protocol {
         : Math.min(relays.untilNextNanos(now), outbound.untilNextNanos(now));
   }
 
+  /** Returns whether a message to a node could leave now, or after a dial that is under way. */
+  public boolean hasPathTo(String node) {
+    CommsPeer peer = peers.get(node);
+    return node.equals(self) || (peer != null && (peer.isReachable() || peer.dialing));
+  }
+
   /** Returns the quality of the link to a node. */
   public LinkQuality quality(String node) {
     CommsPeer peer = peers.get(node);
@@ -591,6 +637,11 @@ public final class CommsManager implements Protocol {
   /** Returns how many messages this node should have relayed and dropped instead. */
   public long relayDrops() {
     return relays.drops();
+  }
+
+  /** Returns how many sent messages above the priority low ended by their chosen lifetime. */
+  public long outlivedMessages() {
+    return peers.outlivedMessages();
   }
 
   /** Returns how many own and relayed messages were dropped because their time had passed. */

@@ -91,6 +91,9 @@ final class CommsPeer {
 
     /** Messages that have left a queue because their time had passed. */
     long expired;
+
+    /** See {@link CommsManager#outlivedMessages}. */
+    long outlived;
   }
 
   CommsPeer(String node, long firstNumber, QueuedTotal ofAll) {
@@ -98,6 +101,17 @@ final class CommsPeer {
     this.ofAll = ofAll;
     this.critical = new CriticalSender(firstNumber);
     this.topical = new CriticalSender(firstNumber);
+  }
+
+  /** Sets the process. Publications that have waited for an earlier one need not cross the link. */
+  void setProcess(long nextIncarnation, long nextCreation) {
+    if (creation != 0 && creation != nextCreation) {
+      topical
+          .removeWaiting(message -> message.awaitsReturn)
+          .forEach(message -> drop(message, Reason.NOT_TAKEN));
+    }
+    incarnation = nextIncarnation;
+    creation = nextCreation;
   }
 
   /** Messages take another path now. */
@@ -176,14 +190,21 @@ final class CommsPeer {
 
   private void dropStale(long nowNanos) {
     sweeps = false;
-    List<QueuedMessage> stale = new ArrayList<>();
-    for (Queue<QueuedMessage> queue : waiting.values()) {
+    for (Priority priority : waiting.keySet()) {
+      Queue<QueuedMessage> queue = queue(priority);
+      List<QueuedMessage> stale = new ArrayList<>();
       queue.removeIf(message -> message.untilStaleNanos(nowNanos) <= 0 && stale.add(message));
       for (QueuedMessage message : queue) {
         sweepIn(nowNanos, Math.max(message.untilStaleNanos(nowNanos), SWEEP_NANOS));
       }
+      stale.forEach(message -> dropOutlived(message, priority));
     }
-    stale.forEach(message -> drop(message, Reason.EXPIRED));
+  }
+
+  /** The lifetime that the sender has chosen is over. */
+  void dropOutlived(QueuedMessage message, Priority priority) {
+    ofAll.outlived += message.topical || priority == Priority.LOW ? 0 : 1;
+    drop(message, Reason.EXPIRED);
   }
 
   int criticalInFlight() {
@@ -225,7 +246,12 @@ final class CommsPeer {
     expired(plain.expire(nowNanos));
     Queue<QueuedMessage> high = queue(Priority.HIGH);
     while (!high.isEmpty() && high.element().untilExpiredNanos(nowNanos) <= 0) {
-      drop(high.remove(), Reason.EXPIRED);
+      QueuedMessage message = high.remove();
+      if (message.untilStaleNanos(nowNanos) <= 0) {
+        dropOutlived(message, Priority.HIGH);
+      } else {
+        drop(message, Reason.EXPIRED);
+      }
     }
     if (untilSweepNanos(nowNanos) <= 0) {
       dropStale(nowNanos);

@@ -58,6 +58,13 @@ final class CommsPeers {
     return peer != null && peer.forgotten ? null : peer;
   }
 
+  /** Returns the peer for a node that is no member. It is removed once it is idle. */
+  CommsPeer absent(String node) {
+    CommsPeer peer = add(node);
+    peer.forgotten = true;
+    return peer;
+  }
+
   /**
    * Removes a peer. If the node returns, its session continues, so message numbers must not start
    * again from 1.
@@ -83,6 +90,10 @@ final class CommsPeers {
   /** Returns the total size of the messages that wait for all nodes. */
   long queuedBytes() {
     return queued.bytes;
+  }
+
+  long outlivedMessages() {
+    return queued.outlived;
   }
 
   long expiredMessages() {

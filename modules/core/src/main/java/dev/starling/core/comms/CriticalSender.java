@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,6 +146,13 @@ final class CriticalSender {
     Deque<QueuedMessage> all = new ArrayDeque<>(waiting);
     waiting.clear();
     return all;
+  }
+
+  /** Removes and returns the matching ones of the messages that have no number yet. */
+  List<QueuedMessage> removeWaiting(Predicate<QueuedMessage> which) {
+    List<QueuedMessage> removed = waiting.stream().filter(which).toList();
+    waiting.removeIf(which);
+    return removed;
   }
 
   /** Messages take another path now. Earlier ones may be lost, or may arrive after later ones. */

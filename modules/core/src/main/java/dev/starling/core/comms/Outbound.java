@@ -223,7 +223,7 @@ final class Outbound implements Source {
         next = peer.queue(priority).poll()) {
       long leftNanos = next.untilStaleNanos(now.nanos());
       if (leftNanos <= 0) {
-        peer.drop(next, SendOutcome.Reason.EXPIRED);
+        peer.dropOutlived(next, priority);
       } else if (next.topical && peer.kind == PeerKind.BEAM) {
         peer.drop(next, SendOutcome.Reason.NOT_TAKEN);
       } else {

@@ -36,6 +36,9 @@ final class QueuedMessage {
 
   boolean wasSent;
 
+  /** Whether it was published to a process that was down, and is of no use to a later one. */
+  boolean awaitsReturn;
+
   /** How long it may wait in all, from {@link #queuedNanos}; {@link #NEVER} without a lifetime. */
   long lifetimeNanos = NEVER;
 

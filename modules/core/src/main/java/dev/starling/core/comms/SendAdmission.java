@@ -7,6 +7,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.api.Value;
+import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ final class SendAdmission {
   private final CommsConfig config;
   private final OverlayLimits limits;
   private final CommsPeers peers;
+  private final MembershipView members;
+  private final AwaitedNames awaited;
   private final Inbound inbound;
   private final Relays relays;
   private final Outbound outbound;
@@ -26,6 +29,8 @@ final class SendAdmission {
       String self,
       CommsConfig config,
       CommsPeers peers,
+      MembershipView members,
+      AwaitedNames awaited,
       Inbound inbound,
       Relays relays,
       Outbound outbound,
@@ -34,6 +39,8 @@ final class SendAdmission {
     this.config = config;
     this.limits = new OverlayLimits(config.maxMessageBytes(), OverlayLimits.DEFAULT.maxDepth(), 0);
     this.peers = peers;
+    this.members = members;
+    this.awaited = awaited;
     this.inbound = inbound;
     this.relays = relays;
     this.outbound = outbound;
@@ -68,10 +75,14 @@ final class SendAdmission {
       return inbound.sendToSelf(now, body, bytes, priority, last);
     }
     CommsPeer peer = peers.member(node);
+    if (peer == null && priority == Priority.CRITICAL && awaited.contains(node)) {
+      peer = peers.absent(node);
+    }
     if (peer == null) {
       return end(null, count, SendOutcome.rejected(Reason.UNKNOWN_NODE), last);
     }
     if (!hasRoom(peer, count, bytes, topical)) {
+      outbound.releaseIfIdle(peer);
       return end(peer, count, SendOutcome.rejected(Reason.QUEUE_FULL), last);
     }
     relays.distant().connect(now, node);
@@ -91,6 +102,7 @@ final class SendAdmission {
     QueuedMessage message =
         new QueuedMessage(body, count, bytes, topical, topical ? counted(peer, count, last) : last);
     message.lifetimeNanos = lifetimeNanos;
+    message.awaitsReturn = topical && !peer.connected && !members.isLive(node);
     peer.enqueue(now.nanos(), message, priority, config);
     outbound.handleQueued(now, peer, priority);
     return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;

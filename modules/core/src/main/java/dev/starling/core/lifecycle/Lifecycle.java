@@ -63,6 +63,7 @@ public final class Lifecycle implements Protocol {
   private final TopologyManager topology;
   private final LockManager locks;
   private final LabelExchange labels;
+  private final LastMessages messages;
   private final Problems problems;
   private final ElectionOptions options;
   private final boolean durable;
@@ -107,6 +108,7 @@ public final class Lifecycle implements Protocol {
       TopologyManager topology,
       LockManager locks,
       LabelExchange labels,
+      LastMessages messages,
       Problems problems,
       ElectionOptions options,
       boolean durable) {
@@ -116,6 +118,7 @@ public final class Lifecycle implements Protocol {
     this.topology = topology;
     this.locks = locks;
     this.labels = labels;
+    this.messages = messages;
     this.problems = problems;
     this.options = options;
     this.durable = durable;
@@ -123,6 +126,7 @@ public final class Lifecycle implements Protocol {
 
   @Override
   public void settle(Now now) {
+    messages.update(now);
     awaitsLabels = (awaitsLabels || lacksData()) && labels.isIncomplete(now);
     long decided = topology.mandate(now).decisions();
     changed |= decided != decisions;
@@ -135,6 +139,11 @@ public final class Lifecycle implements Protocol {
       decisions = decided;
       followElection(now);
     }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return messages.untilNextNanos(now);
   }
 
   private boolean mayLook(Now now) {
@@ -315,6 +324,7 @@ public final class Lifecycle implements Protocol {
   /** The program has written for the last time. */
   public void handleLastWrite(Now now) {
     overlay.markForHandover(now);
+    messages.beginWaiting(now);
   }
 
   /** Returns whether everything is handed over that can be. */
@@ -337,7 +347,8 @@ public final class Lifecycle implements Protocol {
   }
 
   private List<Unfinished> unfinished(Participation own) {
-    return Stream.of(unfinishedData(own), own.unfinished(), locks.unfinishedShards())
+    return Stream.of(
+            unfinishedData(own), own.unfinished(), locks.unfinishedShards(), messages.unfinished())
         .filter(Objects::nonNull)
         .toList();
   }

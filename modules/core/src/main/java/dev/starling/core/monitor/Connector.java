@@ -247,6 +247,11 @@ public final class Connector implements Protocol {
     return candidates.expectsAtLeast(nodes);
   }
 
+  /** Returns whether settings, discovery or an earlier connection have named a node. */
+  public boolean isCandidate(String node) {
+    return candidates.get(node) != null;
+  }
+
   /** Returns whether a requested node is about to be dialed. */
   public boolean isRequested(String node) {
     Candidate candidate = candidates.get(node);

@@ -16,6 +16,7 @@ final class Audience {
   static final long NONE = -1;
 
   private final LabelExchange labels;
+  private final AbsentSubscribers absent;
   private final Predicate<String> mayReceive;
 
   /** Only for topics with a subscriber, so the labels bound its size. */
@@ -25,10 +26,21 @@ final class Audience {
    * Another process that subscribes.
    *
    * @param id differs after a restart, and after the process has unsubscribed in between
-   * @param live false while it is down or lacks the right. It gets no messages, but learns their
-   *     number if it returns
    */
-  record Subscriber(String node, long id, boolean live) {}
+  record Subscriber(String node, long id, Reach reach) {
+    boolean live() {
+      return reach == Reach.LIVE;
+    }
+  }
+
+  /** Which messages a subscriber gets. It learns the number of the others once it is live again. */
+  enum Reach {
+    LIVE,
+    /** It is one of the {@link AbsentSubscribers}. Only critical messages wait for it. */
+    ABSENT,
+    /** It has ended, or lacks the right. */
+    NONE
+  }
 
   private record Own(long id, long sinceNanos) {}
 
@@ -39,9 +51,10 @@ final class Audience {
 
   private long ownVersion;
 
-  Audience(LabelExchange labels, Predicate<String> mayReceive) {
+  Audience(LabelExchange labels, AbsentSubscribers absent, Predicate<String> mayReceive) {
     this.mayReceive = mayReceive;
     this.labels = labels;
+    this.absent = absent;
   }
 
   /** Labels, members or rights have changed. */
@@ -77,12 +90,12 @@ final class Audience {
     List<Subscriber> all = cache.get(topic);
     if (all == null) {
       all = new ArrayList<>();
-      for (LabelRecord record : labels.includingDown()) {
+      List<LabelRecord> records = new ArrayList<>(labels.includingDown());
+      records.addAll(absent.forgotten());
+      for (LabelRecord record : records) {
         long id = id(record, topic);
         if (id != NONE) {
-          String node = record.node();
-          boolean live = labels.snapshot().of(node) != null && mayReceive.test(node);
-          all.add(new Subscriber(node, id, live));
+          all.add(new Subscriber(record.node(), id, reach(record.node())));
         }
       }
       all.sort(Comparator.comparing(Subscriber::node));
@@ -91,6 +104,15 @@ final class Audience {
       }
     }
     return all;
+  }
+
+  private Reach reach(String node) {
+    if (!mayReceive.test(node)) {
+      return Reach.NONE;
+    }
+    return labels.snapshot().of(node) != null
+        ? Reach.LIVE
+        : absent.contains(node) ? Reach.ABSENT : Reach.NONE;
   }
 
   /** The value of the label counts the subscriptions of its process. */

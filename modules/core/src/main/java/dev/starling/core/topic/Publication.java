@@ -4,6 +4,8 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.Completion;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +28,8 @@ public final class Publication {
   private final Consumer<SortedMap<String, SendOutcome>> done;
   private final Consumer<Throwable> failed;
   private final SortedMap<String, SendOutcome> outcomes = new TreeMap<>();
+
+  private final List<String> absent = new ArrayList<>(0);
 
   // Each counts one more until all copies are made.
   private int open = 1;
@@ -79,6 +83,15 @@ public final class Publication {
       }
       finishOne(healthyLink);
     };
+  }
+
+  void addAbsent(String node) {
+    absent.add(node);
+  }
+
+  /** Returns a view of the subscribers that were out of reach. It is complete with the outcomes. */
+  public List<String> absent() {
+    return Collections.unmodifiableList(absent);
   }
 
   /** Returns whether the publisher accepts outcomes that are not final, and asks for no proof. */

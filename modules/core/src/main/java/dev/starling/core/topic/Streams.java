@@ -6,6 +6,7 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Completion;
+import dev.starling.core.comms.CriticalLedger;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
@@ -35,6 +36,8 @@ final class Streams implements Timed {
   private final TopicChannel channel;
   private final Audience audience;
   private final SilentReaders silent;
+  private final AbsentSubscribers absent;
+  private final CriticalLedger ledger;
   private final LongSupplier random;
   private final Map<Key, Stream> streams = new LinkedHashMap<>();
 
@@ -49,12 +52,12 @@ final class Streams implements Timed {
   private record Load(List<Value> values, long bytes, long lifetimeNanos) {
     static final Load MARK = new Load(List.of(), 0, CommsManager.NO_LIFETIME);
 
-    static Load of(Publication message) {
+    static Load of(List<Value> values, long lifetimeNanos) {
       long bytes = 0;
-      for (Value value : message.values) {
+      for (Value value : values) {
         bytes += OverlayLimits.size(value);
       }
-      return new Load(message.values, bytes, message.lifetimeNanos);
+      return new Load(values, bytes, lifetimeNanos);
     }
   }
 
@@ -96,6 +99,9 @@ final class Streams implements Timed {
     /** Its messages and marks without a final outcome. */
     int open;
 
+    /** Its critical values without a final outcome. */
+    int unconfirmed;
+
     /** How often a mark was due since the last message. */
     long checks;
 
@@ -105,10 +111,18 @@ final class Streams implements Timed {
     }
   }
 
-  Streams(TopicChannel channel, Audience audience, SilentReaders silent, LongSupplier random) {
+  Streams(
+      TopicChannel channel,
+      Audience audience,
+      SilentReaders silent,
+      AbsentSubscribers absent,
+      CriticalLedger ledger,
+      LongSupplier random) {
     this.channel = channel;
     this.audience = audience;
     this.silent = silent;
+    this.absent = absent;
+    this.ledger = ledger;
     this.random = random;
   }
 
@@ -121,7 +135,7 @@ final class Streams implements Timed {
     Stream stream = streams.computeIfAbsent(key, none -> new Stream(random.getAsLong() >>> 1));
     stream.follow(subscribers);
     stream.number += message.values.size();
-    Load load = Load.of(message);
+    Load load = Load.of(message.values, message.lifetimeNanos);
     for (Reader reader : stream.readers) {
       if (reader.subscriber.live()) {
         String node = reader.subscriber.node();
@@ -129,8 +143,16 @@ final class Streams implements Timed {
         if (message.skipsSilentNodes()) {
           last = silent.watch(now, node, message, load.bytes(), last);
         }
+        if (key.priority() == Priority.CRITICAL) {
+          last = accounted(stream, reader, message.values.size(), last);
+        }
         reader.checks = 0;
-        send(now, key, stream, reader, load, key.priority(), last);
+        send(now, key, stream, reader, stream.number, load, key.priority(), last);
+      } else if (reader.subscriber.reach() == Audience.Reach.ABSENT) {
+        message.addAbsent(reader.subscriber.node());
+        if (key.priority() == Priority.CRITICAL) {
+          queueForAbsent(now, key, stream, reader, message.values);
+        }
       }
     }
     if (!unchecked) {
@@ -139,15 +161,54 @@ final class Streams implements Timed {
     }
   }
 
+  /** Queues each value by itself, since the batch was not sized for the link that will return. */
+  private void queueForAbsent(Now now, Key key, Stream stream, Reader reader, List<Value> values) {
+    boolean expected = absent.isExpectedBack(reader.subscriber.node());
+    long number = stream.number - values.size();
+    for (Value value : values) {
+      Load load = Load.of(List.of(value), CommsManager.NO_LIFETIME);
+      Completion last =
+          expected ? accounted(stream, reader, 1, Completion.IGNORED) : Completion.IGNORED;
+      send(now, key, stream, reader, ++number, load, Priority.CRITICAL, last);
+    }
+  }
+
+  private Completion accounted(Stream stream, Reader reader, int values, Completion last) {
+    reader.unconfirmed += values;
+    return outcome -> {
+      reader.unconfirmed -= values;
+      // A live subscriber reports itself what it cannot take, and is owed nothing once it has left.
+      if (!reader.subscriber.live() || (!hasArrived(outcome) && stream.readers.contains(reader))) {
+        ledger.handleOutcome(reader.subscriber.node(), values, outcome);
+      }
+      last.complete(outcome);
+    };
+  }
+
+  /** See {@link TopicManager#unconfirmed}. */
+  Map<String, Integer> unconfirmed() {
+    Map<String, Integer> counts = new HashMap<>();
+    streams.forEach(
+        (key, stream) -> {
+          stream.follow(audience.of(key.topic()));
+          for (Reader reader : stream.readers) {
+            if (reader.unconfirmed > 0) {
+              counts.merge(reader.subscriber.node(), reader.unconfirmed, Integer::sum);
+            }
+          }
+        });
+    return counts;
+  }
+
   private void send(
       Now now,
       Key key,
       Stream stream,
       Reader reader,
+      long number,
       Load load,
       Priority priority,
       Completion last) {
-    long number = stream.number;
     Envelope envelope =
         new Envelope(
             key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, load.values());
@@ -174,7 +235,7 @@ final class Streams implements Timed {
     long checks = ++reader.checks;
     if (critical || Long.bitCount(checks) == 1 || checks % MAX_CHECKS_BETWEEN_MARKS == 0) {
       Priority priority = critical ? Priority.CRITICAL : key.priority();
-      send(now, key, stream, reader, Load.MARK, priority, Completion.IGNORED);
+      send(now, key, stream, reader, stream.number, Load.MARK, priority, Completion.IGNORED);
     }
   }
 

@@ -7,11 +7,13 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.Membership;
+import dev.starling.core.port.Ending;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
@@ -56,6 +58,7 @@ public final class TopicManager implements Protocol {
   private final PeerView peers;
   private final BooleanSupplier joined;
   private final Audience audience;
+  private final AbsentSubscribers absent;
   private final Streams streams;
   private final SilentReaders silent;
   private final Confirmations confirmations;
@@ -122,7 +125,7 @@ public final class TopicManager implements Protocol {
    * @param joined whether this node has members, and knows the subscriptions of all
    */
   public TopicManager(
-      TopicChannel channel,
+      CommsManager comms,
       LabelExchange labels,
       Membership members,
       PeerView peers,
@@ -132,10 +135,11 @@ public final class TopicManager implements Protocol {
     this.peers = peers;
     this.joined = joined;
     Predicate<String> maySubscribe = node -> peers.rights().allows(node, Right.SEND);
-    this.audience = new Audience(labels, maySubscribe);
+    this.channel = comms.topics();
+    this.absent = new AbsentSubscribers(labels, members, comms);
+    this.audience = new Audience(labels, absent, maySubscribe);
     this.silent = new SilentReaders(peers::silentNanos);
-    this.streams = new Streams(channel, audience, silent, random);
-    this.channel = channel;
+    this.streams = new Streams(channel, audience, silent, absent, comms.ledger(), random);
     this.gaps = new Gaps(members, maySubscribe);
     this.joinGaps = new JoinGaps(audience);
     this.confirmations =
@@ -243,6 +247,9 @@ public final class TopicManager implements Protocol {
   private void makeCopies(Now now, Publication message) {
     updateJoined(now);
     joinGaps.handlePublished(now, message.topic);
+    if (absent.expire(now)) {
+      handleAudienceChanged();
+    }
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
       boolean taken = subscribers.take(message.topic, self, null, message.priority, message.values);
@@ -281,6 +288,11 @@ public final class TopicManager implements Protocol {
         });
   }
 
+  /** Returns how many critical values each subscribing node has yet to confirm. */
+  public Map<String, Integer> unconfirmed() {
+    return streams.unconfirmed();
+  }
+
   private void updateJoined(Now now) {
     if (!joinGaps.hasJoined() && joined.getAsBoolean()) {
       joinGaps.handleJoined(now);
@@ -308,6 +320,7 @@ public final class TopicManager implements Protocol {
   /** An event of the monitor. */
   @Override
   public void handleMemberChanged(Now now, SwarmEvent event) {
+    absent.handleMemberChanged(now, event);
     String why = gaps.after(now, event);
     if (why != null) {
       subscribers.mayHaveMissed(null, why);
@@ -324,6 +337,13 @@ public final class TopicManager implements Protocol {
     }
     if (event instanceof SwarmEvent.NodeUp || event instanceof SwarmEvent.NodeForgotten) {
       // The labels of a member that was down end without a new snapshot.
+      handleAudienceChanged();
+    }
+  }
+
+  @Override
+  public void handleEnded(Now now, String node, Ending ending) {
+    if (ending == Ending.LEFT && absent.remove(node)) {
       handleAudienceChanged();
     }
   }

@@ -13,6 +13,8 @@ final class MetricHelp {
           "Number of nodes that are connected, being dialed, or known to discovery";
       case "candidates_refused" ->
           "Number of node names that were ignored because there were too many";
+      case "critical_lost" ->
+          "Number of own critical messages and copies of publications that were given up";
       case "dials" -> "Number of attempts to connect to a node";
       case "dials_failed" -> "Number of attempts to connect to a node that failed";
       case "discovery_failures" ->
@@ -40,6 +42,8 @@ final class MetricHelp {
           "Number of own and relayed messages dropped at the end of their lifetime or deadline";
       case "messages_lost" -> "Number of received messages that could not be decoded";
       case "messages_malformed" -> "Number of messages between nodes that were not valid";
+      case "messages_outlived" ->
+          "Number of own messages of high or normal priority that ended by their chosen lifetime";
       case "messages_too_large" -> "Number of received messages that were too large";
       case "messages_undeliverable" -> "Number of messages to a process that does not exist";
       case "messages_unhandled" ->

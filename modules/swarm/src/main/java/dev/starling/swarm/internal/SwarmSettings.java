@@ -6,6 +6,7 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
@@ -48,6 +49,7 @@ public record SwarmSettings(
     HealthConfig health,
     OverlayConfig overlay,
     CommsConfig comms,
+    WaitForAbsent waitForAbsent,
     TopologyConfig topology,
     Rights rights,
     @Nullable RightsInFile rightsFile,
@@ -77,6 +79,7 @@ public record SwarmSettings(
         health,
         memory().applyTo(overlay),
         memory().applyTo(comms),
+        waitForAbsent,
         topology,
         mesh == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
         rights,

@@ -3,6 +3,7 @@ package dev.starling.testkit.world;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
@@ -133,6 +134,7 @@ public final class SimulatedProcess implements Transport {
         world.healthConfig(host),
         world.overlayConfig(host),
         world.commsConfig(),
+        WaitForAbsent.WITH_LEAVES,
         world.topologyConfig(host),
         world.viewConfig(node),
         world.rights(),

@@ -16,11 +16,13 @@ import java.util.Map;
 final class CoreMetrics {
   private enum Counter {
     CANDIDATES_REFUSED,
+    CRITICAL_LOST,
     DIALS,
     DIALS_FAILED,
     DISCOVERY_FAILURES,
     JOURNAL_FAILURES,
     MESSAGES_EXPIRED,
+    MESSAGES_OUTLIVED,
     OVERLAY_DIVERGENCES,
     OVERLAY_CONTRADICTIONS,
     OVERLAY_CROWDED_WRITES,
@@ -61,11 +63,13 @@ final class CoreMetrics {
     TacticalOverlay overlay = core.overlay();
     return switch (counter) {
       case CANDIDATES_REFUSED -> core.connector().refusedCandidates();
+      case CRITICAL_LOST -> core.comms().ledger().lost();
       case DIALS -> core.connector().startedDials();
       case DIALS_FAILED -> core.connector().failedDials();
       case DISCOVERY_FAILURES -> core.discovery().failures();
       case JOURNAL_FAILURES -> core.storage().failures();
       case MESSAGES_EXPIRED -> core.comms().expiredMessages();
+      case MESSAGES_OUTLIVED -> core.comms().outlivedMessages();
       case OVERLAY_DIVERGENCES -> overlay.divergences();
       case OVERLAY_CONTRADICTIONS -> overlay.contradictions();
       case OVERLAY_CROWDED_WRITES -> overlay.crowdedWrites();

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.notes;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class RecordNotes<V> {
   /** The neighbor that has relayed a message or a publication. */
   public static final RecordNotes<String> VIA = new RecordNotes<>();
+
+  /** The absent subscribers of a receipt. */
+  public static final RecordNotes<List<String>> ABSENT = new RecordNotes<>();
 
   private final Map<Reference<?>, V> notes = new ConcurrentHashMap<>();
   private final ReferenceQueue<Record> collected = new ReferenceQueue<>();

@@ -27,6 +27,7 @@ import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.Lifetime;
 import dev.starling.swarm.internal.loop.PendingCalls;
+import dev.starling.swarm.internal.notes.RecordNotes;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,6 +153,7 @@ public final class Topics {
     private final List<Call> all = new ArrayList<>(1);
     private long bytes;
     private long maxBytes = -1;
+    private List<String> absent = List.of();
 
     Batch(
         String topic,
@@ -201,18 +203,18 @@ public final class Topics {
       }
       if (core.peers().ownRights().contains(Right.SEND)) {
         hub.published.add(values.size());
-        core.topics()
-            .publish(
-                now,
-                new Publication(
-                    topic,
-                    values,
-                    priority,
-                    timeoutNanos,
-                    lifetimeNanos,
-                    this::left,
-                    this::done,
-                    this::failed));
+        Publication publication =
+            new Publication(
+                topic,
+                values,
+                priority,
+                timeoutNanos,
+                lifetimeNanos,
+                this::left,
+                this::done,
+                this::failed);
+        absent = publication.absent();
+        core.topics().publish(now, publication);
       } else {
         left();
         loop.afterInput(() -> all.forEach(call -> refuse(topic, "publish", call.receipt())));
@@ -240,6 +242,9 @@ public final class Topics {
         }
       }
       Receipt receipt = new Receipt(outcomes);
+      if (!absent.isEmpty()) {
+        RecordNotes.ABSENT.put(receipt, absent);
+      }
       loop.afterInput(() -> all.forEach(call -> call.receipt().complete(receipt)));
     }
   }

@@ -1,0 +1,89 @@
+package dev.starling.core.comms;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.SendOutcome.Reason;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which critical messages of the program are not confirmed yet, and tells the operator of
+ * those that are lost. Many programs never read an outcome, and a receipt may be complete by then.
+ */
+public final class CriticalLedger {
+  private static final Problems.Cause LOST = new Problems.Cause(Problem.Kind.PEER, "critical-lost");
+
+  /** A program can send to any text, and the subject of a problem is logged. */
+  private static final int MAX_NAME_CHARACTERS = 255;
+
+  private final Problems problems;
+
+  /** By receiver. The queues bound it. */
+  private final Map<String, Integer> unconfirmed = new HashMap<>();
+
+  /** The texts for the losses of the present input, by receiver. */
+  private final Map<String, String> untold = new LinkedHashMap<>();
+
+  private long lost;
+
+  CriticalLedger(Problems problems) {
+    this.problems = problems;
+  }
+
+  /** Notes a message, and returns the callback to use in place of {@code last}. */
+  Completion track(String node, Completion last) {
+    unconfirmed.merge(node, 1, Integer::sum);
+    return outcome -> {
+      unconfirmed.computeIfPresent(node, (same, count) -> count == 1 ? null : count - 1);
+      handleOutcome(node, 1, outcome);
+      last.complete(outcome);
+    };
+  }
+
+  /** Critical messages, or copies of critical publications, have their final outcome. */
+  public void handleOutcome(String node, int count, SendOutcome outcome) {
+    Reason reason = outcome.reason();
+    String text = reason == null ? null : describe(reason);
+    if (text != null) {
+      lost += count;
+      untold.put(node.substring(0, Math.min(node.length(), MAX_NAME_CHARACTERS)), text);
+    }
+  }
+
+  /** Returns null for what the handover reports, and for what only other messages end with. */
+  private static @Nullable String describe(Reason reason) {
+    return switch (reason) {
+      case EXPIRED ->
+          "critical messages for it have expired without a confirmation; it was out of reach, or no handler took them in time. Check both, or raise critical-deadline";
+      case QUEUE_FULL ->
+          "critical messages for it were rejected, because too many wait; send fewer while it is slow or out of reach";
+      case UNKNOWN_NODE ->
+          "critical messages for it were rejected, because it is no member; check the name. With wait-for-absent, they wait for a configured or once known node";
+      case NOT_TAKEN ->
+          "critical publications that waited for it are lost, because it has restarted or unsubscribed meanwhile";
+      case TOO_LARGE, BAD_VALUE ->
+          "critical messages for it were rejected, because they were too large or contained invalid text; correct the sending program";
+      default -> null;
+    };
+  }
+
+  void report(Now now) {
+    untold.forEach((node, text) -> problems.occurred(now, LOST, node, 1, text));
+    untold.clear();
+  }
+
+  /** Returns how many critical messages and copies of publications were given up. */
+  public long lost() {
+    return lost;
+  }
+
+  /** Returns the number of messages without an outcome, by receiver. Topics count their own. */
+  public Map<String, Integer> unconfirmed() {
+    return Collections.unmodifiableMap(unconfirmed);
+  }
+}

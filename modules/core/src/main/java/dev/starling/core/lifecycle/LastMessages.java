@@ -1,0 +1,79 @@
+package dev.starling.core.lifecycle;
+
+import dev.starling.core.comms.CommsManager;
+import dev.starling.core.port.Now;
+import dev.starling.core.topic.TopicManager;
+import dev.starling.core.topology.Unfinished;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The critical messages that a leaving node would take with it. The handover waits for them only
+ * while confirmations keep coming, because a receiver without a handler never sends one.
+ */
+public final class LastMessages {
+  private static final long PATIENCE_NANOS = 2_000_000_000L;
+
+  private enum Phase {
+    SERVING,
+    WAITING,
+    GIVEN_UP
+  }
+
+  private final CommsManager comms;
+  private final TopicManager topics;
+  private Phase phase = Phase.SERVING;
+  private long fewest = Long.MAX_VALUE;
+  private long endNanos;
+
+  public LastMessages(CommsManager comms, TopicManager topics) {
+    this.comms = comms;
+    this.topics = topics;
+  }
+
+  void beginWaiting(Now now) {
+    phase = Phase.WAITING;
+    fewest = Long.MAX_VALUE;
+    update(now);
+  }
+
+  void update(Now now) {
+    if (phase != Phase.WAITING) {
+      return;
+    }
+    long count = total(unconfirmed());
+    if (count < fewest) {
+      fewest = count;
+      endNanos = now.nanos() + PATIENCE_NANOS;
+    } else if (untilNextNanos(now) <= 0) {
+      phase = Phase.GIVEN_UP;
+    }
+  }
+
+  long untilNextNanos(Now now) {
+    return phase == Phase.WAITING ? endNanos - now.nanos() : Long.MAX_VALUE;
+  }
+
+  @Nullable Unfinished unfinished() {
+    SortedMap<String, Integer> counts = unconfirmed();
+    if (counts.isEmpty()) {
+      return null;
+    }
+    return new Unfinished(
+        "%s of its critical messages, which receivers such as %s have not confirmed. They may be lost"
+            .formatted(total(counts), counts.firstKey()),
+        phase == Phase.WAITING && counts.keySet().stream().anyMatch(comms::hasPathTo));
+  }
+
+  private SortedMap<String, Integer> unconfirmed() {
+    SortedMap<String, Integer> counts = new TreeMap<>(comms.ledger().unconfirmed());
+    topics.unconfirmed().forEach((node, count) -> counts.merge(node, count, Integer::sum));
+    return counts;
+  }
+
+  private static long total(Map<String, Integer> counts) {
+    return counts.values().stream().mapToLong(Integer::longValue).sum();
+  }
+}

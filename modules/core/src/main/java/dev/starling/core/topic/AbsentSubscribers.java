@@ -1,0 +1,93 @@
+package dev.starling.core.topic;
+
+import dev.starling.core.api.DownReason;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.comms.CommsManager;
+import dev.starling.core.label.LabelExchange;
+import dev.starling.core.message.LabelKind;
+import dev.starling.core.message.LabelRecord;
+import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.Now;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The subscribing processes that are down only because they fell silent. They may still run, as in
+ * a tunnel, so critical publications wait for them.
+ *
+ * <p>Labels end when their member is forgotten. If messages wait for that node nevertheless, its
+ * subscriptions are kept here for one more deadline.
+ */
+final class AbsentSubscribers {
+  private static final int MAX_FORGOTTEN = 1_024;
+
+  private final LabelExchange labels;
+  private final MembershipView members;
+  private final CommsManager comms;
+  private final Map<String, LabelRecord> records = new HashMap<>();
+
+  /** When the records of forgotten members end, in that order. */
+  private final Map<String, Long> endNanos = new LinkedHashMap<>();
+
+  AbsentSubscribers(LabelExchange labels, MembershipView members, CommsManager comms) {
+    this.labels = labels;
+    this.members = members;
+    this.comms = comms;
+  }
+
+  boolean contains(String node) {
+    return records.containsKey(node);
+  }
+
+  /** Returns the records that the labels no longer have. */
+  List<LabelRecord> forgotten() {
+    return endNanos.keySet().stream()
+        .map(node -> Objects.requireNonNull(records.get(node)))
+        .toList();
+  }
+
+  /** Returns false for an instance that an orchestrator has probably replaced by another. */
+  boolean isExpectedBack(String node) {
+    return comms.waitsFor(node) || !members.isReplaced(node);
+  }
+
+  void handleMemberChanged(Now now, SwarmEvent event) {
+    if (event instanceof SwarmEvent.NodeUp up) {
+      remove(up.node());
+    } else if (event instanceof SwarmEvent.NodeDown down) {
+      remove(down.node());
+      // The snapshot changes only at the end of the input.
+      LabelRecord record = labels.snapshot().of(down.node());
+      if (down.reason() == DownReason.TIMEOUT
+          && record != null
+          && !record.of(LabelKind.TOPIC).isEmpty()) {
+        records.put(down.node(), record);
+      }
+    } else if (event instanceof SwarmEvent.NodeForgotten gone && contains(gone.node())) {
+      expire(now);
+      if (comms.waitsFor(gone.node()) && endNanos.size() < MAX_FORGOTTEN) {
+        endNanos.put(gone.node(), now.nanos() + comms.criticalDeadline().toNanos());
+      } else {
+        remove(gone.node());
+      }
+    }
+  }
+
+  /** Returns whether the node was absent. */
+  boolean remove(String node) {
+    endNanos.remove(node);
+    return records.remove(node) != null;
+  }
+
+  /** Returns whether the time of a forgotten member has ended. */
+  boolean expire(Now now) {
+    int before = endNanos.size();
+    while (!endNanos.isEmpty() && now.nanos() - endNanos.values().iterator().next() >= 0) {
+      remove(endNanos.keySet().iterator().next());
+    }
+    return endNanos.size() < before;
+  }
+}
