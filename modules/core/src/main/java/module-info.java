@@ -19,6 +19,9 @@ module dev.starling.core {
   exports dev.starling.core.label to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.leaf to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.lifecycle to
       dev.starling.swarm,
       dev.starling.testkit;

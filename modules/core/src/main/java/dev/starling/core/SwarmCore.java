@@ -6,6 +6,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Monitoring;
 import dev.starling.core.label.LabelExchange;
+import dev.starling.core.leaf.Rosters;
 import dev.starling.core.lifecycle.JournalStatus;
 import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
@@ -19,6 +20,7 @@ import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Profile;
+import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.ViewMessage;
 import dev.starling.core.message.Vote;
@@ -97,6 +99,7 @@ public final class SwarmCore implements Timed {
   private final CommsManager comms;
   private final TopologyManager topology;
   private final LockManager locks;
+  private final Rosters rosters;
   private final LabelExchange labels;
   private final TopicManager topics;
   private final PartialView view;
@@ -242,6 +245,7 @@ public final class SwarmCore implements Timed {
             output);
     comms.preferRelays(topology::isRelay);
     comms.waitForAbsent(config.waitForAbsent(), this::isKnown);
+    this.rosters = new Rosters(self, peers, peers.leaves(), monitor, connector, comms, output);
     comms.whenOutdated(this::raiseIncarnation);
     this.locks =
         new LockManager(
@@ -261,7 +265,8 @@ public final class SwarmCore implements Timed {
             random::nextLong,
             output);
     this.labels =
-        new LabelExchange(self, config.creation(), config.health(), monitor.members(), output);
+        new LabelExchange(
+            self, config.creation(), config.health(), monitor.members(), peers, output);
     this.topics =
         new TopicManager(
             comms,
@@ -344,6 +349,7 @@ public final class SwarmCore implements Timed {
         .add(monitor)
         .add(sampler)
         .add(view, ViewMessage.class, view::handleMessage)
+        .add(rosters, RosterMessage.class, rosters::handleMessage)
         .add(connector)
         .add(silentConnections)
         .add(locks, LockMessage.class, locks::handleMessage)
@@ -373,6 +379,7 @@ public final class SwarmCore implements Timed {
    */
   private boolean isKnown(String node) {
     return connector.isCandidate(node)
+        || peers.isLeaf(node)
         || discovery.isSearching()
         || overlay.latestIncarnation(node).isPresent();
   }
@@ -466,6 +473,11 @@ public final class SwarmCore implements Timed {
   /** Returns the component that selects the connections in a large swarm. */
   public PartialView view() {
     return view;
+  }
+
+  /** Returns the component that knows the leaves. */
+  public Rosters rosters() {
+    return rosters;
   }
 
   /** Returns the shared state. */

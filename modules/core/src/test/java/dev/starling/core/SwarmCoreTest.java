@@ -83,6 +83,7 @@ class SwarmCoreTest {
                     "early_release",
                     "large_tables",
                     "labels",
+                    "leaves",
                     "bundles",
                     "surveys"))),
         bench.sentTo(B));

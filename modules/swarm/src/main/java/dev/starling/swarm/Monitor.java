@@ -43,6 +43,14 @@ public interface Monitor {
   List<NodeHealth> all();
 
   /**
+   * Returns whether a node, which may be this one, is known to be a {@linkplain SwarmBuilder#leaf
+   * leaf}.
+   */
+  default boolean isLeaf(String node) {
+    return false;
+  }
+
+  /**
    * Calls {@code listener} for every health event from now on. A listener that is too slow loses
    * events and receives one {@link SwarmEvent.EventsMissed} in their place.
    */

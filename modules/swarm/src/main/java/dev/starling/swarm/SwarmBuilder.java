@@ -11,6 +11,7 @@ import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
+import dev.starling.core.message.LeafPace;
 import dev.starling.erldist.internal.NettyVersion;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -601,6 +603,9 @@ public final class SwarmBuilder {
       throw new IllegalArgumentException(
           "leases: a store for leases replaces the voters; set either it or a quorum");
     }
+    if (leaf) {
+      checkLeaf();
+    }
     return new SwarmSettings(
         name,
         cookie,
@@ -636,6 +641,33 @@ public final class SwarmBuilder {
         tags,
         new SwarmSettings.Deployment(
             swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown, grantsCarryData));
+  }
+
+  private void checkLeaf() {
+    refuseForLeaf(role == Role.RELAY, "role", "relays nothing");
+    refuseForLeaf(mesh == Mesh.FULL, "mesh", "connects only to its bases");
+    refuseForLeaf(leases != null, "leases", "learns the commander from its bases");
+    checkPace("ping-interval", pingInterval, LeafPace::pingInterval);
+    checkPace("suspect-after", suspectAfter, LeafPace::suspectAfter);
+    checkPace("down-after", downAfter, LeafPace::downAfter);
+    checkPace("sync-interval", syncInterval, LeafPace::syncInterval);
+  }
+
+  private static void refuseForLeaf(boolean isSet, String option, String why) {
+    if (isSet) {
+      throw new IllegalArgumentException(
+          option + ": a leaf " + why + "; leave out either " + option + " or leaf");
+    }
+  }
+
+  private static void checkPace(String option, Duration value, Function<LeafPace, Duration> limit) {
+    Duration least = limit.apply(LeafPace.FASTEST);
+    Duration most = limit.apply(LeafPace.SLOWEST);
+    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
+      throw new IllegalArgumentException(
+          "%s: %s is not usable for a leaf; accepted: %sms to %sm"
+              .formatted(option, value, least.toMillis(), most.toMinutes()));
+    }
   }
 
   private static Duration positive(String option, Duration value) {

@@ -36,6 +36,7 @@ import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.CommsView;
 import dev.starling.swarm.internal.state.OverlayView;
 import dev.starling.swarm.internal.state.SharedData;
+import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Shutdown;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -103,6 +105,7 @@ public final class VirtualNode implements Swarm {
     SimulatedProcess process = process();
     return new MonitorView(
         () -> process.core().monitor().members().snapshot(process.now()),
+        process.core().peers()::isLeaf,
         hubs.of(process),
         new Tags(hubs.labelsOf(process), hubs.of(process)),
         new CoreChanges(new ProcessAccess(process, hubs), calls()));
@@ -230,7 +233,17 @@ public final class VirtualNode implements Swarm {
 
   @Override
   public CompletionStage<Void> connect(String node) {
-    return hubs.callsOf(process()).connect(node);
+    SimulatedProcess process = process();
+    CompletableFuture<Void> connected = hubs.callsOf(process).connect(node);
+    if (process.core().peers().isLeaf()) {
+      var unused =
+          connected.thenRun(
+              () ->
+                  process.input(
+                      CoreInput.of(CoreInput.Kind.SIGHTED, node),
+                      (core, now) -> core.connector().keepAsBase(node)));
+    }
+    return connected;
   }
 
   @Override

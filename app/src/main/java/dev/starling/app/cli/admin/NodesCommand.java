@@ -91,7 +91,7 @@ public final class NodesCommand extends AppCommand {
       String status = node.path("status").asString();
       table.row(
           node.path("node").asString(),
-          node.path("kind").asString(),
+          node.path("leaf").asBoolean(false) ? "leaf" : node.path("kind").asString(),
           status,
           millis(node.path("lastRttMs")),
           millis(node.path("avgRttMs")),

@@ -76,7 +76,7 @@ public final class CommsManager implements Protocol {
     this.effects = effects;
     this.peers = new CommsPeers(members::isMember);
     this.inbound = new Inbound(self, config, effects::emit);
-    this.relays = new Relays(self, peers, links, members, monitoring, effects);
+    this.relays = new Relays(self, peers, links, connected, members, monitoring, effects);
     this.outbound =
         new Outbound(
             incarnation, peers, links, relays, node -> connected.supports(node, Feature.BATCHES));
@@ -143,6 +143,20 @@ public final class CommsManager implements Protocol {
   /** From now on, this node connects to most members only when it has messages for them. */
   public void setDistantMembers(DistantMembers distant) {
     relays.setDistant(distant);
+  }
+
+  /** Returns the route to a node through others; null if there is none. */
+  public @Nullable Route routeTo(String node) {
+    return relays.routeTo(node);
+  }
+
+  /** Replaces the routes to leaves, or those of this leaf, by destination. */
+  public void setRosterRoutes(Now now, Map<String, Route> routes) {
+    if (!routes.equals(relays.rosterRoutes())) {
+      relays.setRosterRoutes(routes);
+      handleRoutesChanged(now);
+    }
+    incarnations.remindOutdated(now);
   }
 
   /** Sets whether a node may close its connection at any moment. Messages to it wait meanwhile. */
@@ -576,6 +590,7 @@ public final class CommsManager implements Protocol {
     peers.changed();
     // Create peers for members that were never connected.
     relays.routes().all().keySet().forEach(peers::member);
+    relays.rosterRoutes().keySet().forEach(peers::member);
     for (CommsPeer peer : peers.all()) {
       choosePath(now, peer);
     }

@@ -8,6 +8,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
@@ -72,10 +73,13 @@ final class RelayedIncarnations {
   void remindOutdated(Now now) {
     Map<String, Reminders> before = new HashMap<>(outdated);
     outdated.clear();
-    for (Route route : relays.routes().all().values()) {
+    Map<String, Route> routes = new LinkedHashMap<>(relays.routes().all());
+    routes.putAll(relays.rosterRoutes());
+    for (Route route : routes.values()) {
       String node = route.node();
       long seen = Math.max(ofSessions.applyAsLong(node), members.incarnation(node).orElse(0));
-      if (route.incarnation() < seen) {
+      if (route.incarnation() < seen
+          && !(relays.rosterRoutes().containsKey(node) && members.isReachable(node))) {
         Reminders sent = before.getOrDefault(node, new Reminders(0, now.nanos()));
         outdated.put(
             node, now.nanos() - sent.nextNanos() < 0 ? sent : remind(now, route, seen, sent));

@@ -4,8 +4,10 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Neighbor;
+import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Relays {
   static final int MAX_HOPS = 3;
 
-  /** The same for the routes of {@link DistantMembers}, which are longer. */
+  /** The same for the routes of {@link DistantMembers} and of leaves, which are longer. */
   private static final int MAX_DISTANT_HOPS = 16;
 
   /** Maximum number of neighbors that are informed of changed links in one step. */
@@ -71,6 +73,7 @@ final class Relays {
 
   private final String self;
   private final CommsPeers peers;
+  private final PeerView sessions;
   private final Forwarding forwarding;
   private final MembershipView members;
   private final Monitoring monitoring;
@@ -94,6 +97,7 @@ final class Relays {
   private final Map<String, CommsMessage.LinksPull> unanswered = new LinkedHashMap<>();
 
   private DistantMembers distant = DistantMembers.NONE;
+  private Map<String, Route> rosterRoutes = Map.of();
   private boolean active;
   private boolean overdue;
   private boolean updated;
@@ -127,6 +131,7 @@ final class Relays {
       String self,
       CommsPeers peers,
       Links links,
+      PeerView sessions,
       MembershipView members,
       Monitoring monitoring,
       ProtocolEffects effects) {
@@ -135,6 +140,7 @@ final class Relays {
     this.forwarding = new Forwarding(links);
     this.self = self;
     this.peers = peers;
+    this.sessions = sessions;
     this.effects = effects;
     this.routes = new Routes(self);
   }
@@ -152,8 +158,20 @@ final class Relays {
     routes.ignore(members::contains);
   }
 
+  Map<String, Route> rosterRoutes() {
+    return rosterRoutes;
+  }
+
+  void setRosterRoutes(Map<String, Route> byNode) {
+    rosterRoutes = byNode;
+  }
+
   /** Returns the route to a node without a working connection; null if there is none. */
   @Nullable Route routeTo(String node) {
+    Route listed = rosterRoutes.get(node);
+    if (listed != null) {
+      return listed;
+    }
     return distant.contains(node) ? distant.routeTo(node) : routes.to(node);
   }
 
@@ -208,8 +226,15 @@ final class Relays {
 
   void handleConnected(Now now, String node) {
     handleDirect(node);
-    uninformed.add(node);
+    if (getsLists(node)) {
+      uninformed.add(node);
+    }
     gained(now);
+  }
+
+  /** A leaf relays nothing, and has its routes from a roster. */
+  private boolean getsLists(String node) {
+    return !sessions.isLeaf() && !sessions.isLeaf(node);
   }
 
   /** Counts new neighbors, too, whose links are not measured yet. */
@@ -319,6 +344,7 @@ final class Relays {
       boolean forAll = digest != routes.digest().digest();
       for (CommsPeer peer : peers.all()) {
         if (isNeighbor(peer)
+            && getsLists(peer.node)
             && (forAll || askers.contains(peer.node) || distant.contains(peer.node))) {
           uninformed.add(peer.node);
         }
@@ -346,9 +372,16 @@ final class Relays {
   }
 
   private List<Neighbor> links(Now now) {
+    // Earlier releases read no rosters.
+    boolean withLeaves =
+        peers.all().stream()
+            .anyMatch(peer -> isNeighbor(peer) && !sessions.supports(peer.node, Feature.LEAVES));
     List<Neighbor> links = new ArrayList<>();
     for (CommsPeer peer : peers.all()) {
-      if (answers(peer) && peer.gauge.isMeasured() && members.hasAnsweredRecently(now, peer.node)) {
+      if (answers(peer)
+          && (withLeaves || !sessions.isLeaf(peer.node))
+          && peer.gauge.isMeasured()
+          && members.hasAnsweredRecently(now, peer.node)) {
         links.add(
             new Neighbor(peer.node, peer.incarnation, peer.creation, peer.rttNanos / 1_000, null));
       }
@@ -480,6 +513,12 @@ final class Relays {
 
   /** Returns the next relay for a message; null if every route leads back. */
   private @Nullable String relayFor(Now now, String from, CommsMessage.Relayed message) {
+    Route listed = rosterRoutes.get(message.target());
+    if (listed != null) {
+      return listed.via().equals(from) || listed.via().equals(message.origin())
+          ? null
+          : listed.via();
+    }
     return distant.routeTo(message.target()) == null
         ? routes.viaTo(message.target(), links(now), from, message.origin())
         : distant.hopTo(message.target(), from, message.origin());
@@ -495,7 +534,12 @@ final class Relays {
    */
   CommsMessage.@Nullable Relayable handleRelayed(
       Now now, String from, CommsMessage.Relayed message) {
-    int maxHops = distant.contains(message.target()) ? MAX_DISTANT_HOPS : MAX_HOPS;
+    boolean isFar =
+        distant.contains(message.target())
+            || sessions.isLeaf()
+            || sessions.isLeaf(message.origin())
+            || sessions.isLeaf(message.target());
+    int maxHops = isFar ? MAX_DISTANT_HOPS : MAX_HOPS;
     boolean sound = message.hops() >= 1 && message.hops() <= maxHops;
     if (!sound || message.origin().equals(self) || !carried.add(message)) {
       drops++;
@@ -509,7 +553,7 @@ final class Relays {
       }
       return message.payload();
     }
-    String next = hopToForward(now, from, message, maxHops);
+    String next = sessions.isLeaf() ? null : hopToForward(now, from, message, maxHops);
     if (next == null) {
       drops++;
       return null;

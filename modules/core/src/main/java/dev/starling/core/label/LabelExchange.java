@@ -11,6 +11,7 @@ import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
@@ -73,6 +74,7 @@ public final class LabelExchange implements Protocol {
   }
 
   private final Membership members;
+  private final PeerView sessions;
   private final LabelTable table;
   private final ProtocolEffects effects;
   private final long patienceNanos;
@@ -102,12 +104,15 @@ public final class LabelExchange implements Protocol {
       long creation,
       HealthConfig health,
       Membership members,
+      PeerView sessions,
       ProtocolEffects effects) {
     this.members = members;
-    this.table = new LabelTable(LabelRecord.empty(self, creation), members);
+    this.table = new LabelTable(LabelRecord.empty(self, creation), members, sessions.isLeaf());
+    this.sessions = sessions;
     this.effects = effects;
     // A member behind a relay is listed after suspect-after.
-    this.patienceNanos = health.suspectAfter().toNanos() + 3 * health.pingInterval().toNanos();
+    HealthConfig times = sessions.isLeaf() ? HealthConfig.DEFAULT : health;
+    this.patienceNanos = times.suspectAfter().toNanos() + 3 * times.pingInterval().toNanos();
   }
 
   /** Returns the labels of this process and of the members that are not down. */
@@ -169,7 +174,9 @@ public final class LabelExchange implements Protocol {
       table.put(now, record);
       wantRound(now);
     }
-    greet(now, peers.computeIfAbsent(node, name -> new Peer(name, forwards)));
+    greet(
+        now,
+        peers.computeIfAbsent(node, name -> new Peer(name, forwards && !sessions.isLeaf(name))));
   }
 
   /** A connection ended. */
@@ -182,7 +189,7 @@ public final class LabelExchange implements Protocol {
   @Override
   public void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.NodeUp up) {
-      table.touch(up.node());
+      table.handleUp(now, up.node());
       memberCameUp = true;
       roundWanted |= inUse;
     } else if (event instanceof SwarmEvent.NodeDown down) {
@@ -286,7 +293,7 @@ public final class LabelExchange implements Protocol {
   private void greet(Now now, Peer peer) {
     LabelRecord own = snapshot().own();
     int others = snapshot().others().size() - (snapshot().others().containsKey(peer.node) ? 1 : 0);
-    if (!peer.greeted && (own.version() > 0 || others > 0)) {
+    if (!peer.greeted && (own.version() > 0 || (others > 0 && !sessions.isLeaf()))) {
       peer.greeted = true;
       effects.send(
           peer.node,

@@ -25,7 +25,16 @@ import java.util.TreeMap;
  * exist, so records need no expiry and no tombstones.
  */
 final class LabelTable {
+  private static final int MAX_EARLY = 256;
+
   private final Membership members;
+  private final boolean isLeaf;
+
+  /**
+   * On a leaf, the records that have arrived before the roster with their process. Otherwise all
+   * leaves would ask again whenever one of them starts.
+   */
+  private final Map<String, LabelRecord> early = new HashMap<>();
 
   /** Includes members that are down, since they may return. */
   private final Map<String, LabelRecord> records = new HashMap<>();
@@ -41,7 +50,8 @@ final class LabelTable {
   /** How often the labels of a member have appeared. */
   private long appearances;
 
-  LabelTable(LabelRecord own, Membership members) {
+  LabelTable(LabelRecord own, Membership members, boolean isLeaf) {
+    this.isLeaf = isLeaf;
     this.members = members;
     this.snapshot = new LabelSnapshot(own, Collections.emptySortedMap());
   }
@@ -66,7 +76,11 @@ final class LabelTable {
   void put(Now now, LabelRecord record) {
     NodeHealth member = members.health(now, record.node());
     if (member == null || member.creation() != record.creation()) {
-      discarded |= !record.node().equals(snapshot.own().node());
+      if (isLeaf) {
+        keepEarly(record);
+      } else {
+        discarded |= !record.node().equals(snapshot.own().node());
+      }
       return;
     }
     LabelRecord known = records.get(record.node());
@@ -78,7 +92,28 @@ final class LabelTable {
     }
   }
 
-  /** A member is up, down or forgotten. */
+  private void keepEarly(LabelRecord record) {
+    if (early.size() >= MAX_EARLY) {
+      early.clear();
+      discarded = true;
+    }
+    LabelRecord before = early.get(record.node());
+    boolean isSameProcess = before != null && before.creation() == record.creation();
+    discarded |= before != null && !isSameProcess;
+    if (before == null || !isSameProcess || before.version() < record.version()) {
+      early.put(record.node(), record);
+    }
+  }
+
+  void handleUp(Now now, String node) {
+    LabelRecord record = early.remove(node);
+    if (record != null) {
+      put(now, record);
+    }
+    touch(node);
+  }
+
+  /** A member is down or forgotten. */
   void touch(String node) {
     if (records.containsKey(node)) {
       touched.add(node);
@@ -98,7 +133,7 @@ final class LabelTable {
       if (member == null || member.creation() != record.creation()) {
         records.remove(node);
         live.remove(node);
-        discarded = true;
+        discarded |= !isLeaf;
       } else if (member.status() == NodeStatus.DOWN) {
         live.remove(node);
       } else {

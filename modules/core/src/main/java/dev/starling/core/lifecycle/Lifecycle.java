@@ -54,6 +54,9 @@ public final class Lifecycle implements Protocol {
 
   private static final Problems.Cause HOLDER_UNREACHABLE =
       new Problems.Cause(Problem.Kind.QUORUM, "commander-unreachable");
+  private static final Problems.Cause COMMANDER_RELAYED =
+      new Problems.Cause(Problem.Kind.QUORUM, "commander-relayed");
+
   private static final Problems.Cause JOB_LACKED =
       new Problems.Cause(Problem.Kind.QUORUM, "commander-lacks-job");
 
@@ -100,6 +103,7 @@ public final class Lifecycle implements Protocol {
   private @Nullable String reportedHolder;
   private @Nullable String dialedHolder;
   private @Nullable String reportedJobs;
+  private @Nullable String reportedReach;
 
   public Lifecycle(
       Sessions sessions,
@@ -186,6 +190,16 @@ public final class Lifecycle implements Protocol {
     dialedHolder = holder;
     reportedHolder = report(now, HOLDER_UNREACHABLE, subject, reportedHolder, own.holderProblem());
     reportedJobs = report(now, JOB_LACKED, "jobs", reportedJobs, topology.jobProblem(now));
+    Commander commander = topology.commander();
+    // In a large swarm or a chain of relays, nodes are meant to have no connection to it.
+    boolean isMissed = commander != null && connector.isFailing(commander.node());
+    reportedReach =
+        report(
+            now,
+            COMMANDER_RELAYED,
+            "commander",
+            reportedReach,
+            isMissed ? own.reachProblem() : null);
   }
 
   private @Nullable String report(
@@ -264,8 +278,11 @@ public final class Lifecycle implements Protocol {
     return !joined && (!hasData || awaitsElder);
   }
 
-  private static boolean passesDataOn(Session session) {
-    return session.supports(Feature.OVERLAY) && session.may(Right.WRITE);
+  /** Nobody waits for a leaf, whose link may be slow or gone at any time. */
+  private boolean passesDataOn(Session session) {
+    return !sessions.isLeaf(session.node())
+        && session.supports(Feature.OVERLAY)
+        && session.may(Right.WRITE);
   }
 
   /** Returns whether an orchestrator may stop another node because this one runs. */
@@ -371,7 +388,11 @@ public final class Lifecycle implements Protocol {
       return new Unfinished(
           "the shared data, because no node that stays has confirmed all of it", true);
     }
-    return overlay.areOwnWritesReceived() || (!overlay.hasMembers() && !sessions.isAnyoneJoining())
+    boolean hasMembers =
+        overlay.hasMembers()
+            && sessions.all().stream()
+                .anyMatch(each -> each.supports(Feature.OVERLAY) && !sessions.isLeaf(each.node()));
+    return overlay.areOwnWritesReceived() || (!hasMembers && !sessions.isAnyoneJoining())
         ? null
         : new Unfinished("its last writes, because no other node has confirmed them", true);
   }

@@ -152,6 +152,10 @@ final class CommanderLink {
     if (commander == null) {
       return "locks need a commander, and there is none: " + mandate.whyNoCommander();
     }
+    String apart = mandate.whyCommanderIsApart();
+    if (apart != null) {
+      return apart;
+    }
     String node = commander.node();
     if (vacantNanos != null && now.nanos() - vacantNanos < 2 * mandate.leaseNanos()) {
       return "the request has waited for an election, or for this node to join. It has only just"

@@ -55,6 +55,8 @@ public enum Feature {
   LARGE_TABLES,
   /** Announces and forwards the labels of processes. */
   LABELS,
+  /** Knows leaves, and exchanges {@linkplain RosterMessage rosters}. */
+  LEAVES,
   /** Reads bundles of messages, and confirms their bytes. */
   BUNDLES,
   /** Repeats the number of a {@linkplain OverlayMessage.StateRequest#survey survey}. */

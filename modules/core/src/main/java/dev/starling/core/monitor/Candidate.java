@@ -108,6 +108,11 @@ final class Candidate {
     return lastFailure == DialFailure.TIMEOUT || lastFailure == DialFailure.UNREACHABLE;
   }
 
+  /** Returns whether a strategy has found it, or the application has made it a base. */
+  boolean isNamed() {
+    return strategy != null || sightedForever;
+  }
+
   boolean isUntriedStranger() {
     return isStranger() && attempts == 0;
   }

@@ -161,7 +161,7 @@ final class Candidates {
     return unwanted;
   }
 
-  private void drop(Candidate candidate) {
+  void drop(Candidate candidate) {
     unconnected.remove(candidate);
     queue.remove(candidate);
     byName.remove(candidate.node);

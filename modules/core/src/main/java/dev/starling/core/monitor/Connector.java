@@ -41,6 +41,9 @@ import java.util.random.RandomGenerator;
  *
  * <p><b>Partial views.</b> In a large swarm, only the members that this node needs are dialed.
  *
+ * <p><b>Leaves</b> are no candidates, unless the application asks for one. A leaf itself dials only
+ * what a strategy or the application has named.
+ *
  * <p>Dials start in {@link #advance} only. If another connection replaces a lost one before that,
  * there is no retry.
  *
@@ -61,6 +64,10 @@ public final class Connector implements Protocol {
   static final long FIRST_PAUSE_NANOS = 500_000_000L;
   static final long LONGEST_PAUSE_NANOS = 60_000_000_000L;
   static final long LONGEST_PAUSE_OF_REMEMBERED_NANOS = 300_000_000_000L;
+
+  /** A base that is back does not dial its leaves, so one without any base must ask often. */
+  static final long LONGEST_PAUSE_OF_LONE_LEAF_NANOS = 10_000_000_000L;
+
   static final long STEADY_NANOS = 1_000_000_000L;
 
   /**
@@ -138,7 +145,7 @@ public final class Connector implements Protocol {
    */
   public void handleDiscovered(
       Now now, String strategy, int maxOfStrategy, String node, Duration holds) {
-    if (left || node.equals(self)) {
+    if (left || peers.isLeaf(node) || node.equals(self)) {
       return;
     }
     Candidate candidate = candidates.get(node);
@@ -189,7 +196,7 @@ public final class Connector implements Protocol {
    * #MENTION_HOLDS}.
    */
   public void handleReported(Now now, String node) {
-    if (left || node.equals(self)) {
+    if (left || peers.isLeaf() || peers.isLeaf(node) || node.equals(self)) {
       return;
     }
     Candidate candidate = candidates.get(node);
@@ -242,9 +249,29 @@ public final class Connector implements Protocol {
     return true;
   }
 
+  /** The application has connected to a node. A leaf keeps it as a base, even if it leaves. */
+  public void keepAsBase(String node) {
+    Candidate candidate = candidates.get(node);
+    if (peers.isLeaf() && candidate != null) {
+      candidate.sightedForever = true;
+      candidate.listed = members.isMember(node);
+    }
+  }
+
+  /** Stops dialing and counting a node if it has turned out to be a leaf. */
+  public void dropIfLeaf(String node) {
+    Candidate candidate = candidates.get(node);
+    if (candidate != null && peers.isLeaf(node) && !candidate.urgent) {
+      enter(candidate, Candidate.State.IDLE);
+      candidates.stopRemembering(candidate);
+      candidates.drop(candidate);
+    }
+  }
+
   /** Returns whether at least this many nodes are connected, or have not been tried yet. */
   public boolean expectsAtLeast(int nodes) {
-    return candidates.expectsAtLeast(nodes);
+    return candidates.expectsAtLeast(nodes)
+        && candidates.expectsAtLeast(nodes + selection.possibleLeaves());
   }
 
   /** Returns whether settings, discovery or an earlier connection have named a node. */
@@ -281,8 +308,9 @@ public final class Connector implements Protocol {
   @Override
   public void handleJoined(String node) {
     departures.remove(node);
+    dropIfLeaf(node);
     Candidate candidate = candidates.get(node);
-    if (candidate != null) {
+    if (candidate != null && (!peers.isLeaf() || candidate.isNamed())) {
       candidate.listed = true;
       candidates.stopRemembering(candidate);
     }
@@ -304,6 +332,7 @@ public final class Connector implements Protocol {
 
   @Override
   public void handleEnded(Now now, String node, Ending ending) {
+    dropIfLeaf(node);
     switch (ending) {
       case BROKEN -> handleBroken(now, node);
       case CLOSED -> handleClosed(now, node);
@@ -344,6 +373,11 @@ public final class Connector implements Protocol {
 
   /** A dial failed. */
   public void handleDialFailed(Now now, String node, DialFailure failure, String detail) {
+    if (peers.isLeaf(node)) {
+      retryLater(now, node, DialFailure.SUPERSEDED, detail);
+      dropIfLeaf(node);
+      return;
+    }
     long dialedNanos = selection.dialedNanos(now, node);
     retryLater(now, node, failure, detail);
     if (!peers.isConnected(node) && failure != DialFailure.SUPERSEDED) {
@@ -382,7 +416,10 @@ public final class Connector implements Protocol {
       Problem.Kind kind = isStranger ? Problem.Kind.CANDIDATE : Problem.Kind.PEER;
       problems.report(now.epochMillis(), kind, node, detail);
     }
-    candidate.sentinel = Outages.isSentinel(candidate, candidates, selection.isAlone());
+    // A leaf that has a base does not spend its data volume on finding a second one sooner.
+    candidate.sentinel =
+        (!peers.isLeaf() || selection.isAlone())
+            && Outages.isSentinel(candidate, candidates, selection.isAlone());
     pause(now, candidate);
     if (candidate.urgent) {
       makeUrgent(now, candidate);
@@ -402,7 +439,7 @@ public final class Connector implements Protocol {
     }
     candidate.listed = false;
     candidate.unneeded = false;
-    if (candidate.strategy == null) {
+    if (candidate.strategy == null && !peers.isLeaf()) {
       candidates.remember(candidate);
       noLongerFailing(node);
     }
@@ -459,6 +496,12 @@ public final class Connector implements Protocol {
         dial.accept(candidate.node);
       }
     }
+  }
+
+  /** Returns whether the last dial to a node has failed. */
+  public boolean isFailing(String node) {
+    Candidate candidate = candidates.get(node);
+    return candidate != null && candidate.lastFailure != null && !candidate.unneeded;
   }
 
   /** Returns whether a dial has failed, and the node may run nevertheless. */
@@ -535,6 +578,9 @@ public final class Connector implements Protocol {
     int doublings = Math.min(candidate.attempts++, 16);
     long longestNanos =
         candidate.remembered ? LONGEST_PAUSE_OF_REMEMBERED_NANOS : LONGEST_PAUSE_NANOS;
+    if (peers.isLeaf() && selection.isAlone() && candidate.lastFailure != DialFailure.REJECTED) {
+      longestNanos = LONGEST_PAUSE_OF_LONE_LEAF_NANOS;
+    }
     long pauseNanos = Math.min(FIRST_PAUSE_NANOS << doublings, longestNanos);
     candidate.nextDialNanos = now.nanos() + pauseNanos / 2 + random.nextLong(pauseNanos / 2 + 1);
     queue.update(candidate);

@@ -123,6 +123,11 @@ public final class DialSelection {
     return nodes;
   }
 
+  /** Returns how many unknown nodes have connected, and have not said yet what they are. */
+  int possibleLeaves() {
+    return (int) connected.stream().filter(each -> each.isStranger() && !each.isNamed()).count();
+  }
+
   /** Returns the modification count of {@link #untriedStrangers}. */
   public long changesOfUntried() {
     return changesOfUntried;

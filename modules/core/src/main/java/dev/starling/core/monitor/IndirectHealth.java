@@ -21,6 +21,7 @@ public final class IndirectHealth {
   private final WatchSchedule schedule;
   private final Deadlines deadlines;
   private final EndedIncarnations ended;
+  private final ListedHealth listed;
 
   IndirectHealth(
       NodeMonitor monitor,
@@ -33,6 +34,12 @@ public final class IndirectHealth {
     this.schedule = schedule;
     this.deadlines = deadlines;
     this.ended = ended;
+    this.listed = new ListedHealth(monitor, members, ended);
+  }
+
+  /** Returns the part that judges members by the rosters of bases. */
+  public ListedHealth listed() {
+    return listed;
   }
 
   /**
@@ -184,7 +191,7 @@ public final class IndirectHealth {
     }
   }
 
-  private void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
+  void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
     MonitoredNode member = new MonitoredNode(node, creation, PeerKind.STARLING, now);
     member.disconnected();
     member.heardBy(relay);

@@ -517,7 +517,7 @@ public final class NodeMonitor implements Protocol {
     }
   }
 
-  private void setStatus(Now now, MonitoredNode member, NodeStatus to) {
+  void setStatus(Now now, MonitoredNode member, NodeStatus to) {
     NodeStatus from = member.status();
     member.become(now, to, () -> members.live(member.kind()));
     if (from == NodeStatus.DOWN || to == NodeStatus.DOWN) {

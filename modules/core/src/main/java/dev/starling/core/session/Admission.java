@@ -6,6 +6,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
@@ -59,7 +60,9 @@ final class Admission {
       problems.occurred(now, Problem.Kind.RIGHTS, session.node(), 1, MAY_NOT_RELAY);
       return false;
     }
-    return !(message instanceof CommsMessage.Links || message instanceof CommsMessage.LinksDigest);
+    return !(message instanceof CommsMessage.Links
+        || message instanceof CommsMessage.LinksDigest
+        || message instanceof RosterMessage.Changes);
   }
 
   /** Returns the node that lacks a right for this message; null if none does. */

@@ -292,6 +292,11 @@ public final class SessionManager implements Timed, HealthListener {
       monitor.handleLeft(now, node);
       return;
     }
+    sessions.leaves().set(node, session.peer.creation(), hello.leaf() != null);
+    if (sessions.isLeaf() && sessions.isLeaf(node)) {
+      close(now, node);
+      return;
+    }
     session.kind = PeerKind.STARLING;
     if (swarm.adopt(hello.swarm())) {
       incarnation.sendHellos();

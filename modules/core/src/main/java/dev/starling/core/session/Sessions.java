@@ -2,6 +2,7 @@ package dev.starling.core.session;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import dev.starling.core.leaf.KnownLeaves;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.port.PeerView;
@@ -29,6 +30,7 @@ public final class Sessions implements PeerView {
   private final String self;
   private final Transport transport;
   private final @Nullable LeafPace ownPace;
+  private final KnownLeaves leaves = new KnownLeaves();
   private Rights rights;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
@@ -120,8 +122,12 @@ public final class Sessions implements PeerView {
 
   @Override
   public boolean isLeaf(String node) {
-    Session session = sessions.get(node);
-    return session != null && session.leafPace != null;
+    return leaves.contains(node);
+  }
+
+  /** Returns the table behind {@link #isLeaf(String)}. */
+  public KnownLeaves leaves() {
+    return leaves;
   }
 
   @Override

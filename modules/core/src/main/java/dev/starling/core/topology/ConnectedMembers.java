@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The connected members with the feature {@code topology}. */
 final class ConnectedMembers {
@@ -22,6 +23,8 @@ final class ConnectedMembers {
 
   /** Those that have not sent a state with a final birth. */
   private final Set<String> unsettled = new LinkedHashSet<>();
+
+  private final Set<String> leaves = new LinkedHashSet<>();
 
   ConnectedMembers(PeerStates states, RandomGenerator random) {
     this.states = states;
@@ -67,6 +70,15 @@ final class ConnectedMembers {
 
   Collection<String> all() {
     return nodes;
+  }
+
+  /** Returns the leaves, for changing. They are told the result, and count nowhere else. */
+  Set<String> leaves() {
+    return leaves;
+  }
+
+  Collection<String> withLeaves() {
+    return Stream.concat(nodes.stream(), leaves.stream()).toList();
   }
 
   /** Returns a few random members if there are many, and otherwise all. */

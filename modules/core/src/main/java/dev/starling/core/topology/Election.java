@@ -23,6 +23,9 @@ interface Election {
       PeerView sessions,
       RandomGenerator random,
       ProtocolEffects effects) {
+    if (electorate.isLeaf) {
+      return new LeafElection(electorate, effects);
+    }
     return switch (electorate.mode) {
       case SENIORITY -> new SeniorityElection(electorate, effects);
       case OPEN, SEATS -> new QuorumElection(now, electorate, random, effects);

@@ -33,6 +33,8 @@ final class Electorate {
   /** Whether this node has a data directory. */
   final boolean durable;
 
+  final boolean isLeaf;
+
   /** How long this node counts on a vote or a stored lease; whole milliseconds. */
   final long leaseNanos;
 
@@ -51,6 +53,9 @@ final class Electorate {
   private Profile.Stage stage = Profile.Stage.JOINING;
   private boolean resigned;
 
+  /** On a leaf, how its base elects; null on other nodes, and until a base has said so. */
+  private @Nullable Profile ofBase;
+
   Electorate(
       String self,
       long incarnation,
@@ -61,7 +66,9 @@ final class Electorate {
       RoleTable roles,
       JoinOrder joinOrder,
       Voter voter,
-      boolean durable) {
+      boolean durable,
+      boolean isLeaf) {
+    this.isLeaf = isLeaf;
     this.self = self;
     this.incarnation = incarnation;
     this.config = config;
@@ -92,7 +99,38 @@ final class Electorate {
 
   /** Returns whether the voters are a {@link VoterSet}, also while this node knows none yet. */
   boolean usesSeats() {
-    return mode == Profile.Mode.SEATS;
+    return swarmMode() == Profile.Mode.SEATS;
+  }
+
+  /** This leaf takes the settings of a base in place of its own. */
+  void adopt(@Nullable Profile base) {
+    ofBase = base;
+  }
+
+  Profile.Mode swarmMode() {
+    return ofBase == null ? mode : ofBase.mode();
+  }
+
+  /** Returns the votes that a commander needs now. */
+  Quorum quorum() {
+    VoterSet voters = voters();
+    if (voters != null) {
+      return Quorum.majorityOf(voters.seats().size());
+    }
+    if (ofBase == null) {
+      return config.quorum();
+    }
+    return usesSeats() ? Quorum.majorityOf(ofBase.number()) : Quorum.ofSize(ofBase.number());
+  }
+
+  /** Returns the lease by which locks and shards are timed. A leaf's slow pace does not count. */
+  long lockLeaseNanos() {
+    if (!isLeaf || options.lease() != null) {
+      return leaseNanos;
+    }
+    return ofBase == null
+        ? HealthConfig.DEFAULT.suspectAfter().toNanos()
+        : leaseNanos(ofBase.leaseMillis());
   }
 
   /** Returns the lease that a message names. With 0 it is the time until a node is suspect. */
@@ -121,9 +159,9 @@ final class Electorate {
   }
 
   Profile profile() {
-    int number = usesSeats() ? config.quorum().seats() : config.quorum().size();
+    int number = mode == Profile.Mode.SEATS ? config.quorum().seats() : config.quorum().size();
     Vote vote = voter.lastVote();
-    long leaseMillis = Math.max(leaseNanos / 1_000_000, vote.leaseMillis());
+    long leaseMillis = Math.max(lockLeaseNanos() / 1_000_000, vote.leaseMillis());
     return new Profile(
         mode, number, vote.voter(), leaseMillis, durable, stage, vote.voters(), notes.get());
   }
@@ -149,7 +187,7 @@ final class Electorate {
 
   /** Returns the set of voters; null if this node knows none, or one that is dissolved. */
   @Nullable VoterSet voters() {
-    VoterSet known = voter.lastVote().voters();
+    VoterSet known = ofBase == null ? voter.lastVote().voters() : ofBase.voters();
     return known == null || known.isDissolved() ? null : known;
   }
 
@@ -216,7 +254,7 @@ final class Electorate {
 
   /** The role of this node while it does not command. */
   Role selfRole() {
-    return refused ? Role.OBSERVER : roles.shown(self, incarnation, config.role());
+    return refused || isLeaf ? Role.OBSERVER : roles.shown(self, incarnation, config.role());
   }
 
   /** The role of a member while it does not command. */

@@ -80,7 +80,7 @@ public final class Mandate {
 
   /** Returns the length of the commander's lease, as this node is configured. */
   public long leaseNanos() {
-    return electorate.leaseNanos;
+    return electorate.lockLeaseNanos();
   }
 
   /** Returns the commander that this node follows; null if there is none. */
@@ -96,6 +96,11 @@ public final class Mandate {
             && election.commandEndNanos(now) - now.nanos() > 0
         ? commander.token().term()
         : 0;
+  }
+
+  /** Returns why this node has no connection to a commander that runs; otherwise null. */
+  public @Nullable String whyCommanderIsApart() {
+    return participation.whyCommanderIsApart();
   }
 
   /** Returns why nobody commands. */
@@ -131,7 +136,8 @@ public final class Mandate {
   public boolean isQuorum(Predicate<String> has) {
     VoterSet voters = electorate.voters();
     Set<Object> found = new HashSet<>();
-    if (has.test(electorate.self) && (voters == null || electorate.hasSeat())) {
+    boolean counts = voters == null ? !(electorate.isLeaf && hasVoters()) : electorate.hasSeat();
+    if (has.test(electorate.self) && counts) {
       found.add(voters == null ? electorate.self : electorate.voter.id());
     }
     if (!election.hasLease()) {
@@ -143,7 +149,7 @@ public final class Mandate {
         found.add(voters == null ? peer.node : peer.voter());
       }
     }
-    return found.size() >= (voters == null ? electorate.config.quorum().size() : voters.majority());
+    return found.size() >= electorate.quorum().size();
   }
 
   /** A table of locks has this term, so a commander with a lower one needs another. */

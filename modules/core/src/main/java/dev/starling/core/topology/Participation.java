@@ -1,5 +1,6 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.port.Now;
@@ -15,6 +16,7 @@ public final class Participation {
   private final Electorate electorate;
   private final Election election;
   private final Consumer<Now> changed;
+  private final CommanderReach reach;
   private ElectionStatus status;
   private @Nullable String difference;
 
@@ -27,12 +29,14 @@ public final class Participation {
     this.electorate = electorate;
     this.election = election;
     this.changed = changed;
+    this.reach = new CommanderReach(electorate);
     this.status = election.status(now, false);
   }
 
   /** The election has decided. */
-  void update(Now now, boolean commanded) {
-    status = election.status(now, commanded);
+  void update(Now now, @Nullable Commander commander) {
+    status = election.status(now, commander != null);
+    reach.update(now, commander);
     Profile own = electorate.profile();
     difference = null;
     for (PeerState peer : electorate.peers.all()) {
@@ -69,6 +73,20 @@ public final class Participation {
   /** Returns that this node is apart from that holder, once that lasts; otherwise null. */
   public @Nullable String holderProblem() {
     return election.holderProblem();
+  }
+
+  /** Returns why this node has no connection to a commander that runs; otherwise null. */
+  @Nullable String whyCommanderIsApart() {
+    return reach.why();
+  }
+
+  /** Returns the same once it lasts. */
+  public @Nullable String reachProblem() {
+    return reach.lasts() ? reach.why() : null;
+  }
+
+  long untilNextNanos() {
+    return reach.untilNextNanos();
   }
 
   /** Returns how the settings of a member differ from those of this node; null if none do. */

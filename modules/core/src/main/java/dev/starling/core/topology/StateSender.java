@@ -74,7 +74,7 @@ final class StateSender {
     }
     sent = current;
     sentNanos = now.nanos();
-    for (String node : known ? members.some() : members.all()) {
+    for (String node : known ? members.some() : members.withLeaves()) {
       effects.send(node, current);
     }
     return Long.MAX_VALUE;

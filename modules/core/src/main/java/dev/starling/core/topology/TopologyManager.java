@@ -106,7 +106,7 @@ public final class TopologyManager implements Protocol, ElectionView {
 
     Running(Now now) {
       joinOrder = new JoinOrder(now, config.discoveryGrace());
-      Vote stored = disk.stored();
+      Vote stored = sessions.isLeaf() ? Vote.NONE : disk.stored();
       Vote vote = MessageCheck.isPlausible(stored, now.epochMillis()) ? stored : Vote.NONE;
       boolean takesSeats = Electorate.mode(config.quorum(), options) == Profile.Mode.SEATS;
       Voter voter = new Voter(vote, takesSeats, disk.store(), random);
@@ -121,7 +121,8 @@ public final class TopologyManager implements Protocol, ElectionView {
               roles,
               joinOrder,
               voter,
-              disk.durable());
+              disk.durable(),
+              sessions.isLeaf());
       election = Election.start(now, electorate, sessions, random, effects);
       shown = new ShownTopology(electorate, effects);
       snapshots = new TopologySnapshots(electorate, election, members, health);
@@ -222,7 +223,11 @@ public final class TopologyManager implements Protocol, ElectionView {
   /** A member with the feature {@code topology} is connected. */
   public void handleConnected(Now now, String node) {
     Running run = running(now);
-    connected.add(node);
+    if (sessions.isLeaf(node)) {
+      connected.leaves().add(node);
+    } else {
+      connected.add(node);
+    }
     run.dirty = true;
     effects.send(node, state(now, run));
     if (!roles.all().isEmpty()) {
@@ -233,6 +238,7 @@ public final class TopologyManager implements Protocol, ElectionView {
   /** A connection ended. */
   @Override
   public void handleDisconnected(Now now, String node) {
+    connected.leaves().remove(node);
     if (connected.remove(node)) {
       peers.disconnected(node);
       Running run = running(now);
@@ -368,6 +374,10 @@ public final class TopologyManager implements Protocol, ElectionView {
    * @throws IllegalStateException if the assignment could not have its effect
    */
   public void promote(Now now, String node, Role role) {
+    if (sessions.isLeaf(node)) {
+      throw new IllegalStateException(
+          node + " is a leaf, and stays an observer; restart it without --leaf to give it a role");
+    }
     for (String leader : List.of(self, node)) {
       if (!mayLead(leader)) {
         throw new IllegalArgumentException(
@@ -406,7 +416,7 @@ public final class TopologyManager implements Protocol, ElectionView {
   }
 
   private void spread(List<RoleAssignment> news, String except) {
-    for (String node : news.isEmpty() ? Set.<String>of() : connected.all()) {
+    for (String node : news.isEmpty() ? Set.<String>of() : connected.withLeaves()) {
       if (!node.equals(except)) {
         effects.send(node, new TopologyMessage.Roles(news));
       }
@@ -415,7 +425,9 @@ public final class TopologyManager implements Protocol, ElectionView {
 
   /** A message of a connected member. */
   public void handleMessage(Now now, String from, TopologyMessage message) {
-    if (!connected.contains(from) || MessageCheck.fault(message, now.epochMillis()) != null) {
+    boolean isFromLeaf = connected.leaves().contains(from);
+    if (!(isFromLeaf || connected.contains(from))
+        || MessageCheck.fault(message, now.epochMillis()) != null) {
       return;
     }
     Running run = running(now);
@@ -425,7 +437,12 @@ public final class TopologyManager implements Protocol, ElectionView {
         new TopologyMessage.Handler() {
           @Override
           public void handle(TopologyMessage.State state) {
-            handleState(now, run, from, mayLead(from) ? state : state.ofObserver());
+            TopologyMessage.State allowed = mayLead(from) ? state : state.ofObserver();
+            if (isFromLeaf) {
+              run.electorate.observe(allowed.token());
+            } else {
+              handleState(now, run, from, allowed);
+            }
           }
 
           @Override
@@ -559,10 +576,14 @@ public final class TopologyManager implements Protocol, ElectionView {
     if (commands() && run.election.mustStepAside()) {
       spread(roles.assign(now, self, incarnation, Role.OBSERVER), "");
     }
+    if (sessions.isLeaf() && roles.shown(self, incarnation, Role.OBSERVER) != Role.OBSERVER) {
+      // A base of an earlier release has promoted this leaf, and would wait for it to command.
+      spread(roles.assign(now, self, incarnation, Role.OBSERVER), "");
+    }
     run.jobs.updateRole(now);
     run.view = run.election.advance(now);
     run.shown.update(now, run.view.commanding());
-    run.participation.update(now, run.shown.commander() != null);
+    run.participation.update(now, run.shown.commander());
     run.jobs.updateProblem(now);
     run.jobs.updateKnown();
     run.urgent |= run.admin.advance(now);
@@ -570,12 +591,15 @@ public final class TopologyManager implements Protocol, ElectionView {
     long untilNanos = Math.min(run.joinOrder.untilNextNanos(now), run.election.untilNextNanos(now));
     untilNanos = Math.min(untilNanos, run.electorate.search.untilNextNanos(now));
     untilNanos = Math.min(untilNanos, run.electorate.notes.untilNextNanos(now));
+    untilNanos = Math.min(untilNanos, run.participation.untilNextNanos());
     run.dueNanos = now.nanos() + Math.min(untilNanos, sender.update(now, state(now, run)));
   }
 
   private TopologyMessage.State state(Now now, Running run) {
     Commander followed = run.view.commander();
-    boolean far = run.view.path().size() > PeerStates.MAX_PATH;
+    boolean far = sessions.isLeaf() || run.view.path().size() > PeerStates.MAX_PATH;
+    // Two bases that are cut off from each other would outbid each other through a leaf forever.
+    boolean hidesToken = sessions.isLeaf() && run.shown.commander() != null;
     return new TopologyMessage.State(
         incarnation,
         run.joinOrder.birth(),
@@ -584,7 +608,7 @@ public final class TopologyManager implements Protocol, ElectionView {
         config.role(),
         run.joinOrder.highest(),
         run.election.memory(),
-        run.electorate.highest(),
+        hidesToken ? null : run.electorate.highest(),
         far ? null : followed,
         far ? List.of() : run.view.path(),
         run.electorate.profile());

@@ -131,6 +131,9 @@ public final class VoterAdmin {
   }
 
   private void requireSeats() {
+    if (electorate.isLeaf) {
+      throw new IllegalStateException("this node is a leaf; change the voters on a base");
+    }
     if (!electorate.usesSeats()) {
       throw new IllegalStateException(
           "this node has no voters, since it is configured with "

@@ -38,6 +38,7 @@ final class CoreRules {
           "dev.starling.core.overlay.counter",
           "dev.starling.core.overlay",
           "dev.starling.core.comms",
+          "dev.starling.core.leaf",
           "dev.starling.core.topology",
           "dev.starling.core.lock",
           "dev.starling.core.label",

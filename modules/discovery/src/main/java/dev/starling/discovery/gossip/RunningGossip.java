@@ -160,7 +160,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private void sendHeartbeat(long nowNanos) {
     try {
       GossipSocket current = currentSocket();
-      if (pace.trySend(lastHeartbeatNanos, nowNanos)) {
+      if (!context.isLeaf() && pace.trySend(lastHeartbeatNanos, nowNanos)) {
         lastHeartbeatNanos = nowNanos;
         byte[] proof = HeartbeatProof.create(context, current.sourceAddresses());
         byte[] plain = new Heartbeat(context.localNode(), proof).encode();

@@ -260,7 +260,7 @@ function facts(member, isNarrow) {
   const parts = [];
   if (member.status !== "healthy") parts.push(member.status);
   const isSaid = isNarrow && (member.isSelf || parts.length > 0 || member.via);
-  if (member.role && member.status !== "down" && !isSaid) parts.push(member.role);
+  if (member.role && member.status !== "down" && !isSaid) parts.push(member.leaf ? "leaf" : member.role);
   if (member.kind !== "starling") parts.push(member.kind.toUpperCase());
   if (member.isSelf) parts.push("this node");
   if (member.via && member.status !== "down") parts.push(`via ${middle(alias(member.via), 16)}`);
@@ -270,6 +270,7 @@ function facts(member, isNarrow) {
 function words(member, isCommander) {
   const parts = [member.node, member.status];
   if (member.role) parts.push(member.role);
+  if (member.leaf) parts.push("leaf");
   if (isCommander) parts.push("current commander");
   if (member.isSelf) parts.push("serves this page");
   else if (member.via) parts.push(`reached via ${member.via}`);

@@ -98,7 +98,7 @@ function ofNode(id) {
     const { self } = store;
     const load = node.process;
     set([
-      id, status.element, role.element, node.kind, tagTexts(node).join("\n") || null,
+      id, status.element, role.element, node.leaf ? "leaf" : node.kind, tagTexts(node).join("\n") || null,
       isSelf || node.status === "down" ? null : quality.element, node.via, ...loadFacts(node.link),
       isSelf ? null : h("span", { class: "num" }, `${millis(node.lastRttMs)} (${millis(node.avgRttMs)} on average)`),
       isSelf ? null : millis(node.p50RttMs), isSelf ? null : millis(node.p99RttMs),

@@ -48,7 +48,7 @@ function draw() {
   const figure = COLUMNS[sortedBy];
   const nodes = store
     .members()
-    .filter((node) => [node.node, node.status, node.role, node.quality, node.kind, node.process?.version, ...tagTexts(node)].join(" ").toLowerCase().includes(wanted))
+    .filter((node) => [node.node, node.status, node.role, node.quality, kindOf(node), node.process?.version, ...tagTexts(node)].join(" ").toLowerCase().includes(wanted))
     .sort((a, b) => compare(figure(a), figure(b)) || compare(a.node, b.node));
   if (isReversed) nodes.reverse();
   keyed(byId("nodes-rows"), nodes, (node) => node.node, create, update);
@@ -69,7 +69,7 @@ function create(node) {
     spark: sparkline(),
     last: h("span", { class: "spark-last" }),
     via: h("span", { class: "via", "data-term": "via" }),
-    kind: h("span", { class: "kind-tag", "data-term": node.kind }),
+    kind: h("span", { class: "kind-tag" }),
     version: h("span", { class: "dim" }),
     tags: h("span", { class: "tags" }),
     uptime: h("span", { class: "second", "data-term": "uptime" }),
@@ -137,7 +137,8 @@ function update(row, node) {
   );
   setText(parts.last, millis(node.lastRttMs));
   setText(parts.via, node.via ? `via ${middle(alias(node.via), 14)}` : "");
-  setText(parts.kind, node.kind === "starling" ? "" : node.kind.toUpperCase());
+  setText(parts.kind, kindOf(node) === "starling" ? "" : kindOf(node).toUpperCase());
+  setAttribute(parts.kind, "data-term", kindOf(node));
   const tags = tagTexts(node);
   if (tags.length > SHOWN_TAGS) tags.push(`${tags.splice(SHOWN_TAGS - 1).length} more`);
   keyed(parts.tags, tags, (tag) => tag, (tag) => h("span", { class: "tag", title: tag }, tag), () => {});
@@ -169,4 +170,8 @@ function updateLoad(parts, link) {
   setText(parts.delay, connection ? marked(`${rate}+${millis(connection.queueDelayMs)}`) : "");
   setText(parts.overloaded, connection?.overloaded && !link.via ? "overloaded" : "");
   setAttribute(parts.sending, "title", connection && link.via ? `connection to the relay ${link.via}` : null);
+}
+
+function kindOf(node) {
+  return node.leaf ? "leaf" : node.kind;
 }

@@ -78,6 +78,7 @@ class Store {
       members.push({
         node: this.self.name,
         kind: "starling",
+        leaf: this.self.leaf,
         status: "healthy",
         role: this.topology?.role ?? this.self.role,
         isSelf: true,

@@ -55,7 +55,7 @@ class ApiTest {
             + "\"creation\":4294967295,\"hidden\":false,\"problems\":[{\"since\":7000,\"kind\":\"peer\",\"subject\":\"c@h\",\"text\":\"the"
             + " cookies differ\",\"code\":\"peer\"}],"
             + "\"discovery\":[{\"strategy\":\"dns\",\"lastSuccessAt\":6000,\"failure\":\"no"
-            + " answer\"}],\"tags\":{}}",
+            + " answer\"}],\"tags\":{},\"leaf\":false}",
         body);
   }
 
@@ -67,11 +67,11 @@ class ApiTest {
         "[{\"node\":\"b@h\",\"kind\":\"starling\",\"status\":\"healthy\",\"avgRttMs\":1.0,"
             + "\"lastRttMs\":0.5,\"p50RttMs\":0.5,\"p99RttMs\":1.5,\"rttHistoryMs\":[1.5,0.5],"
             + "\"loss\":0.25,\"lastSeenMs\":2000,\"joinedAt\":1000,\"role\":\"commander\",\"quality\":\"excellent\","
-            + "\"incarnation\":\"9007199254740993\",\"via\":null,\"process\":null,\"tags\":{}},"
+            + "\"incarnation\":\"9007199254740993\",\"via\":null,\"process\":null,\"tags\":{},\"leaf\":false},"
             + "{\"node\":\"c@h\",\"kind\":\"beam\",\"status\":\"suspect\",\"avgRttMs\":null,"
             + "\"lastRttMs\":null,\"p50RttMs\":null,\"p99RttMs\":null,\"rttHistoryMs\":[],"
             + "\"loss\":1.0,\"lastSeenMs\":1000,\"joinedAt\":1000,\"role\":null,\"quality\":\"disconnected\","
-            + "\"incarnation\":null,\"via\":\"relay@h\",\"process\":null,\"tags\":{}}]",
+            + "\"incarnation\":null,\"via\":\"relay@h\",\"process\":null,\"tags\":{},\"leaf\":false}]",
         api.get("/api/v1/nodes").body());
     String process =
         "\"process\":\\{\"version\":\"1.2.3\",\"uptimeMs\":\\d+,\"heapUsed\":\\d+,\"heapMax\":\\d+,.*\"node\":\"c@h\"";

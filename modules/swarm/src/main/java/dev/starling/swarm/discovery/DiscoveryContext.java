@@ -21,6 +21,11 @@ public interface DiscoveryContext {
     return 4_369;
   }
 
+  /** Returns whether this node is a leaf. Nobody should dial it, so do not announce it. */
+  default boolean isLeaf() {
+    return false;
+  }
+
   /**
    * Returns a code for {@code data} that only nodes with the cookie of this one can compute. Lets
    * nodes authenticate messages that they exchange before they are connected.

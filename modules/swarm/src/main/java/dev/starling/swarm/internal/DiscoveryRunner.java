@@ -129,7 +129,7 @@ final class DiscoveryRunner implements AutoCloseable {
     running.clear();
   }
 
-  record LocalNode(ErlNode node, int epmdPort) {}
+  record LocalNode(ErlNode node, int epmdPort, boolean isLeaf) {}
 
   private record Context(DiscoveryStrategy strategy, String label, LocalNode place, Reports reports)
       implements DiscoveryContext {
@@ -156,6 +156,11 @@ final class DiscoveryRunner implements AutoCloseable {
     @Override
     public int epmdPort() {
       return place.epmdPort;
+    }
+
+    @Override
+    public boolean isLeaf() {
+      return place.isLeaf;
     }
 
     @Override

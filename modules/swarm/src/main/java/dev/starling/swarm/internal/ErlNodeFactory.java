@@ -95,7 +95,7 @@ final class ErlNodeFactory {
   /** Describes a started node to discovery strategies. */
   static DiscoveryRunner.LocalNode place(SwarmSettings settings, ErlNode node) {
     int epmdPort = settings.epmdPort() == 0 ? EpmdService.environmentPort() : settings.epmdPort();
-    return new DiscoveryRunner.LocalNode(node, epmdPort);
+    return new DiscoveryRunner.LocalNode(node, epmdPort, settings.leaf());
   }
 
   private static TlsFiles tlsFiles(NodeName name, SwarmSettings.Tls tls) {

@@ -138,6 +138,7 @@ final class NodeParts {
             node,
             loop::isConnectedBeam,
             loop::isSlow,
+            loop::isInMesh,
             named -> loop.input((core, now) -> core.connector().handleReported(now, named)));
     LocalSwarm local = beamViews.toLocalSwarm(node.name(), permissions, executor.beam());
     this.beamServers = new BeamServers(node, this::self, local, loop, beamViews.calls);
@@ -194,7 +195,7 @@ final class NodeParts {
     StarlingServer server =
         new StarlingServer(bundles, this::received, this::refused, requests, System::nanoTime);
     node.spawn(MessageCodec.NAME, server).permanent();
-    node.registerFunction("erlang", "nodes", 0, call -> MeshCompletion.nodes(node));
+    node.registerFunction("erlang", "nodes", 0, call -> MeshCompletion.nodes(node, loop::isLeaf));
     PlainMessageServer plain =
         new PlainMessageServer(
             settings.comms().maxMessageBytes(), this::receivedPlain, this::refused);

@@ -159,7 +159,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (parts.certificates != null) {
       new CertificateWatch(parts.certificates, loop).start(parts.node.eventLoop());
     }
-    if (settings.mesh() != Mesh.PARTIAL) {
+    if (settings.mesh() != Mesh.PARTIAL && !settings.leaf()) {
       parts.mesh.start();
       if (!settings.hidden()) {
         loop.input((core, now) -> core.connector().completeMesh());

@@ -59,7 +59,11 @@ final class SwarmViews {
     this.topics = topics;
     this.monitor =
         new MonitorView(
-            loop::nodes, events, new Tags(labels, events), new CoreChanges(loop, calls));
+            loop::nodes,
+            loop::isLeaf,
+            events,
+            new Tags(labels, events),
+            new CoreChanges(loop, calls));
     this.topology = new TopologyView(self, loop, System::nanoTime, events, calls, tasks);
     this.overlay = new OverlayView(loop, events, calls);
     this.shared = new SharedData(loop, events, calls);

@@ -27,7 +27,7 @@ final class Heartbeats {
 
   /** Sends a heartbeat of a process to all nodes, and further ones until the process ends. */
   void sendFrom(SimulatedProcess process) {
-    if (process.isDead()) {
+    if (process.isDead() || process.core.peers().isLeaf()) {
       return;
     }
     if (!process.isPaused()) {

@@ -33,6 +33,9 @@ final class MemberEntries {
         && health.status() == NodeStatus.HEALTHY
         && health.creation() == member.creation
         && health.incarnation().equals(OptionalLong.of(member.core.incarnation()))
-        && (health.connected() || observer.core.connector().selection().isUnneeded(member.node));
+        && (health.connected()
+            || observer.core.peers().isLeaf()
+            || member.core.peers().isLeaf()
+            || observer.core.connector().selection().isUnneeded(member.node));
   }
 }

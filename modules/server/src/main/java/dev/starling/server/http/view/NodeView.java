@@ -26,7 +26,8 @@ public record NodeView(
     List<ProblemView> problems,
     List<StrategyView> discovery,
     ProcessInfo process,
-    Map<String, String> tags) {
+    Map<String, String> tags,
+    boolean leaf) {
 
   /** A current problem of this node. */
   record ProblemView(long since, String kind, String subject, String text, String code) {
@@ -62,6 +63,7 @@ public record NodeView(
         swarm.problems().stream().map(ProblemView::of).toList(),
         swarm.strategies().stream().map(StrategyView::of).toList(),
         ProcessInfo.of(swarm),
-        PeerView.tagsOf(swarm, self.name()));
+        PeerView.tagsOf(swarm, self.name()),
+        swarm.monitor().isLeaf(self.name()));
   }
 }

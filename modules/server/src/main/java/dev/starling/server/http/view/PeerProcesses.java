@@ -31,6 +31,9 @@ public final class PeerProcesses {
   /** A node that does not answer may be without an HTTP interface, or of an earlier version. */
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** An open dashboard must not use up the data volume of a fleet. */
+  private static final long LEAF_NANOS = TimeUnit.MINUTES.toNanos(10);
+
   private final Swarm swarm;
   private final Map<String, Answer> answers = new ConcurrentHashMap<>();
 
@@ -97,7 +100,9 @@ public final class PeerProcesses {
         .whenComplete(
             (value, failure) -> {
               ProcessInfo info = value == null ? null : read(value);
-              long wait = info == null ? RETRY_NANOS : REFRESH_NANOS;
+              boolean isLeafLink =
+                  swarm.monitor().isLeaf(node) || swarm.monitor().isLeaf(swarm.self().name());
+              long wait = isLeafLink ? LEAF_NANOS : info == null ? RETRY_NANOS : REFRESH_NANOS;
               answers.computeIfPresent(
                   node,
                   (name, asked) ->

@@ -31,8 +31,8 @@ public record PeerView(
     @Nullable String incarnation,
     @Nullable String via,
     @Nullable ProcessInfo process,
-    Map<String, String> tags) {
-
+    Map<String, String> tags,
+    boolean leaf) {
   /** Returns all other nodes. */
   public static List<PeerView> all(Swarm swarm, PeerProcesses processes) {
     Map<String, String> roles = new HashMap<>();
@@ -47,7 +47,8 @@ public record PeerView(
                     roles.get(health.node()),
                     JsonNames.of(swarm.comms().quality(health.node())),
                     known.get(health.node()),
-                    tagsOf(swarm, health.node())))
+                    tagsOf(swarm, health.node()),
+                    swarm.monitor().isLeaf(health.node())))
         .toList();
   }
 
@@ -65,7 +66,8 @@ public record PeerView(
       @Nullable String role,
       String quality,
       @Nullable ProcessInfo process,
-      Map<String, String> tags) {
+      Map<String, String> tags,
+      boolean leaf) {
     Rtt rtt = health.rtt();
     return new PeerView(
         health.node(),
@@ -84,7 +86,8 @@ public record PeerView(
         health.incarnation().isPresent() ? Long.toString(health.incarnation().getAsLong()) : null,
         health.via(),
         process,
-        tags);
+        tags,
+        leaf);
   }
 
   private static @Nullable Double figure(Rtt rtt, long nanos) {

@@ -20,14 +20,20 @@ import java.util.function.Supplier;
 /** Implements {@link Monitor} by reading the latest snapshot of the core. */
 public final class MonitorView implements Monitor {
   private final Supplier<List<NodeHealth>> nodes;
+  private final Predicate<String> isLeaf;
   private final EventHub events;
   private final Tags tags;
   private final CoreChanges changes;
 
   public MonitorView(
-      Supplier<List<NodeHealth>> nodes, EventHub events, Tags tags, CoreChanges changes) {
+      Supplier<List<NodeHealth>> nodes,
+      Predicate<String> isLeaf,
+      EventHub events,
+      Tags tags,
+      CoreChanges changes) {
     this.changes = changes;
     this.nodes = nodes;
+    this.isLeaf = isLeaf;
     this.events = events;
     this.tags = tags;
   }
@@ -50,6 +56,11 @@ public final class MonitorView implements Monitor {
   @Override
   public List<NodeHealth> all() {
     return nodes.get();
+  }
+
+  @Override
+  public boolean isLeaf(String node) {
+    return isLeaf.test(node);
   }
 
   @Override

@@ -131,6 +131,16 @@ public final class CoreLoop implements CoreAccess {
         || core.comms().quality(node).compareTo(LinkQuality.GOOD) > 0;
   }
 
+  /** Returns whether a node, which may be this one, is known to be a leaf. */
+  public boolean isLeaf(String node) {
+    return snapshots.leaves.contains(node);
+  }
+
+  /** Returns whether a node is a member and no leaf. Only for the event loop. */
+  public boolean isInMesh(String node) {
+    return core.monitor().members().isMember(node) && !core.peers().isLeaf(node);
+  }
+
   @Override
   public OverlaySnapshot overlay() {
     return snapshots.overlay;

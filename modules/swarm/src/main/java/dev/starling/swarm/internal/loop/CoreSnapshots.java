@@ -18,6 +18,7 @@ import dev.starling.swarm.internal.events.ProblemLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class CoreSnapshots {
   private boolean wasReady;
   volatile boolean knowsSwarm;
   volatile List<NodeHealth> nodes = List.of();
+  volatile Set<String> leaves;
   volatile List<Link> links = List.of();
   volatile List<LinkTraffic> traffic = List.of();
   volatile Map<Priority, MessageCounts> messageCounts = Map.of();
@@ -67,6 +69,7 @@ final class CoreSnapshots {
     this.overlay = core.overlay().snapshot();
     this.topology = core.topology().snapshot(now);
     this.readiness = core.lifecycle().readiness(now);
+    this.leaves = core.rosters().leaves();
     this.incarnation = core.incarnation();
     this.metrics = new CoreMetrics(core, readiness);
     this.allowedNanos = now.nanos() - BURST_NANOS;
@@ -108,6 +111,7 @@ final class CoreSnapshots {
   void update(Now now) {
     updatedNanos = now.nanos();
     allowedNanos = UPDATES.nextNanos(now, allowedNanos, BURST_NANOS, nodes.size());
+    leaves = core.rosters().leaves();
     nodes = core.monitor().members().snapshot(now);
     links = core.comms().links();
     traffic = core.links().traffic(now);

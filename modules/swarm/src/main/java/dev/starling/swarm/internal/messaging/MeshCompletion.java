@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Queries one neighbor per second while there are new ones, otherwise a random one every ten
  * seconds, regardless of the size of the swarm; a Starling node on a slow link only every minute.
- * Ignores hidden nodes, and is idle on one until {@link #completeIfHidden}. Used only on the event
- * loop.
+ * Ignores leaves and hidden nodes, and is idle on one until {@link #completeIfHidden}. Used only on
+ * the event loop.
  */
 public final class MeshCompletion {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -61,6 +62,7 @@ public final class MeshCompletion {
   private final ErlNode node;
   private final Predicate<String> isBeam;
   private final Predicate<String> isSlow;
+  private final Predicate<String> isInMesh;
   private final Consumer<String> mentioned;
   private final RandomGenerator random = new SplittableRandom();
   private final Set<String> newNeighbors = new LinkedHashSet<>();
@@ -81,22 +83,26 @@ public final class MeshCompletion {
    *
    * @param isBeam whether a node is a connected BEAM node without Starling
    * @param isSlow whether the link to a node is slow
+   * @param isInMesh whether a node has shown that it is no leaf
    * @param mentioned receives the names of unknown nodes to which neighbors are connected
    */
   public MeshCompletion(
       ErlNode node,
       Predicate<String> isBeam,
       Predicate<String> isSlow,
+      Predicate<String> isInMesh,
       Consumer<String> mentioned) {
     this.node = node;
     this.isBeam = isBeam;
     this.isSlow = isSlow;
+    this.isInMesh = isInMesh;
     this.mentioned = mentioned;
   }
 
-  /** Returns the result of {@code erlang:nodes()} on this node. */
-  public static Term nodes(ErlNode node) {
-    return new ListTerm(visible(node).stream().<Term>map(Atom::of).toList());
+  /** Returns the result of {@code erlang:nodes()} on this node. Callers would dial its leaves. */
+  public static Term nodes(ErlNode node, Predicate<String> isLeaf) {
+    return new ListTerm(
+        visible(node).stream().filter(isLeaf.negate()).<Term>map(Atom::of).toList());
   }
 
   public void start() {
@@ -118,10 +124,11 @@ public final class MeshCompletion {
 
   private void tick() {
     ticks++;
-    List<String> neighbors = neighbors();
+    List<String> neighbors = neighbors().stream().filter(isInMesh).toList();
     newNeighbors.removeIf(name -> node.connection(name) == null);
-    if (!newNeighbors.isEmpty() && !neighbors.isEmpty()) {
-      String next = newNeighbors.iterator().next();
+    Optional<String> fresh = newNeighbors.stream().filter(isInMesh).findFirst();
+    if (fresh.isPresent() && !neighbors.isEmpty()) {
+      String next = fresh.get();
       newNeighbors.remove(next);
       query(next);
     } else if (ticks % IDLE_TICKS == 0 && !neighbors.isEmpty()) {

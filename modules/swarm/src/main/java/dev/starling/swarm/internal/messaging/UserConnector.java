@@ -42,6 +42,9 @@ public final class UserConnector {
         dial(to, calls.open(Runnable::run))
             .whenComplete(
                 (connected, failure) -> {
+                  if (failure == null) {
+                    loop.input((core, now) -> core.connector().keepAsBase(to));
+                  }
                   if (failure != null) {
                     call.completeExceptionally(failure);
                   } else if (isUsable(to)) {

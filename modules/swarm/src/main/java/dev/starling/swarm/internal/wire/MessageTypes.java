@@ -21,6 +21,7 @@ public final class MessageTypes {
                   TopologyCodec.TYPES,
                   ViewCodec.TYPES,
                   LabelCodec.TYPES,
+                  RosterCodec.TYPES,
                   LockCodec.TYPES,
                   LinkCodec.TYPES)
               .flatMap(List::stream)

@@ -54,6 +54,7 @@ class MessageTypesTest {
             "links",
             "views",
             "labels",
+            "leaves",
             "topics",
             "locks")) {
       for (byte[] example : MessageCodecTest.examples(page + ".md").values()) {

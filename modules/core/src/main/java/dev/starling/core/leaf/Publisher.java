@@ -1,0 +1,131 @@
+package dev.starling.core.leaf;
+
+import dev.starling.core.api.DownReason;
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.message.RosterEntry.State;
+import dev.starling.core.port.MemberGap;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the three rosters of a node that is no leaf. */
+final class Publisher {
+  /** Each change costs a packet to each leaf, and all of them may share one radio channel. */
+  private static final MemberGap TO_LEAVES = new MemberGap(0, 200_000_000, 5_000_000_000L);
+
+  private static final long BURST_NANOS = 5_000_000_000L;
+
+  private final String self;
+  private final KnownLeaves leaves;
+  private final Predicate<String> answers;
+
+  /** All members, for the leaves of this node. */
+  private final SentRoster members;
+
+  /** The leaves of this node, for its other neighbors. */
+  private final SentRoster own;
+
+  /** The leaves of other bases, for the neighbors that follow this node. */
+  private final SentRoster foreign;
+
+  /** The neighbors that get {@link #own} as soon as this node knows any leaf. */
+  private final Set<String> uninformed = new LinkedHashSet<>();
+
+  /** The leaves that have connected to this node, and have not been down since. */
+  private final Map<String, Long> ownCreations = new HashMap<>();
+
+  private @Nullable Long allowedNanos;
+
+  Publisher(String self, KnownLeaves leaves, Predicate<String> answers, ProtocolEffects effects) {
+    this.self = self;
+    this.leaves = leaves;
+    this.answers = answers;
+    this.members = new SentRoster(effects);
+    this.own = new SentRoster(effects);
+    this.foreign = new SentRoster(effects);
+  }
+
+  void addReader(String node) {
+    if (leaves.contains(node)) {
+      members.addReader(node);
+    } else {
+      uninformed.add(node);
+    }
+  }
+
+  void addFollower(String node) {
+    foreign.addReader(node);
+  }
+
+  void handleDisconnected(String node) {
+    uninformed.remove(node);
+    List.of(members, own, foreign).forEach(roster -> roster.removeReader(node));
+  }
+
+  void handleDown(String node, DownReason reason) {
+    ownCreations.remove(node);
+    List.of(members, own, foreign).forEach(roster -> roster.handleDown(node, reason));
+  }
+
+  /** Returns whether this node is a base of that process, and so judges it by its own timers. */
+  boolean isBaseOf(String node, long creation) {
+    return Objects.equals(ownCreations.get(node), creation);
+  }
+
+  /** Sends what has changed. */
+  void publish(Now now, List<NodeHealth> listed, List<Report> reports) {
+    List<NodeHealth> live =
+        listed.stream()
+            .filter(
+                member -> member.status() != NodeStatus.DOWN && member.incarnation().isPresent())
+            .toList();
+    own.publish(ownLeaves(live));
+    foreign.publish(
+        reports.stream().map(Report::entry).filter(entry -> entry.state() != State.GONE).toList());
+    if (!ownCreations.isEmpty() || !reports.isEmpty()) {
+      uninformed.forEach(own::addReader);
+      uninformed.clear();
+    }
+    long allowed = allowedNanos == null ? now.nanos() - BURST_NANOS : allowedNanos;
+    if (allowed - now.nanos() <= 0
+        && members.publish(
+            live.stream().map(member -> entry(member, "", State.HEALTHY)).toList())) {
+      allowedNanos = TO_LEAVES.nextNanos(now, allowed, BURST_NANOS, members.readers());
+    }
+  }
+
+  private List<RosterEntry> ownLeaves(List<NodeHealth> live) {
+    List<RosterEntry> entries = new ArrayList<>();
+    for (NodeHealth member : live) {
+      if (member.connected() && leaves.contains(member.node())) {
+        ownCreations.put(member.node(), member.creation());
+      }
+      if (isBaseOf(member.node(), member.creation())) {
+        entries.add(
+            entry(member, self, answers.test(member.node()) ? State.HEALTHY : State.UNHEARD));
+      }
+    }
+    return entries;
+  }
+
+  private RosterEntry entry(NodeHealth member, String base, State unlessSuspect) {
+    return new RosterEntry(
+        member.node(),
+        member.creation(),
+        member.incarnation().orElseThrow(),
+        leaves.contains(member.node()),
+        base,
+        member.status() == NodeStatus.SUSPECT ? State.SUSPECT : unlessSuspect,
+        null);
+  }
+}

@@ -1,0 +1,270 @@
+package dev.starling.core.leaf;
+
+import dev.starling.core.api.DownReason;
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.comms.CommsManager;
+import dev.starling.core.comms.Route;
+import dev.starling.core.message.Feature;
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.message.RosterEntry.State;
+import dev.starling.core.message.RosterMessage;
+import dev.starling.core.monitor.Connector;
+import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.port.Contact;
+import dev.starling.core.port.Greeting;
+import dev.starling.core.port.MemberGap;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.port.ProtocolEffects;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the rosters of the neighbors to the members and routes of this node, and has its own
+ * published. In a swarm without leaves it does nothing. Not thread-safe.
+ */
+public final class Rosters implements Protocol {
+  private static final MemberGap ROUNDS = new MemberGap(5_000_000, 200_000);
+  private static final long BURST_NANOS = 100_000_000;
+
+  /** Paths change without an event. A leaf has none but its own links, and looks less often. */
+  private static final long LOOK_NANOS = 1_000_000_000;
+
+  private static final long LEAF_LOOK_NANOS = 5 * LOOK_NANOS;
+
+  private final PeerView peers;
+  private final KnownLeaves leaves;
+  private final NodeMonitor monitor;
+  private final Connector connector;
+  private final CommsManager comms;
+  private final ProtocolEffects effects;
+  private final ReceivedRosters received;
+  private final Publisher publisher;
+  private final Set<String> followed = new HashSet<>();
+
+  /** The members whose health the rosters decide. */
+  private Set<String> reported = Set.of();
+
+  /** When the next round is due; null until a leaf is known to exist. */
+  private @Nullable Long dueNanos;
+
+  private long allowedNanos;
+
+  /** Creates the rosters of a node that starts. */
+  public Rosters(
+      String self,
+      PeerView peers,
+      KnownLeaves leaves,
+      NodeMonitor monitor,
+      Connector connector,
+      CommsManager comms,
+      ProtocolEffects effects) {
+    this.peers = peers;
+    this.leaves = leaves;
+    this.monitor = monitor;
+    this.connector = connector;
+    this.comms = comms;
+    this.effects = effects;
+    this.received = new ReceivedRosters(self, this::answers, comms::routeTo);
+    leaves.set(self, 0, peers.isLeaf());
+    this.publisher = new Publisher(self, leaves, this::answers, effects);
+  }
+
+  /** Returns the nodes that are known to be leaves, including this one. Immutable. */
+  public Set<String> leaves() {
+    return leaves.names();
+  }
+
+  private boolean answers(String node) {
+    return monitor.members().isReachable(node) && !monitor.members().isUnanswered(node);
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (peers.isLeaf() || !greeting.supports(Feature.LEAVES)) {
+      return;
+    }
+    if (peers.isLeaf(greeting.node())) {
+      // The roster precedes the shared data, so a leaf that is ready knows the members.
+      hurry(now);
+    }
+    publisher.addReader(greeting.node());
+    changed();
+  }
+
+  /** A message of a connected member. */
+  public void handleMessage(Now now, String from, RosterMessage message) {
+    if (peers.isLeaf(from) || !peers.supports(from, Feature.LEAVES)) {
+      return;
+    }
+    if (message instanceof RosterMessage.Changes changes) {
+      received.handleChanges(
+          now, from, changes.entries().stream().filter(this::isForThisNode).toList());
+      hurry(now);
+    } else if (!peers.isLeaf()) {
+      publisher.addFollower(from);
+    }
+  }
+
+  private boolean isForThisNode(RosterEntry entry) {
+    return peers.isLeaf() ? entry.base().isEmpty() : entry.leaf() && !entry.base().isEmpty();
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    received.handleDisconnected(node);
+    publisher.handleDisconnected(node);
+    followed.remove(node);
+    changed();
+  }
+
+  @Override
+  public void handleContact(Now now, String node, Contact contact) {
+    changed();
+  }
+
+  @Override
+  public void handleReachabilityChanged(Now now, String node) {
+    changed();
+  }
+
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
+    if (dueNanos == null) {
+      return;
+    }
+    changed();
+    if (event instanceof SwarmEvent.StatusChange change) {
+      NodeHealth member = monitor.members().health(now, change.node());
+      if (member != null) {
+        leaves.handleProcess(member.node(), member.creation());
+      }
+    } else if (event instanceof SwarmEvent.NodeUp up && peers.isLeaf()) {
+      connector.handleHeard(now, up.node()); // It may be a base that is back.
+    } else if (event instanceof SwarmEvent.NodeDown down && !peers.isLeaf()) {
+      publisher.handleDown(down.node(), down.reason());
+    }
+  }
+
+  private void changed() {
+    if (dueNanos != null) {
+      dueNanos = allowedNanos;
+    }
+  }
+
+  /** Runs a round now, or as soon as the rate allows. */
+  private void hurry(Now now) {
+    if (dueNanos == null) {
+      allowedNanos = now.nanos() - BURST_NANOS;
+    }
+    dueNanos = allowedNanos;
+    advance(now);
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return dueNanos == null ? Long.MAX_VALUE : Math.max(0, dueNanos - now.nanos());
+  }
+
+  @Override
+  public void advance(Now now) {
+    if (untilNextNanos(now) > 0) {
+      return;
+    }
+    List<Report> reports = received.takeReports();
+    apply(now, reports);
+    List<NodeHealth> listed = monitor.members().snapshot(now);
+    if (!peers.isLeaf()) {
+      follow(listed);
+      publisher.publish(now, listed, reports);
+    }
+    allowedNanos = ROUNDS.nextNanos(now, allowedNanos, BURST_NANOS, listed.size());
+    dueNanos = now.nanos() + (peers.isLeaf() ? LEAF_LOOK_NANOS : LOOK_NANOS);
+  }
+
+  private void apply(Now now, List<Report> reports) {
+    Map<String, Report> best = new LinkedHashMap<>();
+    reports.forEach(
+        report ->
+            best.merge(report.entry().node(), report, BinaryOperator.minBy(Report.BEST_FIRST)));
+    Set<String> before = reported;
+    reported = new LinkedHashSet<>();
+    Map<String, Route> routes = new LinkedHashMap<>();
+    best.forEach(
+        (node, report) -> {
+          if (report.entry().state() != State.GONE && list(now, report)) {
+            reported.add(node);
+          }
+          if (report.entry().state() == State.HEALTHY
+              && monitor.members().hasProcess(node, report.entry().creation())) {
+            routes.put(node, report.route());
+          }
+        });
+    before.stream()
+        .filter(node -> !reported.contains(node))
+        .forEach(node -> monitor.indirect().handlePathLost(now, node));
+    reports.forEach(report -> endIfDown(now, report.entry()));
+    comms.setRosterRoutes(now, routes);
+  }
+
+  /** Lets a report decide the health of its node. Returns false if this node knows better. */
+  private boolean list(Now now, Report report) {
+    RosterEntry entry = report.entry();
+    boolean judgesItself =
+        peers.isLeaf()
+            ? peers.isConnected(entry.node())
+            : entry.state() != State.HEALTHY && publisher.isBaseOf(entry.node(), entry.creation());
+    if (judgesItself
+        || !monitor
+            .indirect()
+            .listed()
+            .handleEntry(now, entry, report.via(), report.receivedNanos())) {
+      return false;
+    }
+    if (!peers.isConnected(entry.node())) {
+      leaves.set(entry.node(), entry.creation(), entry.leaf());
+      connector.dropIfLeaf(entry.node());
+    }
+    return true;
+  }
+
+  private void endIfDown(Now now, RosterEntry entry) {
+    String node = entry.node();
+    DownReason reason = entry.reason();
+    if (reason == null
+        || peers.isConnected(node)
+        || !monitor.members().hasProcess(node, entry.creation())) {
+      return;
+    }
+    if (reason == DownReason.LEFT) {
+      monitor.handleLeft(now, node);
+      connector.handleLeft(now, node);
+    } else if (!reported.contains(node) && !publisher.isBaseOf(node, entry.creation())) {
+      monitor.handleConfirmedDown(now, node, reason);
+    } else {
+      return;
+    }
+    if (!peers.isLeaf()) {
+      publisher.handleDown(node, reason); // The event would come after this round.
+    }
+  }
+
+  /** Any member behind a relay may be a base. */
+  private void follow(List<NodeHealth> listed) {
+    for (NodeHealth member : listed) {
+      String node = member.node();
+      Route route = leaves.contains(node) || answers(node) ? null : comms.routeTo(node);
+      if (route != null && received.has(route.via()) && followed.add(route.via())) {
+        effects.send(route.via(), new RosterMessage.Follow());
+      }
+    }
+  }
+}

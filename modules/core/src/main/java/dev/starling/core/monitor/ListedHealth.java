@@ -1,0 +1,98 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.port.Now;
+
+/**
+ * The part of the {@link NodeMonitor} that takes the health of a member from a roster. Only a base
+ * knows the pace of a leaf, so no timer runs here while a roster lists the member.
+ */
+public final class ListedHealth {
+  /** An entry from before a member went down here is outdated, unless it lasts for this long. */
+  private static final long OUTDATED_NANOS = 15_000_000_000L;
+
+  private static final long SEEN_MILLIS = 30_000;
+
+  private final NodeMonitor monitor;
+  private final MemberList members;
+  private final EndedIncarnations ended;
+
+  ListedHealth(NodeMonitor monitor, MemberList members, EndedIncarnations ended) {
+    this.monitor = monitor;
+    this.members = members;
+    this.ended = ended;
+  }
+
+  /**
+   * A neighbor lists a process. That holds until {@link IndirectHealth#handlePathLost}.
+   *
+   * @return false if the entry was ignored, because this node has later news
+   */
+  public boolean handleEntry(Now now, RosterEntry entry, String via, long receivedNanos) {
+    addIfNew(now, entry, via);
+    MonitoredNode member = members.get(entry.node());
+    if (member == null
+        || member.creation != entry.creation()
+        || (member.isDown() && !revives(now, entry, member, receivedNanos))) {
+      return false;
+    }
+    if (!via.equals(member.firstHop())) {
+      member.setFirstHop(via);
+      monitor.changed(member);
+    }
+    if (!member.isConnected()) {
+      adopt(now, entry, via, member);
+    }
+    return true;
+  }
+
+  private void addIfNew(Now now, RosterEntry entry, String via) {
+    MonitoredNode known = members.get(entry.node());
+    if (!(known == null ? entry.state() != RosterEntry.State.SUSPECT : replaces(entry, known))
+        || ended.contains(now, entry.node(), entry.creation())) {
+      return;
+    }
+    monitor.handleIncarnation(now, entry.node(), entry.creation());
+    monitor.indirect().joinRelayed(now, entry.node(), entry.creation(), entry.incarnation(), via);
+  }
+
+  /** A process with a lower incarnation is the later one if its clock was set back. */
+  private static boolean replaces(RosterEntry entry, MonitoredNode known) {
+    return known.creation != entry.creation()
+        && !known.isConnected()
+        && entry.state() == RosterEntry.State.HEALTHY
+        && (known.status() != NodeStatus.HEALTHY || isHigher(entry, known));
+  }
+
+  private static boolean isHigher(RosterEntry entry, MonitoredNode known) {
+    return entry.incarnation() > known.highestIncarnation().orElse(Long.MIN_VALUE);
+  }
+
+  private static boolean revives(
+      Now now, RosterEntry entry, MonitoredNode down, long receivedNanos) {
+    return entry.state() == RosterEntry.State.HEALTHY
+        && !down.isConnected()
+        && (receivedNanos - down.downSinceNanos() > 0
+            || now.nanos() - down.downSinceNanos() >= OUTDATED_NANOS);
+  }
+
+  private void adopt(Now now, RosterEntry entry, String via, MonitoredNode member) {
+    if (isHigher(entry, member)) {
+      monitor.handleIdentified(member.node, PeerKind.STARLING, entry.incarnation());
+    }
+    if (!via.equals(member.via())) {
+      member.heardBy(via);
+      monitor.changed(member);
+    }
+    boolean isHealthy = member.status() == NodeStatus.HEALTHY;
+    if (entry.state() == RosterEntry.State.SUSPECT && isHealthy) {
+      monitor.setStatus(now, member, NodeStatus.SUSPECT);
+    } else if (entry.state() == RosterEntry.State.HEALTHY
+        && (!isHealthy
+            || Math.abs(now.epochMillis() - member.silence.lastSeenMillis()) >= SEEN_MILLIS)) {
+      monitor.alive(now, member);
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Token;
+import dev.starling.core.api.Voters;
+import dev.starling.core.message.Profile;
+import dev.starling.core.message.VoteMemory;
+import dev.starling.core.message.VoteMessage;
+import dev.starling.core.message.VoteRule;
+import dev.starling.core.message.VoterSet;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.ProtocolEffects;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a leaf in any kind of election: it follows the commander that its bases name, and
+ * takes the voters and the lease from them. It needs no renewals, so an idle link carries none.
+ */
+final class LeafElection implements Election {
+  private static final String NO_BASE =
+      "this leaf reaches none of its bases; it needs the name of a running node that is no leaf";
+
+  private final Electorate electorate;
+  private final PeerStates peers;
+  private final ProtocolEffects effects;
+
+  LeafElection(Electorate electorate, ProtocolEffects effects) {
+    this.electorate = electorate;
+    this.peers = electorate.peers;
+    this.effects = effects;
+  }
+
+  @Override
+  public LeaderView advance(Now now) {
+    List<PeerState> bases = peers.reachable();
+    if (bases.isEmpty() && !hasLease()) {
+      bases = peers.live(); // Without a lease, a commander lasts until it is down.
+    }
+    PeerState best =
+        bases.stream()
+            .max(
+                Comparator.comparing(
+                        this::tokenOf, Comparator.nullsFirst(Comparator.naturalOrder()))
+                    .thenComparing(base -> base.ownCommand() != null)
+                    .thenComparing(electorate::isVoter))
+            .orElse(null);
+    if (best == null) {
+      return LeaderView.NOBODY;
+    }
+    electorate.adopt(best.state.profile());
+    return new LeaderView(commanderOf(best), PeerStates.pathThrough(best));
+  }
+
+  private @Nullable Commander commanderOf(PeerState base) {
+    Commander own = base.ownCommand();
+    return own == null ? peers.reportedBy(base) : own;
+  }
+
+  private @Nullable Token tokenOf(PeerState base) {
+    Commander commander = commanderOf(base);
+    return commander == null ? null : commander.token();
+  }
+
+  @Override
+  public ElectionStatus status(Now now, boolean commanded) {
+    List<PeerState> bases = peers.reachable();
+    Quorum quorum = electorate.quorum();
+    VoterSet set = electorate.voters();
+    String why =
+        commanded
+            ? ""
+            : bases.isEmpty()
+                ? NO_BASE
+                : "the bases of this leaf know none; their problems say why";
+    Voters voters =
+        set == null
+            ? new Voters(0, List.of(), 0, why)
+            : new Voters(
+                set.wanted(), set.seats().stream().map(this::voter).toList(), set.version(), why);
+    // Without seats, a leaf cannot tell which of the members behind its bases vote.
+    int present =
+        set == null
+            ? Math.max(
+                (int) bases.stream().filter(electorate::isVoter).count(),
+                commanded ? quorum.size() : 0)
+            : voters.seats().size() - voters.missing().size();
+    boolean isAlone = peers.live().isEmpty();
+    boolean hopeless = isAlone && electorate.search.isOver();
+    return new ElectionStatus(
+        quorum,
+        present,
+        quorum.isSafe(present),
+        voters,
+        isAlone ? NO_BASE : null,
+        hopeless ? NO_BASE : null,
+        hopeless);
+  }
+
+  private Voters.Voter voter(VoterSet.Seat seat) {
+    PeerState base = peers.get(seat.node());
+    boolean isPresent = peers.isLive(seat.node()) && (base == null || base.voter() == seat.voter());
+    return new Voters.Voter(
+        seat.node(), isPresent ? Voters.Voter.State.PRESENT : Voters.Voter.State.MISSING);
+  }
+
+  /** Only bases of earlier releases ask a leaf anything. */
+  @Override
+  public void handleMessage(Now now, String from, VoteMessage message) {
+    if (message instanceof VoteMessage.Request request) {
+      effects.send(
+          from, new VoteMessage.Denied(request.term(), request.number(), 0, VoteRule.OBSERVER));
+    } else if (message instanceof VoteMessage.HistoryRequest request) {
+      effects.send(from, new VoteMessage.History(request.number(), 0, memory(), 0));
+    }
+  }
+
+  @Override
+  public void handleState(Now now, PeerState peer, boolean reconnected) {}
+
+  @Override
+  public boolean hasVoters() {
+    return electorate.swarmMode() == Profile.Mode.OPEN || electorate.usesSeats();
+  }
+
+  @Override
+  public boolean hasLease() {
+    return electorate.swarmMode() != Profile.Mode.SENIORITY;
+  }
+
+  @Override
+  public boolean keepsLocks(PeerState peer) {
+    return electorate.usesSeats() ? electorate.isSeated(peer) : electorate.isVoter(peer);
+  }
+
+  @Override
+  public @Nullable String whyLocksAreUnsafe() {
+    return hasLease() || peers.all().isEmpty()
+        ? null
+        : "the bases have no voters, so each side of a partition grants the same lock";
+  }
+
+  @Override
+  public boolean detectPause(Now now) {
+    return false;
+  }
+
+  @Override
+  public VoteMemory memory() {
+    return VoteMemory.KEPT;
+  }
+
+  @Override
+  public long commandEndNanos(Now now) {
+    return now.nanos();
+  }
+
+  /** A base can stop answering without an event. */
+  @Override
+  public long untilNextNanos(Now now) {
+    return electorate.health.pingInterval().toNanos();
+  }
+}

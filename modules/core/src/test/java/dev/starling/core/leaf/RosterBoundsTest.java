@@ -1,0 +1,43 @@
+package dev.starling.core.leaf;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.port.Now;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RosterBoundsTest {
+  private static final Now NOW = new Now(0, 0);
+
+  private static RosterEntry leaf(int number) {
+    return new RosterEntry("t" + number, 1, 1, true, "base", RosterEntry.State.HEALTHY, null);
+  }
+
+  @Test
+  void aFullRosterTakesRemovalsButNoFurtherEntries() {
+    ReceivedRosters rosters = new ReceivedRosters("self", node -> true, node -> null);
+    int most = ReceivedRosters.MAX_ENTRIES;
+    rosters.handleChanges(
+        NOW, "base", IntStream.rangeClosed(0, most).mapToObj(RosterBoundsTest::leaf).toList());
+    rosters.handleChanges(NOW, "base", List.of(leaf(0).gone(null)));
+
+    assertEquals(most, rosters.takeReports().size());
+    assertEquals(most - 1, rosters.takeReports().size());
+  }
+
+  @Test
+  void theLeafThatWasHeardOfLongestAgoIsForgotten() {
+    KnownLeaves leaves = new KnownLeaves();
+    IntStream.range(0, KnownLeaves.MAX).forEach(i -> leaves.set("t" + i, 1, true));
+    leaves.set("t0", 1, true);
+    leaves.set("new", 1, true);
+
+    assertTrue(leaves.contains("t0"));
+    assertFalse(leaves.contains("t1"));
+    assertEquals(KnownLeaves.MAX, leaves.names().size());
+  }
+}

@@ -1,0 +1,57 @@
+package dev.starling.swarm.internal.wire;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.starling.core.api.DownReason;
+import dev.starling.core.message.LeafPace;
+import dev.starling.core.message.Message;
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.message.RosterMessage;
+import dev.starling.core.message.SessionMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class RosterCodecTest {
+  @Test
+  void examplesInTheDocumentationAreCorrect() throws Exception {
+    MessageCodecTest.assertPageIsTrue(
+        "leaves.md",
+        Map.of(
+            "roster",
+            new RosterMessage.Changes(
+                List.of(leaf("t@h", 9, 7), leaf("u@h", 8, 6).gone(DownReason.LEFT))),
+            "roster_follow",
+            new RosterMessage.Follow()));
+  }
+
+  @Test
+  void aHelloCarriesAnyOrderedPaceAndTheBaseCapsIt() {
+    Duration day = Duration.ofDays(1);
+    LeafPace slow = new LeafPace(day, day, day, day);
+
+    assertEquals(new MessageCodec.Known(hello(slow)), receive(hello(slow)));
+    assertEquals(LeafPace.SLOWEST, slow.capped());
+    assertFalse(
+        receive(hello(new LeafPace(Duration.ZERO, day, day, day))) instanceof MessageCodec.Known);
+    assertFalse(
+        receive(hello(new LeafPace(day, Duration.ofHours(1), day, day)))
+            instanceof MessageCodec.Known);
+  }
+
+  private static RosterEntry leaf(String node, long creation, long incarnation) {
+    return new RosterEntry(
+        node, creation, incarnation, true, "b@h", RosterEntry.State.HEALTHY, null);
+  }
+
+  private static Message hello(LeafPace pace) {
+    return new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(), "", null, pace);
+  }
+
+  private static MessageCodec.Decoded receive(Message message) {
+    return MessageCodec.receive(MessageCodec.encode(message), 0);
+  }
+}
