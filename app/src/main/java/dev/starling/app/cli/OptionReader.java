@@ -244,11 +244,19 @@ final class OptionReader {
       if (isSetting
           && value != null
           && !Secret.withoutLineEnd(value).isEmpty()
-          && !UnknownVariables.isOfService(variable, value)) {
+          && !UnknownVariables.isOfService(variable, value)
+          && !isWaitOfLock(option, value)) {
         settings.add(new Setting(option, value, variable));
       }
     }
     return settings;
+  }
+
+  /** "--wait" is a duration for "lock", and a flag for "send", which may run under that lock. */
+  private static boolean isWaitOfLock(OptionSpec option, String value) {
+    return isFlag(option)
+        && option.longestName().equals("--wait")
+        && TypedValues.positiveDuration(value).isPresent();
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.starling.app.cli.data.BackupCommand;
 import dev.starling.app.cli.data.CounterCommand;
 import dev.starling.app.cli.data.EntityCommand;
 import dev.starling.app.cli.data.MapCommand;
+import dev.starling.app.cli.data.OutboxCommand;
 import dev.starling.app.cli.data.OverlayCommand;
 import dev.starling.app.cli.data.RecoverCommand;
 import dev.starling.app.cli.data.RestoreCommand;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Command;
       "2:usage",
       "3:node not reachable",
       "4:a node has stopped without handing everything over",
-      "5:outcome unknown: a write with --ack was not confirmed, but may have happened",
+      "5:outcome unknown: a message or a write with --ack was not confirmed, but may have arrived",
       "75:the lock is taken, and the command has not run",
       "76:the command was stopped, because its lock was lost or --at-most was over",
     })
@@ -80,6 +81,7 @@ final class StarlingCommand extends CommandGroup {
           RestoreCommand.class,
           LinksCommand.class,
           SendCommand.class,
+          OutboxCommand.class,
           TopicCommand.class,
           EventsCommand.class,
           TopCommand.class,

@@ -87,7 +87,7 @@ class UsageErrorsTest {
     assertUsageError(
         "starling: a command is missing: node, demo, certs, nodes, tag, connect, forget, doctor, topology,"
             + " voters, promote, overlay, entity, waypoint, annotation, map, set, counter, lock, locks, shards,"
-            + " recover, backup, restore, links, send, topic, events, top, sim, generate-completion; see starling --help",
+            + " recover, backup, restore, links, send, outbox, topic, events, top, sim, generate-completion; see starling --help",
         Run.of());
     assertUsageError(
         "starling: Unmatched argument at index 0: 'nodez'; did you mean node or nodes or demo?",

@@ -77,6 +77,7 @@ public final class SwarmServer implements AutoCloseable {
       return new SwarmServer(swarm, ownsNode, handle, http.join());
     } catch (RuntimeException e) {
       handle.leaving();
+      http.thenAccept(ApiServer::close).exceptionally(failure -> null).join();
       if (ownsNode) {
         swarm.close();
       }

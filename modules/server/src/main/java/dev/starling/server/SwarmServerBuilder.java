@@ -22,7 +22,7 @@ public final class SwarmServerBuilder {
   private @Nullable Tokens tokens;
   private @Nullable Tokens readTokens;
   private @Nullable HttpsFiles tls;
-  private boolean handlesMessages;
+  private NodeHandle.Receiver receiver = NodeHandle.Receiver.PROGRAM;
 
   SwarmServerBuilder(Supplier<? extends Swarm> node, boolean ownsNode) {
     this.node = node;
@@ -112,7 +112,20 @@ public final class SwarmServerBuilder {
    * program acknowledge them.
    */
   public SwarmServerBuilder handleMessages() {
-    handlesMessages = true;
+    if (receiver == NodeHandle.Receiver.PROGRAM) {
+      receiver = NodeHandle.Receiver.SERVER;
+    }
+    return this;
+  }
+
+  /**
+   * Keeps received messages at {@code /api/v1/inbox} until a client deletes them. Only then is a
+   * critical message acknowledged. Until the node ends, the inbox takes the place of {@link
+   * #handleMessages} and of all {@linkplain dev.starling.swarm.Comms#onMessage handlers}. Default:
+   * no inbox.
+   */
+  public SwarmServerBuilder inbox() {
+    receiver = NodeHandle.Receiver.CLIENT;
     return this;
   }
 
@@ -125,7 +138,7 @@ public final class SwarmServerBuilder {
   public SwarmServer start() {
     ApiServer.Settings settings =
         new ApiServer.Settings(tokens, readTokens, tls, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
-    return SwarmServer.start(node, ownsNode, bind(), settings, new NodeHandle(handlesMessages));
+    return SwarmServer.start(node, ownsNode, bind(), settings, new NodeHandle(receiver));
   }
 
   private HttpSocket bind() {

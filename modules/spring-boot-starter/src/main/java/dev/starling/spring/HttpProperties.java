@@ -14,6 +14,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param tlsCert PEM file with the certificate for HTTPS. Default: plain HTTP.
  * @param tlsKey PEM file with the unencrypted key of that certificate.
  * @param handleMessages Whether the server acknowledges critical messages for its clients.
+ * @param inbox Whether messages wait until a client deletes them, instead of going to handlers.
  */
 @ConfigurationProperties("starling.http")
 record HttpProperties(
@@ -22,4 +23,5 @@ record HttpProperties(
     @Nullable Path readTokenFile,
     @Nullable Path tlsCert,
     @Nullable Path tlsKey,
-    @DefaultValue("false") boolean handleMessages) {}
+    @DefaultValue("false") boolean handleMessages,
+    @DefaultValue("false") boolean inbox) {}

@@ -58,6 +58,9 @@ public class SwarmHttpAutoConfiguration {
       if (more.handleMessages()) {
         builder.handleMessages();
       }
+      if (more.inbox()) {
+        builder.inbox();
+      }
       if (Settings.isSet(more.tlsCert()) != Settings.isSet(more.tlsKey())) {
         throw new IllegalArgumentException("starling.http: set both tls-cert and tls-key");
       }

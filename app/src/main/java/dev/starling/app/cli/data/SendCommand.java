@@ -11,6 +11,7 @@ import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.Priority;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,10 +25,15 @@ import tools.jackson.databind.util.RawValue;
 @Command(
     name = "send",
     description = {
-      "Sends a message from a running node to another node, and prints the immediate outcome.",
+      "Sends a message from a running node to another node, and prints the outcome.",
       "Exits with 1 if the message was dropped or rejected."
     })
 public final class SendCommand extends AppCommand {
+  private static final String PATH = "/api/v1/messages";
+
+  /** The longest that a node lets a request wait. */
+  private static final Duration MAX_WAIT = Duration.ofDays(7);
+
   @Mixin private final ClientOptions client = new ClientOptions();
 
   @Parameters(paramLabel = "NODE", description = "Full name of the receiver, such as app@host.")
@@ -48,6 +54,14 @@ public final class SendCommand extends AppCommand {
               + " normal, low: dropped if the link is too poor (default: ${DEFAULT-VALUE}).")
   private Priority priority = Priority.NORMAL;
 
+  @Option(
+      names = "--wait",
+      fallbackValue = "true",
+      description =
+          "Wait for the final outcome: until a critical message is handled or past its deadline, or"
+              + " another one has left. Exits with 5 if the outcome stays unknown.")
+  private boolean waits;
+
   static final class PriorityConverter extends EnumNames<Priority> {
     PriorityConverter() {
       super(Priority.class);
@@ -62,16 +76,24 @@ public final class SendCommand extends AppCommand {
             .put("to", node)
             .put("priority", priority.name().toLowerCase(Locale.ROOT))
             .putRawValue("body", new RawValue(new String(json(), StandardCharsets.UTF_8)));
+    byte[] request = message.toString().getBytes(StandardCharsets.UTF_8);
     JsonNode answer =
-        client
-            .client()
-            .send("POST", "/api/v1/messages", message.toString().getBytes(StandardCharsets.UTF_8));
+        waits
+            ? MessageRequest.post(
+                client.client().waiting(MAX_WAIT), PATH + "?waitMs=" + MAX_WAIT.toMillis(), request)
+            : client.client().send("POST", PATH, request);
     String outcome = answer.path("outcome").asString("");
     String reason = answer.path("reason").asString("");
     PrintWriter out = out();
     out.println(
         Printable.of(reason.isEmpty() ? outcome : outcome + ": " + reason.replace('_', ' ')));
     out.flush();
+    // The first release ignores the wish to wait.
+    if (waits
+        && (outcome.equals("queued")
+            || (outcome.equals("sent") && priority == Priority.CRITICAL))) {
+      return ExitCode.OUTCOME_UNKNOWN;
+    }
     return outcome.equals("dropped") || outcome.equals("rejected")
         ? ExitCode.FAILED
         : ExitCode.DONE;

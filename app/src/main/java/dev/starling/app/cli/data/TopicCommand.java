@@ -12,7 +12,6 @@ import dev.starling.app.cli.text.TextTable;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.EventStream;
 import dev.starling.app.client.NotReachableException;
-import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SharedKey;
 import dev.starling.server.internal.JsonNames;
@@ -40,8 +39,6 @@ public final class TopicCommand extends CommandGroup {
   private static final String TOPICS = "topics";
   private static final String PATH = SharedCommand.path(TOPICS);
   private static final String NAME = "Name of the topic.";
-  private static final int BAD_GATEWAY = 502;
-  private static final int GATEWAY_TIMEOUT = 504;
 
   static final class Name implements ITypeConverter<String> {
     @Override
@@ -142,22 +139,10 @@ public final class TopicCommand extends CommandGroup {
       }
       String path = SharedCommand.path(TOPICS, name) + "?priority=" + JsonNames.of(priority);
       try {
-        return client.client().send("POST", path, body);
+        return MessageRequest.post(client.client(), path, body);
       } catch (ApiException e) {
-        if (e.status() == BAD_GATEWAY || e.status() == GATEWAY_TIMEOUT) {
-          throw unknown("the answer has the status " + e.status());
-        }
         throw client.client().explained(e, PATH, TOPICS);
-      } catch (NotReachableException e) {
-        if (e.mayHaveArrived()) {
-          throw unknown(e.reason());
-        }
-        throw e;
       }
-    }
-
-    private static OutcomeUnknownException unknown(String why) {
-      return new OutcomeUnknownException("outcome unknown: the message was sent, but then: " + why);
     }
 
     private static String line(JsonNode outcome) {

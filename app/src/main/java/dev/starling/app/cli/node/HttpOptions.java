@@ -71,6 +71,14 @@ final class HttpOptions {
       description = "PEM file with the private key (not encrypted).")
   private @Nullable Path key;
 
+  @Option(
+      names = "--inbox",
+      fallbackValue = "true",
+      description =
+          "Keep received messages at /api/v1/inbox until a client deletes them. Only then does a"
+              + " critical message count as handled.")
+  private boolean inbox;
+
   /** Checks the form of an address, so that a mistake is reported with the option's name. */
   static final class Address implements ITypeConverter<String> {
     @Override
@@ -102,7 +110,13 @@ final class HttpOptions {
         server::readToken,
         server::readTokenFile);
     if (OFF.equals(address)) {
+      if (inbox) {
+        throw new IllegalArgumentException("--inbox is read over HTTP; remove it or --http off");
+      }
       return null;
+    }
+    if (inbox) {
+      server.inbox();
     }
     if (address != null) {
       server.http(address);

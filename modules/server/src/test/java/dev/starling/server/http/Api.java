@@ -56,21 +56,28 @@ public final class Api implements AutoCloseable {
   }
 
   public static Api started(@Nullable String token, Duration idleTimeout) throws IOException {
-    Api api = new Api(new NodeHandle(true), token, idleTimeout);
+    Api api = new Api(new NodeHandle(NodeHandle.Receiver.SERVER), token, idleTimeout);
     api.handle.started(api.swarm);
     return api;
   }
 
   /** Creates a server for a real node. */
   static Api of(Swarm node, String token) throws IOException {
-    Api api = new Api(new NodeHandle(true), token, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
+    Api api =
+        new Api(
+            new NodeHandle(NodeHandle.Receiver.SERVER),
+            token,
+            ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
     api.handle.started(node);
     return api;
   }
 
   /** Creates a server whose node has not started. Requests wait for it up to {@code patience}. */
   static Api starting(Duration patience) throws IOException {
-    return new Api(new NodeHandle(true, patience), null, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
+    return new Api(
+        new NodeHandle(NodeHandle.Receiver.SERVER, patience),
+        null,
+        ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
   }
 
   public URI url() {

@@ -41,7 +41,7 @@ class HttpPageTest {
 
   private static final Value.Dictionary VALUE = Value.map(Map.of());
 
-  private static final List<SwarmEvent> EVENTS =
+  static final List<SwarmEvent> EVENTS =
       List.of(
           new SwarmEvent.NodeUp(1, "b@h", PeerKind.BEAM),
           new SwarmEvent.NodeDown(1, "b@h", DownReason.LEFT),
@@ -116,7 +116,7 @@ class HttpPageTest {
 
   @Test
   void tableOfEndpointsIsCorrect() throws Exception {
-    NodeHandle node = new NodeHandle(true);
+    NodeHandle node = new NodeHandle(NodeHandle.Receiver.SERVER);
     Set<String> actual =
         Api.endpoints(node).all().stream()
             .map(endpoint -> endpoint.method() + " " + endpoint.path())

@@ -84,7 +84,10 @@ class TlsTest {
     ApiServer.Settings settings =
         new ApiServer.Settings(null, null, files, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
     try (ApiServer server =
-        ApiServer.start(HttpSocket.bind("127.0.0.1", 0), settings, new NodeHandle(true))) {
+        ApiServer.start(
+            HttpSocket.bind("127.0.0.1", 0),
+            settings,
+            new NodeHandle(NodeHandle.Receiver.SERVER))) {
       URI page = URI.create(server.url() + "/");
       assertEquals(200, status(rsa, page));
 

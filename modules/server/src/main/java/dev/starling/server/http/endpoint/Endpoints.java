@@ -45,10 +45,13 @@ public final class Endpoints {
     endpoints.add(new JsonEndpoint(PREFIX + "/links", () -> LinkView.all(node.swarm().comms())));
     endpoints.add(new MessagesEndpoint(node));
     endpoints.add(new SendEndpoint(node));
+    endpoints.addAll(new InboxEndpoint(node).all());
+    endpoints.addAll(new OutboxEndpoint(node).all());
     endpoints.add(new JsonEndpoint(PublishEndpoint.TOPICS, () -> node.swarm().topics()));
     endpoints.add(new PublishEndpoint(node));
     endpoints.add(new SubscribeEndpoint(node, events));
     endpoints.add(events);
+    endpoints.add(new OpenApiEndpoint(PREFIX + "/openapi.json"));
     endpoints.add(new MetricsEndpoint(node, limits));
     endpoints.add(HealthEndpoint.live(node));
     endpoints.add(HealthEndpoint.ready(node));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record MessagesEndpoint(NodeHandle node) implements Endpoint {
   static final String PATH = "/api/v1/messages";
 
-  private static Map<String, @Nullable Object> fields(MessageReceived message) {
+  static Map<String, @Nullable Object> fields(MessageReceived message) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("at", message.atMillis());
     fields.put("from", message.from());

@@ -7,6 +7,7 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.view.PeerProcesses;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.ClientInbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the HTTP interface access to the node. HTTP is also served while the node starts and
@@ -31,7 +33,7 @@ public final class NodeHandle {
 
   private final Duration timeout;
   private final CompletableFuture<Running> running = new CompletableFuture<>();
-  private final boolean handlesMessages;
+  private final Receiver receiver;
   private volatile boolean leaving;
 
   /** Measures from the first health check on, because the JVM's beans would delay the start. */
@@ -39,10 +41,21 @@ public final class NodeHandle {
     static final CollectorLoad LOAD = new CollectorLoad();
   }
 
+  /** Who has handled a critical message when the node acknowledges it. */
+  public enum Receiver {
+    /** The handlers of the program. */
+    PROGRAM,
+    /** The server, which has listed it. */
+    SERVER,
+    /** A client, which has deleted it from the inbox. */
+    CLIENT
+  }
+
   record Running(
       Swarm swarm,
       EventLog events,
       ReceivedMessages messages,
+      @Nullable ClientInbox inbox,
       PeerProcesses processes,
       List<Subscription> subscriptions) {
     void end() {
@@ -51,13 +64,9 @@ public final class NodeHandle {
     }
   }
 
-  /**
-   * Creates a handle for a node that is about to start.
-   *
-   * @param handlesMessages whether to acknowledge critical messages; otherwise only records them
-   */
-  public NodeHandle(boolean handlesMessages) {
-    this(handlesMessages, DEFAULT_TIMEOUT);
+  /** Creates a handle for a node that is about to start. */
+  public NodeHandle(Receiver receiver) {
+    this(receiver, DEFAULT_TIMEOUT);
   }
 
   /**
@@ -65,13 +74,14 @@ public final class NodeHandle {
    *
    * @param timeout how long requests wait for the start
    */
-  public NodeHandle(boolean handlesMessages, Duration timeout) {
-    this.handlesMessages = handlesMessages;
+  public NodeHandle(Receiver receiver, Duration timeout) {
+    this.receiver = receiver;
     this.timeout = timeout;
   }
 
   /** Called when the node has started. Starts to record events and messages. */
   public void started(Swarm swarm) {
+    ClientInbox inbox = receiver == Receiver.CLIENT ? openInbox(swarm) : null;
     EventLog events = new EventLog(swarm.self().incarnation());
     ReceivedMessages messages = new ReceivedMessages(KEPT_MESSAGE_BYTES);
     List<Subscription> subscriptions = new ArrayList<>();
@@ -79,16 +89,23 @@ public final class NodeHandle {
         swarm.subscribe(
             event -> {
               events.append(EventsEndpoint.fields(event));
-              if (event instanceof MessageReceived message && !handlesMessages) {
+              if (event instanceof MessageReceived message && receiver != Receiver.SERVER) {
                 messages.add(message);
               }
             }));
-    if (handlesMessages) {
+    if (receiver == Receiver.SERVER) {
       subscriptions.add(swarm.comms().onMessage(messages::add));
     }
     PeerProcesses processes = new PeerProcesses(swarm);
     subscriptions.add(processes.serve());
-    running.complete(new Running(swarm, events, messages, processes, subscriptions));
+    running.complete(new Running(swarm, events, messages, inbox, processes, subscriptions));
+  }
+
+  private static ClientInbox openInbox(Swarm swarm) {
+    if (swarm.comms() instanceof ClientInbox.Source source) {
+      return source.openInbox();
+    }
+    throw new IllegalArgumentException("an inbox needs a node from Swarm.builder()");
   }
 
   /** Called when the node or the server ends. Ends all event streams. */
@@ -166,6 +183,19 @@ public final class NodeHandle {
    */
   PeerProcesses processes() {
     return running(timeout).processes();
+  }
+
+  /**
+   * Returns the messages that wait for clients.
+   *
+   * @throws ApiError if this node has no inbox, and as for {@link #swarm}
+   */
+  ClientInbox inbox() {
+    ClientInbox inbox = running(timeout).inbox();
+    if (inbox == null) {
+      throw new ApiError(HttpStatus.CONFLICT, "This node has no inbox; start it with --inbox.");
+    }
+    return inbox;
   }
 
   private Running running(Duration wait) {

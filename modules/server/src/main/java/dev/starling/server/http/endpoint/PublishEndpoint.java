@@ -15,6 +15,7 @@ import dev.starling.swarm.Receipt;
 import dev.starling.swarm.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -50,7 +51,7 @@ record PublishEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public List<String> parameters() {
-    return List.of("priority", "waitMs");
+    return List.of("priority", "waitMs", MessageFields.LIFETIME);
   }
 
   /** Returns the topic that the path of a request names. */
@@ -65,16 +66,24 @@ record PublishEndpoint(NodeHandle node) implements Endpoint {
     Priority priority = query.choice("priority", Priority.HIGH);
     Duration wait = Duration.ofMillis(query.number("waitMs", MAX_WAIT_MILLIS, DEFAULT_WAIT_MILLIS));
     Value value = WriteRequests.value(exchange, READER);
-    Topic<Value> topic = topic(node, exchange);
+    Duration lifetime = MessageFields.lifetime(exchange);
+    Topic<Value> named = topic(node, exchange);
+    Topic<Value> topic = lifetime == null ? named : named.withLifetime(lifetime);
     List<Outcome> outcomes = new ArrayList<>();
-    await(WriteRequests.checked(() -> topic.publish(value, priority, wait)))
+    Receipt receipt = await(WriteRequests.checked(() -> topic.publish(value, priority, wait)));
+    receipt
         .outcomes()
         .forEach(
             (to, outcome) ->
                 outcomes.add(
                     new Outcome(
                         to, JsonNames.of(outcome.kind()), JsonNames.ofNullable(outcome.reason()))));
-    exchange.json(Map.of("outcomes", outcomes));
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("outcomes", outcomes);
+    if (!receipt.absent().isEmpty()) {
+      answer.put("absent", receipt.absent());
+    }
+    exchange.json(answer);
   }
 
   private static Receipt await(CompletionStage<Receipt> receipt) throws InterruptedException {

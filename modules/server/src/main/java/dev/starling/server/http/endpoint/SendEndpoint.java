@@ -11,12 +11,18 @@ import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueReader;
+import dev.starling.swarm.Comms;
+import dev.starling.swarm.Dispatch;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a message. Responds with the immediate outcome. */
+/** Sends a message. Responds with the immediate outcome, or waits for the final one. */
 record SendEndpoint(NodeHandle node) implements Endpoint {
   private static final JsonValueReader READER = JsonValueReader.ofMessages();
 
@@ -31,26 +37,50 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
   }
 
   @Override
-  public void handle(Exchange exchange) {
+  public List<String> parameters() {
+    return List.of(LongWait.PARAMETER, MessageFields.LIFETIME);
+  }
+
+  @Override
+  public void handle(Exchange exchange) throws InterruptedException {
     Map<Value, Value> body =
-        WriteRequests.fields(exchange, READER, "to", "priority", "body").entries();
+        WriteRequests.fields(exchange, READER, "to", "priority", "body", MessageFields.LIFETIME)
+            .entries();
     String to = text(body, "to");
     Priority priority = priority(text(body, "priority"));
-    Value content = body.get(Value.of("body"));
-    if (content == null) {
-      throw new ApiError(
-          HttpStatus.UNPROCESSABLE_CONTENT, "\"body\" is missing; any JSON value is accepted.");
-    }
-    SendOutcome outcome =
-        WriteRequests.await(node.swarm().comms().send(to, content, priority).outcome());
+    Value content = MessageFields.body(body);
+    Duration lifetime = MessageFields.lifetime(exchange, body);
+    LongWait wait = LongWait.of(exchange);
+    Comms comms = node.swarm().comms();
+    Dispatch dispatch =
+        lifetime == null
+            ? comms.send(to, content, priority)
+            : WriteRequests.checked(() -> comms.send(to, content, priority, lifetime));
+    SendOutcome outcome = WriteRequests.await(dispatch.outcome());
     SendOutcome.Reason reason = outcome.reason();
     if (outcome.kind() == SendOutcome.Kind.REJECTED && reason != null) {
       refuse(to, reason);
     }
+    if (!wait.length().isZero() && !outcome.isLast(priority)) {
+      outcome = awaitLast(dispatch, wait);
+    }
     Map<String, @Nullable String> answer = new LinkedHashMap<>();
     answer.put("outcome", JsonNames.of(outcome.kind()));
-    answer.put("reason", JsonNames.ofNullable(reason));
+    answer.put("reason", JsonNames.ofNullable(outcome.reason()));
     exchange.json(answer);
+  }
+
+  /** Returns the final outcome; "queued", as for topics, if there is none in time. */
+  private static SendOutcome awaitLast(Dispatch dispatch, LongWait wait)
+      throws InterruptedException {
+    CompletableFuture<SendOutcome> last = dispatch.completion().toCompletableFuture().copy();
+    try {
+      return wait.completes(last) ? last.get() : SendOutcome.QUEUED;
+    } catch (ExecutionException e) {
+      throw new ApiError(
+          HttpStatus.GATEWAY_TIMEOUT,
+          "Outcome unknown: this node is ending, and the message may have arrived.");
+    }
   }
 
   /**

@@ -137,6 +137,7 @@ public final class Access {
       throw new ApiError(
           HttpStatus.FORBIDDEN, "This token only allows reading; use that of --http-token.");
     }
+    exchange.restrictToReading();
   }
 
   private static boolean isToken(@Nullable Tokens accepted, String given) {

@@ -57,6 +57,7 @@ public final class Exchange {
   private final List<String> warnings = new ArrayList<>();
   private Parameters parameters = Parameters.NONE;
   private boolean ignoresBody;
+  private boolean mayChange = true;
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private HttpStatus status = HttpStatus.OK;
   private byte[] content = new byte[0];
@@ -99,9 +100,19 @@ public final class Exchange {
     return path().startsWith("/health/");
   }
 
-  /** Returns whether this request may wait for a lock. */
-  boolean acquiresLock() {
-    return method().equals("POST") && path().startsWith("/api/v1/locks/");
+  /** Returns whether the query has this parameter, before an endpoint is known. */
+  boolean mentions(String name) {
+    return target.parameters().stream().anyMatch(each -> Parameters.means(each.name(), name));
+  }
+
+  /** Notes that the client has only the token for reading. */
+  void restrictToReading() {
+    mayChange = false;
+  }
+
+  /** Returns whether the token of the client also allows changes. */
+  public boolean mayChange() {
+    return mayChange;
   }
 
   /** Cancels a future if the client closes its connection before it is completed. */

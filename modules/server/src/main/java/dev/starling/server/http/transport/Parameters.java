@@ -54,7 +54,7 @@ final class Parameters {
     return new Parameters(names, given);
   }
 
-  private static boolean means(String sent, String name) {
+  static boolean means(String sent, String name) {
     return plain(sent).equals(plain(name))
         || (name.endsWith(MILLIS) && plain(sent + MILLIS).equals(plain(name)));
   }

@@ -18,8 +18,13 @@ import java.util.function.Function;
 public final class RequestWorkers {
   private static final int RESERVED_THREADS = 16;
 
-  /** Requests for a lock have places of their own, so that they cannot crowd out renewals. */
-  private static final int MAX_LOCK_REQUESTS = 64;
+  /**
+   * Each kind of request that may wait for long has places of its own. So it cannot crowd out the
+   * request that it waits for, such as the release of a lock or a read of the inbox.
+   */
+  private static final int MAX_WAITING_OF_A_KIND = 64;
+
+  private static final int WAITING_KINDS = 3;
 
   private static final int IDLE_SECONDS = 30;
   private static final int MAX_END_SECONDS = 1;
@@ -27,14 +32,16 @@ public final class RequestWorkers {
   private final LimitCounters limits;
   private final Function<Exchange, ChannelFuture> handler;
   private final Semaphore places;
-  private final Semaphore lockPlaces = new Semaphore(MAX_LOCK_REQUESTS);
+  private final Semaphore lockPlaces = new Semaphore(MAX_WAITING_OF_A_KIND);
+  private final Semaphore outcomePlaces = new Semaphore(MAX_WAITING_OF_A_KIND);
+  private final Semaphore inboxPlaces = new Semaphore(MAX_WAITING_OF_A_KIND);
   private final ThreadPoolExecutor threads;
 
   /**
    * Creates the threads when they are needed.
    *
-   * @param maxRequests maximum number of concurrent requests other than health checks and those for
-   *     a lock
+   * @param maxRequests maximum number of concurrent requests other than health checks and those
+   *     that wait
    * @param handler handles a request; the result is completed when the response was sent
    */
   public RequestWorkers(
@@ -45,7 +52,7 @@ public final class RequestWorkers {
     this.threads =
         new ThreadPoolExecutor(
             0,
-            maxRequests + MAX_LOCK_REQUESTS + RESERVED_THREADS,
+            maxRequests + WAITING_KINDS * MAX_WAITING_OF_A_KIND + RESERVED_THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
@@ -55,7 +62,7 @@ public final class RequestWorkers {
   /** Handles a request on a worker thread, or refuses it. Does not block. */
   public void handle(Exchange exchange) {
     boolean limited = !exchange.isHealthCheck();
-    Semaphore free = exchange.acquiresLock() ? lockPlaces : places;
+    Semaphore free = placesFor(exchange);
     if (limited && !free.tryAcquire()) {
       refuse(exchange);
       return;
@@ -68,6 +75,17 @@ public final class RequestWorkers {
       release.run();
       refuse(exchange);
     }
+  }
+
+  private Semaphore placesFor(Exchange exchange) {
+    String path = exchange.path();
+    if (exchange.method().equals("POST") && path.startsWith("/api/v1/locks/")) {
+      return lockPlaces;
+    }
+    if (path.equals("/api/v1/messages") && exchange.mentions("waitMs")) {
+      return outcomePlaces;
+    }
+    return path.equals("/api/v1/inbox") ? inboxPlaces : places;
   }
 
   private void refuse(Exchange exchange) {

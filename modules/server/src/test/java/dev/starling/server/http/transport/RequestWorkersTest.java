@@ -18,7 +18,7 @@ class RequestWorkersTest {
             });
     CountDownLatch end = new CountDownLatch(1);
     AtomicInteger runs = new AtomicInteger();
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 250; i++) {
       workers.runIfFree(
           () -> {
             runs.incrementAndGet();
@@ -31,6 +31,9 @@ class RequestWorkersTest {
     }
     end.countDown();
     workers.close();
-    assertEquals(81, runs.get(), "one thread for requests, 64 for locks and 16 for health checks");
+    assertEquals(
+        209,
+        runs.get(),
+        "one thread for requests, 64 for each kind of waiting and 16 for health checks");
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
@@ -13,9 +14,11 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.internal.host.ClientInbox;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.Lifetime;
@@ -29,7 +32,10 @@ import java.util.function.Consumer;
 
 /** Implements {@link Comms}: passes messages to the core, and reads its latest snapshot. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
-public final class CommsView implements Comms {
+public final class CommsView implements Comms, ClientInbox.Source {
+  private static final Problems.Cause INBOX_STALLED =
+      new Problems.Cause(Problem.Kind.PROCESS, "inbox-stalled");
+
   /** The heap of the messages of one input, which the event loop cannot interrupt. */
   private static final long BATCH_BYTES = 64 << 10;
 
@@ -172,5 +178,22 @@ public final class CommsView implements Comms {
   @Override
   public Subscription onMessage(Consumer<? super MessageReceived> handler) {
     return inbox.subscribe(handler);
+  }
+
+  @Override
+  public ClientInbox openInbox() {
+    return inbox.hold(stalled -> loop.input((core, now) -> reportInbox(core, now, stalled)));
+  }
+
+  private static void reportInbox(SwarmCore core, Now now, boolean stalled) {
+    if (stalled) {
+      String text =
+          "a critical message has waited in the inbox for "
+              + HeldMessages.STALL.toSeconds()
+              + " s; check that a client reads GET /api/v1/inbox, and deletes what it has handled";
+      core.problems().report(now.epochMillis(), INBOX_STALLED, "inbox", text);
+    } else {
+      core.problems().solved(INBOX_STALLED, "inbox");
+    }
   }
 }

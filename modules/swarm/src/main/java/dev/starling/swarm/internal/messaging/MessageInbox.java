@@ -37,6 +37,7 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   public final Subscriptions subscriptions = new Subscriptions();
 
   private final Outcomes outcomes;
+  private final long maxHeldBytes;
   private final long maxWaitNanos;
   private final LongSupplier nanoClock;
   private final LongAdder unhandled = new LongAdder();
@@ -53,6 +54,9 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   private volatile @Nullable Started started;
 
   private volatile @Nullable Started reported;
+
+  /** Takes all messages in place of this queue, once it is opened. */
+  private volatile @Nullable HeldMessages held;
 
   /** Receives the outcome of critical messages, given by their numbers. */
   public interface Outcomes {
@@ -91,6 +95,7 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
       LongSupplier nanoClock) {
     super(executor, MAX_WAITING, maxBytes);
     this.outcomes = outcomes;
+    this.maxHeldBytes = maxBytes;
     this.maxWaitNanos = maxWait.toNanos();
     this.nanoClock = nanoClock;
   }
@@ -112,6 +117,7 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
       List<Handler> more = new ArrayList<>(handlers);
       more.add(handler);
       handlers = List.copyOf(more);
+      warnOfIdleHandlers();
     }
     wake();
     return subscriptions.add(() -> remove(handler));
@@ -121,13 +127,36 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
     handlers = handlers.stream().filter(other -> other != handler).toList();
   }
 
+  /** Passes the waiting critical messages, and all that come later, to an inbox for clients. */
+  synchronized HeldMessages hold(Consumer<Boolean> stalls) {
+    if (held != null) {
+      return held;
+    }
+    HeldMessages opened = new HeldMessages(maxHeldBytes, outcomes, nanoClock, unhandled, stalls);
+    dropUrgentWhile(any -> true).forEach(waiting -> opened.add(waiting.message()));
+    held = opened;
+    warnOfIdleHandlers();
+    return opened;
+  }
+
+  private void warnOfIdleHandlers() {
+    if (held != null && !handlers.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "this node has an inbox for HTTP clients, which takes all messages; handlers of onMessage get none");
+    }
+  }
+
   /** Adds a received message. */
   public void add(MessageReceived message) {
-    if (message.priority() == Priority.CRITICAL) {
-      forceUrgent(new Waiting(message, 0, nanoClock.getAsLong()));
-    } else if (!offerToHandlers(new Waiting(message, BufferMemory.bytes(message), 0))) {
-      unhandled.increment();
-      return;
+    synchronized (this) {
+      if (held != null) {
+        held.add(message);
+      } else if (message.priority() == Priority.CRITICAL) {
+        forceUrgent(new Waiting(message, 0, nanoClock.getAsLong()));
+      } else if (!offerToHandlers(new Waiting(message, BufferMemory.bytes(message), 0))) {
+        unhandled.increment();
+      }
     }
     wake();
   }
@@ -143,6 +172,9 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
    */
   public void expire() {
     reportLongRun();
+    if (held != null) {
+      held.expire(maxWaitNanos);
+    }
     List<Waiting> expired = List.of();
     synchronized (this) {
       if (isPaused()) {

@@ -1,0 +1,226 @@
+package dev.starling.app.cli.data;
+
+import dev.starling.app.cli.options.AppCommand;
+import dev.starling.app.cli.options.ClientOptions;
+import dev.starling.app.cli.options.CommandGroup;
+import dev.starling.app.cli.options.Count;
+import dev.starling.app.cli.options.DurationText;
+import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.options.JsonArgument;
+import dev.starling.app.cli.options.JsonOption;
+import dev.starling.app.cli.text.Printable;
+import dev.starling.app.cli.text.TextTable;
+import dev.starling.app.client.ApiClient;
+import dev.starling.app.client.ApiException;
+import dev.starling.app.client.NotReachableException;
+import dev.starling.swarm.Outbox;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.util.RawValue;
+
+@Command(
+    name = "outbox",
+    description =
+        "Sends messages that wait on the node's disk until their receiver has handled them.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      OutboxCommand.Send.class,
+      OutboxCommand.Pending.class,
+      OutboxCommand.Show.class,
+      OutboxCommand.Cancel.class
+    })
+public final class OutboxCommand extends CommandGroup {
+  private static final String OUTBOX = "outbox";
+  private static final String PATH = SharedCommand.path(OUTBOX);
+  private static final String ID = "The id that outbox send has printed.";
+
+  /** One request, whose answer is printed as JSON or as text. */
+  abstract static class Request extends AppCommand {
+    @Mixin private final ClientOptions client = new ClientOptions();
+
+    @Mixin private final JsonOption json = new JsonOption();
+
+    abstract JsonNode ask(ApiClient node) throws NotReachableException, ApiException;
+
+    abstract void print(JsonNode answer);
+
+    int exitCode(JsonNode answer) {
+      return ExitCode.DONE;
+    }
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      JsonNode answer;
+      try {
+        answer = ask(client.client());
+      } catch (ApiException e) {
+        throw client.client().explained(e, PATH + "?limit=1", OUTBOX);
+      }
+      if (json.isSet()) {
+        out().println(answer);
+      } else {
+        print(answer);
+      }
+      out().flush();
+      return exitCode(answer);
+    }
+
+    void printTable(Iterable<JsonNode> messages) {
+      TextTable table =
+          new TextTable(ansi(), "ID", "TO", "BYTES", "ACCEPTED", "LIFETIME", "OUTCOME");
+      for (JsonNode message : messages) {
+        table.row(
+            message.path("id").asString(),
+            message.path("to").asString(),
+            message.path("bytes").asString(),
+            Instant.ofEpochSecond(message.path("acceptedAt").asLong() / 1_000).toString(),
+            DurationText.format(Duration.ofMillis(message.path("lifetimeMs").asLong())),
+            outcome(message));
+      }
+      table.print(out());
+    }
+  }
+
+  private static boolean isDelivered(JsonNode message) {
+    return message.path("outcome").asString().equals("delivered");
+  }
+
+  private static boolean isInDoubt(JsonNode message) {
+    return !isDelivered(message) && message.path("mayHaveArrived").asBoolean();
+  }
+
+  private static String outcome(JsonNode message) {
+    return message.path("outcome").asString() + (isInDoubt(message) ? ", may have arrived" : "");
+  }
+
+  @Command(
+      name = "send",
+      description =
+          "Stores a message, and prints its id once it is on the disk. The node needs --data-dir.")
+  static final class Send extends Request {
+    @Parameters(
+        paramLabel = "NODE",
+        description = "Full name of the receiver, which need not be running.")
+    private String to = "";
+
+    @Parameters(
+        paramLabel = "JSON",
+        description = "Any JSON value; - reads it from standard input.")
+    private String body = "";
+
+    @Option(
+        names = "--lifetime",
+        paramLabel = "DURATION",
+        converter = DurationText.class,
+        description = "How long the message is of use, at most 90d (default: 24h).")
+    private Duration lifetime = Duration.ofDays(1);
+
+    @Override
+    JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
+      return MessageRequest.post(node, PATH, message().toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private JsonNode message() {
+      if (lifetime.compareTo(Outbox.MAX_LIFETIME) > 0) {
+        throw new ParameterException(
+            commandLine(), "--lifetime: at most " + Outbox.MAX_LIFETIME.toDays() + "d");
+      }
+      try {
+        String json = new String(JsonArgument.readAny(body), StandardCharsets.UTF_8);
+        return JsonNodeFactory.instance
+            .objectNode()
+            .put("to", to)
+            .put("lifetimeMs", lifetime.toMillis())
+            .putRawValue("body", new RawValue(json));
+      } catch (IllegalArgumentException e) {
+        throw usageError(e);
+      }
+    }
+
+    @Override
+    void print(JsonNode answer) {
+      out().println(Printable.of(answer.path("id").asString()));
+    }
+  }
+
+  @Command(name = "list", description = "Lists the pending messages, the oldest first.")
+  static final class Pending extends Request {
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        converter = Count.class,
+        description = "List at most this many (default: all).")
+    private @Nullable Integer limit;
+
+    @Override
+    JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
+      return node.get(limit == null ? PATH : PATH + "?limit=" + limit);
+    }
+
+    @Override
+    void print(JsonNode answer) {
+      if (answer.isEmpty()) {
+        out().println("no message is pending");
+      } else {
+        printTable(answer);
+      }
+    }
+  }
+
+  @Command(
+      name = "show",
+      description = "Prints a message with its outcome, also after it has ended.")
+  static final class Show extends Request {
+    @Parameters(paramLabel = "ID", converter = JsonArgument.Id.class, description = ID)
+    private String id = "";
+
+    @Override
+    JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
+      return node.get(SharedCommand.path(OUTBOX, id));
+    }
+
+    @Override
+    void print(JsonNode answer) {
+      printTable(List.of(answer));
+    }
+  }
+
+  @Command(
+      name = "cancel",
+      description = {
+        "Stops sending a message, and prints its outcome.",
+        "Exits with 1 if it was delivered already, and with 5 if it may have arrived."
+      })
+  static final class Cancel extends Request {
+    @Parameters(paramLabel = "ID", converter = JsonArgument.Id.class, description = ID)
+    private String id = "";
+
+    @Override
+    JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
+      return node.send("DELETE", SharedCommand.path(OUTBOX, id), new byte[0]);
+    }
+
+    @Override
+    void print(JsonNode answer) {
+      out().println(Printable.of(outcome(answer)));
+    }
+
+    @Override
+    int exitCode(JsonNode answer) {
+      if (isDelivered(answer)) {
+        return ExitCode.FAILED;
+      }
+      return isInDoubt(answer) ? ExitCode.OUTCOME_UNKNOWN : ExitCode.DONE;
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.core.api.OutboxException;
+import dev.starling.core.api.OutboxMessage;
+import dev.starling.core.api.Value;
+import dev.starling.server.http.transport.ApiError;
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpMethod;
+import dev.starling.server.http.transport.HttpStatus;
+import dev.starling.server.http.transport.Query;
+import dev.starling.server.internal.JsonNames;
+import dev.starling.server.json.Json;
+import dev.starling.server.json.JsonValueReader;
+import dev.starling.server.json.JsonValueWriter;
+import dev.starling.swarm.Outbox;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import tools.jackson.core.JsonGenerator;
+
+/** Stores, lists and cancels the messages of the outbox. */
+@SuppressWarnings("deprecation") // Json is deprecated only for applications.
+record OutboxEndpoint(NodeHandle node) {
+  private static final String PATH = "/api/v1/outbox";
+  private static final JsonValueReader READER = JsonValueReader.ofMessages();
+
+  /** Shorter than the time that commands wait for an answer. */
+  private static final int DISK_TIMEOUT_SECONDS = 8;
+
+  private record Message(
+      String id,
+      String to,
+      int bytes,
+      long acceptedAt,
+      long lifetimeMs,
+      String outcome,
+      boolean mayHaveArrived) {
+    static Message of(OutboxMessage message) {
+      return new Message(
+          message.id(),
+          message.to(),
+          message.bytes(),
+          message.acceptedAtMillis(),
+          message.lifetimeMillis(),
+          JsonNames.of(message.state()),
+          message.mayHaveArrived());
+    }
+  }
+
+  List<Endpoint> all() {
+    return List.of(
+        new Route(HttpMethod.POST, PATH, List.of(MessageFields.LIFETIME), this::send),
+        new Route(HttpMethod.GET, PATH, List.of("limit"), this::list),
+        new Route(HttpMethod.GET, PATH + "/{id}", List.of(), this::show),
+        new Route(HttpMethod.DELETE, PATH + "/{id}", List.of(), this::cancel));
+  }
+
+  private void send(Exchange exchange) throws InterruptedException {
+    Value.Dictionary fields =
+        WriteRequests.fields(exchange, READER, "to", "body", MessageFields.LIFETIME);
+    String to = WriteRequests.text(fields, "to");
+    Value body = MessageFields.body(fields.entries());
+    Duration lifetime = MessageFields.lifetime(exchange, fields.entries());
+    if (lifetime == null) {
+      throw MessageFields.unusableLifetime();
+    }
+    String id = await(WriteRequests.checked(() -> outbox().send(to, body, lifetime)));
+    exchange.status(HttpStatus.CREATED).header("Location", PATH + "/" + id).json(Map.of("id", id));
+  }
+
+  /** Streams the list, since it may be long. */
+  private void list(Exchange exchange) {
+    int limit = new Query(exchange).number("limit", Integer.MAX_VALUE, Integer.MAX_VALUE);
+    List<OutboxMessage> pending = outbox().pending(limit);
+    try (JsonGenerator out =
+        JsonValueWriter.generator(exchange.contentType(Endpoint.JSON).output())) {
+      out.writeStartArray();
+      pending.forEach(message -> out.writeRawValue(Json.text(Message.of(message))));
+      out.writeEndArray();
+    }
+  }
+
+  private void show(Exchange exchange) {
+    exchange.json(
+        Message.of(outbox().outcome(Route.id(exchange)).orElseThrow(OutboxEndpoint::unknown)));
+  }
+
+  private void cancel(Exchange exchange) throws InterruptedException {
+    exchange.json(
+        Message.of(
+            await(outbox().cancel(Route.id(exchange))).orElseThrow(OutboxEndpoint::unknown)));
+  }
+
+  /** A program may serve its own implementation of an earlier release's {@code Swarm}. */
+  private Outbox outbox() {
+    try {
+      return node.swarm().outbox();
+    } catch (UnsupportedOperationException e) {
+      throw new ApiError(HttpStatus.CONFLICT, "This node has no outbox.");
+    }
+  }
+
+  private static ApiError unknown() {
+    return new ApiError(
+        HttpStatus.NOT_FOUND,
+        "The outbox of this node has no such message, or no longer remembers it.");
+  }
+
+  private static <T> T await(CompletionStage<T> stored) throws InterruptedException {
+    try {
+      return stored.toCompletableFuture().get(DISK_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof OutboxException refused) {
+        throw new ApiError(status(refused.reason()), WriteRequests.sentence(refused));
+      }
+      throw WriteRequests.refusal(e.getCause());
+    } catch (TimeoutException e) {
+      throw new ApiError(
+          HttpStatus.GATEWAY_TIMEOUT,
+          "Outcome unknown: the disk has not answered within %s s, but may still store this change."
+              .formatted(DISK_TIMEOUT_SECONDS));
+    }
+  }
+
+  private static HttpStatus status(OutboxException.Reason reason) {
+    return switch (reason) {
+      case NO_DIRECTORY -> HttpStatus.CONFLICT;
+      case FULL, DISK -> HttpStatus.INSUFFICIENT_STORAGE;
+      case TOO_LARGE -> HttpStatus.CONTENT_TOO_LARGE;
+      case BAD_VALUE -> HttpStatus.UNPROCESSABLE_CONTENT;
+      case NOT_ALLOWED -> HttpStatus.FORBIDDEN;
+      case CLOSED -> HttpStatus.SERVICE_UNAVAILABLE;
+    };
+  }
+}

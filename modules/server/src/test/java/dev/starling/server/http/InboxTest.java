@@ -1,0 +1,127 @@
+package dev.starling.server.http;
+
+import static dev.starling.server.http.ServedNode.message;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.swarm.Swarm;
+import dev.starling.testkit.support.Await;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** The inbox, and senders that wait for the final outcome. */
+class InboxTest {
+  private static final String DELIVERED = "{\"outcome\":\"delivered\",\"reason\":null}";
+
+  private final ServedNode node = new ServedNode(settings -> settings);
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  @Test
+  void aMessageIsDeliveredWhenItIsDeletedEvenIfOthersStillWait() {
+    var first = node.start("POST messages?wait=1m", message("critical", 1));
+    JsonNode read = node.next();
+    assertEquals(
+        "{\"outcome\":\"queued\",\"reason\":null}",
+        node.call(200, "POST messages?waitMs=50", message("critical", 2)).toString());
+    assertFalse(first.isDone());
+
+    node.delete(read);
+
+    assertEquals(DELIVERED, first.join().body());
+    assertEquals(2, node.next().get("body").asInt());
+    node.call(404, "DELETE inbox/" + read.get("id").asString(), "");
+  }
+
+  @Test
+  void aReaderWaitsForMessagesOfAnyPriority() throws Exception {
+    assertEquals("[]", node.get("inbox?waitMs=1").toString());
+    var reader = node.start("GET inbox?wait=1m", "");
+
+    JsonNode sent = node.call(200, "POST messages?wait=1m", message("low", 7));
+
+    assertEquals("sent", sent.get("outcome").asString());
+    assertTrue(reader.join().body().endsWith("\"redelivered\":false,\"body\":7}]"));
+    Await.until("it is also listed", () -> node.get("messages").size() == 1);
+  }
+
+  @Test
+  void onlyAClientThatCanActMarksAMessage() {
+    node.call(200, "POST messages", message("critical", 1));
+    node.callWith("wrong", 401, "GET inbox", "");
+    JsonNode seen = node.callWith(Api.READ_TOKEN, 200, "GET inbox?wait=1m", "").get(0);
+    node.callWith(Api.READ_TOKEN, 403, "DELETE inbox/" + seen.get("id").asString(), "");
+    node.call(200, "HEAD inbox", "");
+
+    assertFalse(node.next().get("redelivered").asBoolean());
+    assertTrue(node.next().get("redelivered").asBoolean());
+  }
+
+  @Test
+  void theSenderLearnsThatNobodyHasHandledItsMessage() {
+    try (ServedNode hasty = new ServedNode(it -> it.criticalDeadline(Duration.ofMillis(100)));
+        Swarm peer = hasty.startPeer(it -> it)) {
+      String alarm = message("critical", 1).replace(ServedNode.NAME, peer.self().name());
+      assertEquals(
+          "{\"outcome\":\"dropped\",\"reason\":\"expired\"}",
+          hasty.call(200, "POST messages?wait=1m", alarm).toString());
+    }
+  }
+
+  @Test
+  void theOutcomeIsUnknownIfTheNodeEndsFirst() {
+    var sender = node.start("POST messages?wait=1m", message("critical", 1));
+    node.next();
+
+    node.swarm.close();
+
+    assertEquals(504, sender.join().statusCode(), sender.join().body());
+  }
+
+  @Test
+  void waitingSendersAreBoundedAndLeaveRoomForTheirReceiver() throws Exception {
+    List<CompletableFuture<HttpResponse<String>>> senders = new ArrayList<>();
+    while (senders.size() < 64) {
+      senders.add(node.start("POST messages?wait=1m", message("critical", 1)));
+      Await.until("it waits", () -> node.get("inbox").size() == senders.size());
+    }
+    node.call(503, "POST messages?waitMs=1", "");
+    node.call(200, "POST messages", message("high", 2));
+
+    node.get("inbox").forEach(node::delete);
+
+    senders.forEach(sender -> assertEquals(DELIVERED, sender.join().body()));
+  }
+
+  @Test
+  void unusableTimesSendNothing() {
+    String timed = message("high", 1).replace("}", ",\"lifetimeMs\":5}");
+    node.assertRefused(422, "waitMs", "POST messages?wait=8d", timed);
+    node.assertRefused(422, "twice", "POST messages?lifetimeMs=6", timed);
+    node.assertRefused(422, "from 1 to", "POST messages", timed.replace("5}", "0}"));
+    node.assertRefused(422, "no lifetime", "POST messages", timed.replace("high", "critical"));
+    node.assertRefused(422, "no lifetime", "POST messages?lifetime=1s", message("critical", 1));
+    node.assertRefused(422, "no lifetime", "POST topics/t?priority=critical&lifetime=1s", "1");
+    node.assertRefused(422, "limit", "GET inbox?limit=1001", "");
+    assertEquals("[]", node.get("inbox").toString());
+  }
+
+  @Test
+  void aNodeWithoutAnInboxNamesTheOption() throws Exception {
+    try (Api api = Api.started()) {
+      HttpResponse<String> answer = api.get("/api/v1/inbox");
+      assertEquals(409, answer.statusCode());
+      assertTrue(answer.body().contains("--inbox"), answer.body());
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.starling.swarm.internal.host;
+
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Received messages that wait for a program outside this process. A critical one counts as handled
+ * when it is deleted. Thread-safe.
+ */
+public interface ClientInbox {
+  /** Implemented by the {@code Comms} of a node. */
+  interface Source {
+    /** Returns the inbox, which takes all messages in place of handlers until the node ends. */
+    ClientInbox openInbox();
+  }
+
+  /**
+   * A waiting message.
+   *
+   * @param id unique among all runs of all nodes
+   * @param wasRead whether an earlier {@link #read} has returned it
+   */
+  record Entry(String id, MessageReceived message, boolean wasRead) {}
+
+  /**
+   * Returns the next messages, critical ones first, for a client that will act on them. The list
+   * ends early at about 4 MiB.
+   */
+  List<Entry> read(int limit);
+
+  /** Same as {@link #read}, for a client that only looks. */
+  List<Entry> peek(int limit);
+
+  /** Completes when a message waits. A caller that stops waiting must cancel it. */
+  CompletableFuture<Void> filled();
+
+  /** Removes a message as handled. Returns false if none has this id. */
+  boolean delete(String id);
+}

@@ -1,0 +1,183 @@
+package dev.starling.swarm.internal.messaging;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.port.StateJournal.Entry;
+import dev.starling.swarm.internal.events.BufferMemory;
+import dev.starling.swarm.internal.host.ClientInbox;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link ClientInbox}.
+ *
+ * <p>A sender pauses when too many of its critical messages are unhandled, but starts afresh after
+ * a restart. So beyond the bounds, those that are past the deadline are given up, as they are
+ * without a handler. Of other messages, the oldest make room at once.
+ */
+final class HeldMessages implements ClientInbox {
+  private static final long MAX_READ_BYTES = 4 << 20;
+  static final Duration STALL = Duration.ofSeconds(30);
+
+  /** A client that outlives this node must not delete a message of the next run by an old id. */
+  private final String run = Long.toHexString(new SecureRandom().nextLong());
+
+  private final Shelf critical = new Shelf();
+  private final Shelf others = new Shelf();
+  private final List<CompletableFuture<Void>> waiters = new ArrayList<>();
+  private final long maxBytes;
+  private final MessageInbox.Outcomes outcomes;
+  private final LongSupplier nanoClock;
+  private final LongAdder unhandled;
+  private final Consumer<Boolean> stalls;
+  private long added;
+  private boolean reportedStall;
+
+  private static final class Held {
+    final String id;
+    final MessageReceived message;
+    final long bytes;
+    final long atNanos;
+    boolean wasRead;
+
+    Held(String id, MessageReceived message, long atNanos) {
+      this.id = id;
+      this.message = message;
+      this.bytes = BufferMemory.bytes(message);
+      this.atNanos = atNanos;
+    }
+  }
+
+  /** Messages of one rank, the oldest first. */
+  private final class Shelf {
+    private final Map<String, Held> byId = new LinkedHashMap<>();
+    private long bytes;
+
+    void add(Held held) {
+      byId.put(held.id, held);
+      bytes += held.bytes;
+    }
+
+    @Nullable Held remove(String id) {
+      Held held = byId.remove(id);
+      bytes -= held == null ? 0 : held.bytes;
+      return held;
+    }
+
+    Held oldest() {
+      return byId.values().iterator().next();
+    }
+
+    boolean hasWaited(long nanos) {
+      return !byId.isEmpty() && nanoClock.getAsLong() - oldest().atNanos >= nanos;
+    }
+
+    boolean isOverfull() {
+      return byId.size() > MessageInbox.MAX_WAITING || (byId.size() > 1 && bytes > maxBytes);
+    }
+  }
+
+  /**
+   * Creates an empty inbox.
+   *
+   * @param unhandled counts the messages that are given up
+   * @param stalls told when a critical message has waited for {@link #STALL}, and when none has
+   */
+  HeldMessages(
+      long maxBytes,
+      MessageInbox.Outcomes outcomes,
+      LongSupplier nanoClock,
+      LongAdder unhandled,
+      Consumer<Boolean> stalls) {
+    this.maxBytes = maxBytes;
+    this.outcomes = outcomes;
+    this.nanoClock = nanoClock;
+    this.unhandled = unhandled;
+    this.stalls = stalls;
+  }
+
+  synchronized void add(MessageReceived message) {
+    added++;
+    Held held = new Held(run + "-" + added, message, nanoClock.getAsLong());
+    (message.priority() == Priority.CRITICAL ? critical : others).add(held);
+    while (others.isOverfull()) {
+      others.remove(others.oldest().id);
+      unhandled.increment();
+    }
+    waiters.forEach(waiter -> waiter.complete(null));
+    waiters.clear();
+  }
+
+  /** Keeps the bounds, and reports a stall. Call this periodically. */
+  synchronized void expire(long deadlineNanos) {
+    List<Long> expired = new ArrayList<>();
+    while (critical.isOverfull() && critical.hasWaited(deadlineNanos)) {
+      expired.add(critical.oldest().message.number());
+      critical.remove(critical.oldest().id);
+    }
+    if (!expired.isEmpty()) {
+      unhandled.add(expired.size());
+      outcomes.expired(expired);
+    }
+    if (critical.hasWaited(STALL.toNanos()) != reportedStall) {
+      reportedStall = !reportedStall;
+      stalls.accept(reportedStall);
+    }
+  }
+
+  @Override
+  public List<Entry> read(int limit) {
+    return list(limit, held -> held.wasRead = true);
+  }
+
+  @Override
+  public List<Entry> peek(int limit) {
+    return list(limit, held -> {});
+  }
+
+  private synchronized List<Entry> list(int limit, Consumer<Held> listed) {
+    List<Entry> entries = new ArrayList<>();
+    long bytes = 0;
+    for (Shelf shelf : List.of(critical, others)) {
+      for (Held held : shelf.byId.values()) {
+        if (entries.size() >= limit || bytes >= MAX_READ_BYTES) {
+          return entries;
+        }
+        entries.add(new Entry(held.id, held.message, held.wasRead));
+        bytes += held.bytes;
+        listed.accept(held);
+      }
+    }
+    return entries;
+  }
+
+  @Override
+  public synchronized CompletableFuture<Void> filled() {
+    if (!peek(1).isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> waiter = new CompletableFuture<>();
+    waiters.removeIf(CompletableFuture::isDone);
+    waiters.add(waiter);
+    return waiter;
+  }
+
+  @Override
+  public synchronized boolean delete(String id) {
+    Held held = critical.remove(id);
+    if (held == null) {
+      return others.remove(id) != null;
+    }
+    outcomes.handled(List.of(held.message.number()));
+    return true;
+  }
+}
