@@ -6,19 +6,22 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.message.CommsMessage.TopicSync;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Timed;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
  * Finds out when other nodes and this one know each other's subscriptions. Labels spread without
@@ -34,14 +37,20 @@ final class Confirmations implements Timed {
   private static final long FIRST_PAUSE_NANOS = 10_000_000;
   private static final long LONGEST_PAUSE_NANOS = 320_000_000;
 
+  /** The link of a leaf may be narrow. A question on it is repeated after its answer, or this. */
+  private static final long LEAF_PAUSE_NANOS = 2_000_000_000L;
+
   private final TopicChannel channel;
   private final LabelExchange labels;
   private final Membership members;
-  private final Predicate<String> lacksTopics;
+  private final PeerView peers;
   private final List<Request> requests = new ArrayList<>();
 
   /** Members that have let a request expire. They are asked once, but not waited for. */
   private final Set<String> silent = new HashSet<>();
+
+  /** When the members were asked whose answer has yet to cross the link of a leaf. */
+  private final Map<String, Long> askedNanos = new HashMap<>();
 
   private long pauseNanos;
   private long askNanos;
@@ -49,27 +58,26 @@ final class Confirmations implements Timed {
   private record Request(
       long version, SortedSet<String> missing, long endNanos, BiConsumer<Now, Set<String>> done) {}
 
-  /**
-   * Creates an instance without requests.
-   *
-   * @param lacksTopics whether a node is connected and runs a release without topics
-   */
-  Confirmations(
-      TopicChannel channel,
-      LabelExchange labels,
-      Membership members,
-      Predicate<String> lacksTopics) {
+  Confirmations(TopicChannel channel, LabelExchange labels, Membership members, PeerView peers) {
     this.channel = channel;
     this.labels = labels;
     this.members = members;
-    this.lacksTopics = lacksTopics;
+    this.peers = peers;
   }
 
-  /** Returns the members that may publish. The distant ones of a large swarm are a sample. */
+  private boolean lacksTopics(String node) {
+    return peers.supports(node, Feature.COMMS) && !peers.supports(node, Feature.TOPICS);
+  }
+
+  /**
+   * Returns the members that may publish. The distant ones of a large swarm are a sample. Leaves do
+   * not ask each other, which would grow with the square of a fleet.
+   */
   List<String> publishers(Now now) {
     int seed = labels.snapshot().own().node().hashCode() | 1;
     return members.snapshot(now).stream()
         .filter(member -> member.kind() == PeerKind.STARLING && member.status() != NodeStatus.DOWN)
+        .filter(member -> !(peers.isLeaf() && peers.isLeaf(member.node())))
         .sorted(
             Comparator.comparing(NodeHealth::connected)
                 .reversed()
@@ -86,8 +94,8 @@ final class Confirmations implements Timed {
    */
   void request(Now now, List<String> nodes, long nanos, BiConsumer<Now, Set<String>> done) {
     SortedSet<String> missing = new TreeSet<>(nodes);
-    missing.removeIf(lacksTopics);
-    missing.stream().filter(silent::contains).forEach(this::ask);
+    missing.removeIf(this::lacksTopics);
+    missing.stream().filter(silent::contains).forEach(node -> ask(now, node));
     missing.removeAll(silent);
     if (missing.isEmpty()) {
       done.accept(now, missing);
@@ -104,7 +112,14 @@ final class Confirmations implements Timed {
     }
   }
 
-  private void ask(String node) {
+  private void ask(Now now, String node) {
+    if (peers.isLeaf() || peers.isLeaf(node)) {
+      Long before = askedNanos.get(node);
+      if (before != null && now.nanos() - before < LEAF_PAUSE_NANOS) {
+        return;
+      }
+      askedNanos.put(node, now.nanos());
+    }
     channel.sendUnqueued(node, versions(node, true));
   }
 
@@ -122,6 +137,7 @@ final class Confirmations implements Timed {
       channel.sendUnqueued(from, versions(from, false));
     }
     silent.remove(from);
+    askedNanos.remove(from);
     LabelRecord known = labels.snapshot().of(from);
     if (message.version() <= (known == null ? 0 : known.version())) {
       boolean thisProcess = message.knownCreation() == labels.snapshot().own().creation();
@@ -137,6 +153,7 @@ final class Confirmations implements Timed {
   /** A member is down or has left. */
   void handleGone(Now now, String node) {
     silent.remove(node);
+    askedNanos.remove(node);
     requests.forEach(request -> request.missing().remove(node));
     finish(now);
   }
@@ -162,10 +179,10 @@ final class Confirmations implements Timed {
     if (untilNextNanos(now) <= 0) {
       SortedSet<String> missing = new TreeSet<>();
       for (Request request : requests) {
-        request.missing().removeIf(lacksTopics);
+        request.missing().removeIf(this::lacksTopics);
         missing.addAll(request.missing());
       }
-      missing.forEach(this::ask);
+      missing.forEach(node -> ask(now, node));
       askNanos = now.nanos() + pauseNanos;
       pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
       finish(now);

@@ -142,12 +142,7 @@ public final class TopicManager implements Protocol {
     this.streams = new Streams(channel, audience, silent, absent, comms.ledger(), random);
     this.gaps = new Gaps(members, maySubscribe);
     this.joinGaps = new JoinGaps(audience);
-    this.confirmations =
-        new Confirmations(
-            channel,
-            labels,
-            members,
-            node -> peers.supports(node, Feature.COMMS) && !peers.supports(node, Feature.TOPICS));
+    this.confirmations = new Confirmations(channel, labels, members, peers);
     labels.listen(snapshot -> handleAudienceChanged());
     channel.deliverTo(new FromOthers());
   }
