@@ -10,7 +10,7 @@
   </parent>
   <artifactId>starling-benchmarks-links</artifactId>
   <name>Starling :: benchmarks :: links</name>
-  <description>Radio, mobile and satellite links: Starling, bare TCP, Erlang and NATS</description>
+  <description>Radio, mobile and satellite links: Starling, bare TCP, Erlang, NATS and Mosquitto</description>
 
   <dependencies>
     <dependency>
@@ -20,6 +20,15 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-discovery</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.paho</groupId>
+      <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
+      <version>1.2.5</version>
     </dependency>
     <dependency>
       <groupId>io.nats</groupId>

@@ -10,7 +10,8 @@ enum Contender {
   STARLING("Starling"),
   TCP("bare TCP"),
   ERLANG("Erlang"),
-  NATS("NATS");
+  NATS("NATS"),
+  MOSQUITTO("Mosquitto");
 
   final String title;
 

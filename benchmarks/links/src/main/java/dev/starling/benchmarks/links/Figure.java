@@ -1,6 +1,7 @@
 package dev.starling.benchmarks.links;
 
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /** A line of the table, and the limit that the link or a setting sets for it; NaN if none does. */
 enum Figure {
@@ -23,7 +24,14 @@ enum Figure {
   CATCH_UP_BYTES("catching up with 10 changes, bytes", link -> 10 * StarlingNode.ENTRY_BYTES),
   RELAY("a relay takes over, ms", link -> Figure.SUSPECT_AFTER_MILLIS),
   SHORT_OUTAGE("data flow after a short outage, ms", link -> link.roundTripMillis() / 2.0),
-  LONG_OUTAGE("data flow after a long outage, ms", link -> link.roundTripMillis() / 2.0);
+  LONG_OUTAGE("data flow after a long outage, ms", link -> link.roundTripMillis() / 2.0),
+  LEAF_BYTES("idle leaf with a keep-alive of 10 s, bytes/min", link -> Double.NaN),
+  QUIET_LEAF_BYTES("idle leaf with a keep-alive of 60 s, bytes/min", link -> Double.NaN),
+  FOLLOW_BYTES("leaf that follows 20 positions, bytes/s", link -> Double.NaN),
+  SLOW_FOLLOW_BYTES("the same with a sync interval of 10 s, bytes/s", link -> Double.NaN),
+  DISK_PERCENT("written to disk for these positions, % of the records", link -> 100),
+  CHANNEL_ORDER("order among six nodes with TLS on one channel, p90, ms", Figure::messageMillis),
+  CHANNEL_IDLE("the same nodes when idle, bytes/s", Profile::bytesPerSecond);
 
   private static final int SUSPECT_AFTER_MILLIS = 5_000;
   private static final int SYNC_INTERVAL_MILLIS = 500;
@@ -38,11 +46,13 @@ enum Figure {
     this.limit = limit;
   }
 
-  /** Returns whether bare TCP is the yardstick, rather than the limit. */
-  boolean isComparedWithTcp() {
+  /** Returns the contender with which Starling is compared; null to compare it with the limit. */
+  @Nullable Contender yardstick() {
     return switch (this) {
-      case BULK, STREAM, LIGHT_CRITICAL, LIGHT_HIGH, BURST_12_KB, BURST_100_KB, BURST_1_MB -> true;
-      default -> false;
+      case BULK, STREAM, LIGHT_CRITICAL, LIGHT_HIGH, BURST_12_KB, BURST_100_KB, BURST_1_MB ->
+          Contender.TCP;
+      case LEAF_BYTES, QUIET_LEAF_BYTES, FOLLOW_BYTES, SLOW_FOLLOW_BYTES -> Contender.MOSQUITTO;
+      default -> null;
     };
   }
 

@@ -78,7 +78,7 @@ final class Main {
         session.start();
         Measurements measurements = new Measurements(session, options.quick());
         for (Row row : List.copyOf(missing)) {
-          if (record(session, measurements.measure(row)) || options.quick()) {
+          if (record(session, row, measurements.measure(row)) || options.quick()) {
             missing.remove(row);
           }
         }
@@ -90,8 +90,8 @@ final class Main {
     return missing.isEmpty();
   }
 
-  private boolean record(Session session, Map<Figure, Double> figures) {
-    Results.Delays delays = session.delays();
+  private boolean record(Session session, Row row, Map<Figure, Double> figures) {
+    Results.Delays delays = row.countsBytes() ? new Results.Delays(0, 0) : session.delays();
     boolean counts = results.add(session.contender, session.link, session.sample, figures, delays);
     figures.forEach(
         (figure, value) ->

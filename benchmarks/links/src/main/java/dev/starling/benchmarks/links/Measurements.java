@@ -45,6 +45,7 @@ final class Measurements {
   private final int divisor;
 
   private final NoteRows notes;
+  private final LeafRows leaf;
   private int nextId;
 
   Measurements(Session session, boolean quick) {
@@ -53,6 +54,7 @@ final class Measurements {
     base = session.base();
     truck = session.truck();
     divisor = quick ? 5 : 1;
+    leaf = new LeafRows(session, divisor);
     notes = new NoteRows(session, divisor);
   }
 
@@ -89,6 +91,11 @@ final class Measurements {
       case OUTAGE ->
           Map.of(Figure.SHORT_OUTAGE, resumeMillis(10), Figure.LONG_OUTAGE, resumeMillis(60));
       case CATCH_UP -> Map.of(Figure.CATCH_UP_BYTES, catchUpBytes());
+      case LEAF -> Map.of(Figure.LEAF_BYTES, leaf.idleBytesPerMinute(10));
+      case QUIET_LEAF -> Map.of(Figure.QUIET_LEAF_BYTES, leaf.idleBytesPerMinute(60));
+      case FOLLOW -> leaf.follow();
+      case DISK -> Map.of(Figure.DISK_PERCENT, leaf.diskPercent());
+      case CHANNEL -> new ChannelRow(session, divisor).measure();
     };
   }
 

@@ -15,13 +15,17 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
-/** Three hosts, each in a network namespace, with a shaped link between each two. */
+/** Up to six hosts, each in a network namespace, with a shaped link between each two. */
 final class Network implements AutoCloseable {
   enum Host {
     BASE(1),
     TRUCK(2),
-    RELAY(3);
+    RELAY(3),
+    DRONE(4),
+    BOAT(5),
+    ROVER(6);
 
     private final int number;
 
@@ -82,6 +86,18 @@ final class Network implements AutoCloseable {
     }
   }
 
+  /** Until the next {@link #rewind}, all packets share one rate and one buffer. */
+  void shareOneChannel() {
+    Pipe channel = pipe(Host.BASE, Host.TRUCK);
+    for (Host from : Host.values()) {
+      Map<Host, Lane> outgoing = new EnumMap<>(Host.class);
+      for (Host to : Host.values()) {
+        outgoing.put(to, new Lane(channel, new ConcurrentLinkedQueue<>()));
+      }
+      lanes.put(from, outgoing);
+    }
+  }
+
   /** Starts a process on a host. It has the normal priority, and ends with this network. */
   Process start(Host host, File log, List<String> command)
       throws IOException, InterruptedException {
@@ -114,7 +130,7 @@ final class Network implements AutoCloseable {
         link set lo up
         link set $0 txqueuelen 10000 up
         address add $2/32 dev $0
-        route add 10.0.0.0/30 dev $0 congctl cubic
+        route add 10.0.0.0/29 dev $0 congctl cubic
         END
         """;
     ProcessBuilder setUp =
@@ -176,9 +192,14 @@ final class Network implements AutoCloseable {
     pipe(Host.TRUCK, Host.BASE).setCut(cut);
   }
 
-  /** Returns the bytes so far in both directions between the base and the truck. */
+  /**
+   * Returns the bytes so far in both directions between the base and the truck, or on the channel.
+   */
   long bytes() {
-    return pipe(Host.BASE, Host.TRUCK).bytes() + pipe(Host.TRUCK, Host.BASE).bytes();
+    return Stream.of(pipe(Host.BASE, Host.TRUCK), pipe(Host.TRUCK, Host.BASE))
+        .distinct()
+        .mapToLong(Pipe::bytes)
+        .sum();
   }
 
   @Override

@@ -61,6 +61,7 @@ interface Node {
           case STARLING -> new StarlingNode(host);
           case TCP -> new TcpNode(host, TcpNode.PORT);
           case NATS -> new NatsNode(host);
+          case MOSQUITTO -> new MosquittoNode(host);
           case ERLANG -> throw new IllegalArgumentException("links_beam.erl is that node");
         };
     Node download = new TcpNode(host, TcpNode.DOWNLOAD_PORT);

@@ -98,9 +98,10 @@ final class Results {
   /** Divides each sample of Starling by the yardstick's sample with the same number. */
   private String ratios(Figure figure, Profile link, int wanted) {
     Map<Integer, Double> own = values(Contender.STARLING, figure, link);
-    if (figure.isComparedWithTcp()) {
-      Map<Integer, Double> tcp = values(Contender.TCP, figure, link);
-      return ratio(own, number -> tcp.getOrDefault(number, Double.NaN), "bare TCP", wanted);
+    Contender peer = figure.yardstick();
+    if (peer != null) {
+      Map<Integer, Double> other = values(peer, figure, link);
+      return ratio(own, number -> other.getOrDefault(number, Double.NaN), peer.title, wanted);
     }
     String ofLimit = ratio(own, number -> figure.limit.applyAsDouble(link), "limit", wanted);
     if (figure != Figure.CRITICAL_LOADED || link.loss() == 0) {
@@ -126,7 +127,7 @@ final class Results {
     return ratios.size() < wanted ? cell : cell + " × " + name;
   }
 
-  private static String cell(Collection<Double> values, int wanted, DoubleFunction<String> format) {
+  static String cell(Collection<Double> values, int wanted, DoubleFunction<String> format) {
     double[] sorted = values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
     int count = sorted.length;
     if (count < wanted) {

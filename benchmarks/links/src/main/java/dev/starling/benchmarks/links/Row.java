@@ -15,13 +15,27 @@ enum Row {
   IDLE,
   RELAY,
   OUTAGE,
-  CATCH_UP;
+  CATCH_UP,
+  LEAF,
+  QUIET_LEAF,
+  FOLLOW,
+  DISK,
+  CHANNEL;
+
+  /** Returns whether it only counts bytes, which a busy machine does not disturb. */
+  boolean countsBytes() {
+    return this == LEAF || this == QUIET_LEAF || this == FOLLOW || this == DISK;
+  }
 
   boolean appliesTo(Contender contender, Profile link) {
     boolean steady = link.kind() == Kind.STEADY;
     boolean paired = contender == Contender.STARLING || contender == Contender.TCP;
+    boolean bridged = contender == Contender.STARLING || contender == Contender.MOSQUITTO;
     return switch (this) {
-      case BULK, CRITICAL -> steady;
+      case BULK, CRITICAL -> steady && contender != Contender.MOSQUITTO;
+      case LEAF, QUIET_LEAF, FOLLOW -> bridged && link.equals(Profile.MOBILE);
+      case DISK -> contender == Contender.STARLING && link.equals(Profile.MOBILE);
+      case CHANNEL -> contender == Contender.STARLING && link.equals(Profile.RADIO);
       case LIGHT, STREAM -> paired && !steady && link.kind() != Kind.FAST;
       case BURST -> paired && (steady || link.kind() == Kind.FAST);
       case FADES -> paired && steady;

@@ -69,9 +69,9 @@ final class Session implements AutoCloseable {
     return nodes.get(1);
   }
 
-  /** Connects the base and the truck. Starling and bare TCP start anew, without any data. */
+  /** Connects the base and the truck. All but Erlang and NATS start anew, without any data. */
   void open() throws IOException, InterruptedException {
-    if (contender == Contender.STARLING) {
+    if (contender == Contender.STARLING || contender == Contender.MOSQUITTO) {
       base().ask("start " + Host.TRUCK.node());
       truck().ask("open " + Host.BASE.node());
     } else if (!opened) {
@@ -87,6 +87,11 @@ final class Session implements AutoCloseable {
     } else if (link.kind() != Profile.Kind.STEADY) {
       network.rewind();
     }
+    forgetDelays();
+  }
+
+  /** How late the machine was until now does not count for the row. */
+  void forgetDelays() {
     network.lateness.clear();
     answers.clear();
   }
@@ -100,10 +105,10 @@ final class Session implements AutoCloseable {
     Thread.sleep(5_000); // It fills the buffer.
   }
 
-  /** Ends the traffic and the connection of Starling and bare TCP. */
+  /** Ends the traffic and the connection, except for Erlang and NATS. */
   void endRow() throws IOException, InterruptedException {
     delays = new Results.Delays(network.lateness.millis(0.99), answers.millis(0.9));
-    if (contender == Contender.STARLING || contender == Contender.TCP) {
+    if (contender != Contender.ERLANG && contender != Contender.NATS) {
       network.setShaped(false);
       for (Remote node : nodes) {
         node.ask("download close");

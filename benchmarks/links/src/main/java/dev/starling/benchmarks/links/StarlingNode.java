@@ -3,6 +3,7 @@ package dev.starling.benchmarks.links;
 import dev.starling.benchmarks.links.Network.Host;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.discovery.epmd.Epmd;
 import dev.starling.swarm.Comms;
@@ -10,6 +11,7 @@ import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -31,13 +33,24 @@ final class StarlingNode implements Node {
   static final int POSITION_BYTES = 40;
   private static final int WAITING_BLOCKS = 128;
 
-  public record Position(double lat, double lon, double alt, double heading, long at) {}
+  public record Position(double lat, double lon, double alt, double heading, long at) {
+    static Position random(RandomGenerator random, long atMillis) {
+      return new Position(
+          random.nextDouble(48, 49),
+          random.nextDouble(11, 12),
+          random.nextDouble(500),
+          random.nextDouble(360),
+          atMillis);
+    }
+  }
 
   private final Host host;
   private final Notes notes = new Notes();
   private final Map<String, Long> positionMillis = new ConcurrentHashMap<>();
   private final AtomicLong positions = new AtomicLong();
   private final AtomicLong blocks = new AtomicLong();
+  private final AtomicLong downs = new AtomicLong();
+  private volatile SwarmBuilder next = Swarm.builder();
   private volatile @Nullable Swarm swarm;
   private volatile @Nullable Thread flooder;
   private volatile String peer = "";
@@ -58,7 +71,8 @@ final class StarlingNode implements Node {
   private long start(List<String> arguments) {
     peer = arguments.get(0);
     positionMillis.clear();
-    SwarmBuilder builder = Swarm.builder().name(host.node()).cookie("links-benchmark");
+    SwarmBuilder builder = next.name(host.node()).cookie("links-benchmark");
+    next = Swarm.builder();
     if (host != Host.BASE) {
       builder.discovery(Epmd.hosts(peer));
     }
@@ -73,9 +87,11 @@ final class StarlingNode implements Node {
             "answer",
             (caller, none) -> CompletableFuture.completedFuture(Value.from(true)));
     map("blocks").subscribe(change -> Node.say("received", 0));
-    if (host == Host.BASE) {
-      swarm().overlay().subscribe(change -> moved(change.id(), change.after()));
-    }
+    swarm().overlay().subscribe(change -> moved(change.id(), change.after()));
+    downs.set(0);
+    swarm()
+        .monitor()
+        .subscribe(event -> downs.addAndGet(event instanceof SwarmEvent.NodeDown ? 1 : 0));
     return 0;
   }
 
@@ -119,6 +135,15 @@ final class StarlingNode implements Node {
       case "call" -> call(arguments.get(0));
       case "healthy" -> swarm().monitor().healthy().size();
       case "move" -> move(Integer.parseInt(arguments.get(0)), Long.parseLong(arguments.get(1)));
+      case "position" -> moveOne(Integer.parseInt(arguments.get(0)), System.currentTimeMillis());
+      case "leaf" -> startNextAsLeaf(arguments);
+      case "tls" -> startNextWithTls(Path.of(arguments.get(0)));
+      case "peer" -> {
+        peer = arguments.get(0);
+        yield 0;
+      }
+      case "downs" -> downs.get();
+      case "written" -> writtenBytes();
       case "age" -> meanAgeMillis(Integer.parseInt(arguments.get(0)));
       case "positions" -> positions.get();
       case "fill" -> fill(Integer.parseInt(arguments.get(0)), Integer.parseInt(arguments.get(1)));
@@ -178,18 +203,51 @@ final class StarlingNode implements Node {
   }
 
   private long move(int units, long atMillis) {
-    RandomGenerator random = ThreadLocalRandom.current();
     for (int unit = 0; unit < units; unit++) {
-      Position position =
-          new Position(
-              random.nextDouble(48, 49),
-              random.nextDouble(11, 12),
-              random.nextDouble(500),
-              random.nextDouble(360),
-              atMillis);
-      swarm().overlay().updateEntity("unit-" + unit, Value.from(position));
+      moveOne(unit, atMillis);
     }
     return 0;
+  }
+
+  private long moveOne(int unit, long atMillis) {
+    Position position = Position.random(ThreadLocalRandom.current(), atMillis);
+    swarm().overlay().updateEntity("unit-" + unit, Value.from(position));
+    return 0;
+  }
+
+  /** Makes a node a leaf that is suspect after three missed pings, and down after nine. */
+  static SwarmBuilder leaf(SwarmBuilder builder, Duration ping, Duration sync) {
+    return builder
+        .leaf(true)
+        .pingInterval(ping)
+        .suspectAfter(ping.multipliedBy(3))
+        .downAfter(ping.multipliedBy(9))
+        .syncInterval(sync);
+  }
+
+  private long startNextAsLeaf(List<String> arguments) {
+    leaf(
+        next,
+        Duration.ofSeconds(Long.parseLong(arguments.get(0))),
+        Duration.ofMillis(Long.parseLong(arguments.get(1))));
+    return 0;
+  }
+
+  private long startNextWithTls(Path folder) {
+    next.tls(
+        folder.resolve(host.node() + ".pem"),
+        folder.resolve(host.node() + ".key"),
+        folder.resolve("ca.pem"));
+    return 0;
+  }
+
+  /** Returns the bytes that this process has caused to be written to storage. */
+  private static long writtenBytes() throws IOException {
+    String key = "write_bytes: ";
+    return Files.readAllLines(Path.of("/proc/self/io")).stream()
+        .filter(line -> line.startsWith(key))
+        .mapToLong(line -> Long.parseLong(line.substring(key.length())))
+        .sum();
   }
 
   /** A unit of which nothing has arrived is as old as the epoch. */

@@ -31,10 +31,10 @@ class ResultsTest {
 
     assertEquals(
         """
-        | work | link | limit | Starling | bare TCP | Erlang | NATS | ratio |
-        | --- | --- | --- | --- | --- | --- | --- | --- |
+        | work | link | limit | Starling | bare TCP | Erlang | NATS | Mosquitto | ratio |
+        | --- | --- | --- | --- | --- | --- | --- | --- | --- |
         | critical message beside twice the link's rate, p90, ms | radio | 400 | 700 (500–timeout) \
-        | only 1 of 3 samples | – | – | 1.75 (1.25–timeout) × limit |
+        | only 1 of 3 samples | – | – | – | 1.75 (1.25–timeout) × limit |
 
         The shaper was at most 20 ms late (p99), and the nodes 50 ms (p90). Disturbed samples: 2.
         """,

@@ -16,7 +16,7 @@ import java.util.Set;
  * What a {@link SwarmBuilder} means for a simulated process.
  *
  * @param seeds the nodes that it knows from the start
- * @param gossips whether it has the strategy {@code gossip}
+ * @param gossips whether it sends and hears heartbeats
  */
 record NodeSetup(SwarmSettings settings, List<String> seeds, boolean gossips) {
   /**
