@@ -1,0 +1,143 @@
+package dev.starling.simulator.fleet;
+
+import dev.starling.testkit.VirtualSwarm;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** A simulated swarm, and which of its nodes and links work since when. Times are in seconds. */
+final class Fleet {
+  static final int MAX_LINKS_OF_PATH = 3;
+  static final double NEVER = Double.POSITIVE_INFINITY;
+
+  /** Two nodes of which at least one can dial the other. */
+  private static final class Edge {
+    /** Whether one has the other as a seed. Otherwise they must first learn of each other. */
+    final boolean isSeeded;
+
+    int outages;
+    double healed;
+
+    /** When both running processes had heard of each other. */
+    double introduced = NEVER;
+
+    Edge(boolean isSeeded) {
+      this.isSeeded = isSeeded;
+    }
+  }
+
+  final VirtualSwarm swarm;
+  private final boolean printed;
+  private final Map<String, Unit> units = new LinkedHashMap<>();
+  private final Map<String, Map<String, Edge>> edges = new HashMap<>();
+  private final Map<String, Double> started = new HashMap<>();
+
+  Fleet(long seed, boolean printed) {
+    this.swarm = new VirtualSwarm(seed);
+    this.printed = printed;
+  }
+
+  double now() {
+    return swarm.elapsed().toMillis() / 1e3;
+  }
+
+  void log(String step) {
+    if (printed) {
+      System.out.printf(Locale.ROOT, "%7.2f %s%n", now(), step);
+    }
+  }
+
+  void add(Unit unit) {
+    log(unit.toString());
+    units.put(unit.name(), unit);
+    edges.put(unit.name(), new TreeMap<>());
+    swarm.add(unit.name());
+    swarm.configure(unit.name(), unit::configure);
+  }
+
+  void join(String a, String b, boolean isSeeded) {
+    Edge edge = new Edge(isSeeded);
+    edges.get(a).put(b, edge);
+    edges.get(b).put(a, edge);
+  }
+
+  List<String> names() {
+    return List.copyOf(units.keySet());
+  }
+
+  Unit unit(String name) {
+    return units.get(name);
+  }
+
+  List<String> neighbors(String name) {
+    return List.copyOf(edges.get(name).keySet());
+  }
+
+  boolean runs(String name) {
+    return started.containsKey(name);
+  }
+
+  void start(String name) {
+    log("--- start " + name);
+    started.put(name, now());
+    swarm.start(name);
+  }
+
+  void end(String name, Consumer<String> how) {
+    started.remove(name);
+    edges.get(name).values().forEach(edge -> edge.introduced = NEVER);
+    how.accept(name);
+  }
+
+  /** Notes that two running processes have heard of each other. */
+  void introduce(String a, String b) {
+    Edge edge = edges.get(a).get(b);
+    if (edge != null) {
+      edge.introduced = Math.min(edge.introduced, now());
+    }
+  }
+
+  void cut(String a, String b) {
+    edges.get(a).get(b).outages++;
+    swarm.cut(a, b);
+  }
+
+  void heal(String a, String b) {
+    Edge edge = edges.get(a).get(b);
+    if (--edge.outages == 0) {
+      edge.healed = now();
+      swarm.heal(a, b);
+    }
+  }
+
+  /** Returns since when the oldest path between two nodes works; {@link #NEVER} without one. */
+  double pathSince(String from, String to) {
+    return pathSince(from, to, MAX_LINKS_OF_PATH);
+  }
+
+  private double pathSince(String from, String to, int links) {
+    double since = linkSince(from, to);
+    if (links > 1) {
+      for (String relay : edges.get(from).keySet()) {
+        double first = linkSince(from, relay);
+        if (first < since && !unit(relay).isLeaf()) {
+          since = Math.min(since, Math.max(first, pathSince(relay, to, links - 1)));
+        }
+      }
+    }
+    return since;
+  }
+
+  private double linkSince(String a, String b) {
+    Edge edge = edges.get(a).get(b);
+    if (edge == null || edge.outages > 0 || !runs(a) || !runs(b)) {
+      return NEVER;
+    }
+    return Math.max(
+        edge.healed, edge.isSeeded ? Math.max(started.get(a), started.get(b)) : edge.introduced);
+  }
+}
