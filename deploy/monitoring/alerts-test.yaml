@@ -218,6 +218,33 @@ tests:
               summary: Nodes of other report a lasting problem of the kind peer.
               runbook: docs/operations/alerts.md#starlingproblem
 
+  - name: an outbox fills while its receiver stays away
+    interval: 1m
+    input_series:
+      - series: starling_outbox_used_percent{job="fleet", instance="a"}
+        values: 60x10 75x10
+      - series: starling_outbox_oldest_seconds{job="fleet", instance="a"}
+        values: 258600+60x20
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: StarlingOutboxFilling
+      - eval_time: 10m
+        alertname: StarlingOutboxWaiting
+      - eval_time: 20m
+        alertname: StarlingOutboxFilling
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet, instance: a}
+            exp_annotations:
+              summary: The outbox of a is 75 % full.
+              runbook: docs/operations/alerts.md#starlingoutboxfilling
+      - eval_time: 20m
+        alertname: StarlingOutboxWaiting
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet, instance: a}
+            exp_annotations:
+              summary: A message has waited in the outbox of a for three days.
+              runbook: docs/operations/alerts.md#starlingoutboxwaiting
+
   - name: a node is lost, and another one takes its place
     interval: 1m
     input_series:

@@ -154,6 +154,24 @@ groups:
           summary: "{{ $value }} messages wait on {{ $labels.instance }}."
           runbook: docs/operations/alerts.md#starlingqueuefilling
 
+      - alert: StarlingOutboxFilling
+        expr: starling_outbox_used_percent > 70
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The outbox of {{ $labels.instance }} is {{ $value }} % full.
+          runbook: docs/operations/alerts.md#starlingoutboxfilling
+
+      - alert: StarlingOutboxWaiting
+        expr: starling_outbox_oldest_seconds > 3 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A message has waited in the outbox of {{ $labels.instance }} for three days.
+          runbook: docs/operations/alerts.md#starlingoutboxwaiting
+
       - alert: StarlingDiskFailing
         expr: increase(starling_journal_failures_total[5m]) > 0
         labels:

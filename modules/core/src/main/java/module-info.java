@@ -37,6 +37,9 @@ module dev.starling.core {
   exports dev.starling.core.monitor to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.outbox to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.overlay to
       dev.starling.swarm,
       dev.starling.testkit;

@@ -35,6 +35,8 @@ module dev.starling.swarm {
       dev.starling.testkit;
   exports dev.starling.swarm.internal.notes to
       dev.starling.testkit;
+  exports dev.starling.swarm.internal.outbox to
+      dev.starling.testkit;
   exports dev.starling.swarm.internal.state to
       dev.starling.testkit;
   exports dev.starling.swarm.internal.topic to

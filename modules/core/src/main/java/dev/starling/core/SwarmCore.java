@@ -27,6 +27,7 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.monitor.Punctuality;
+import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.MemoryWarning;
 import dev.starling.core.overlay.NodeMembers;
@@ -102,6 +103,7 @@ public final class SwarmCore implements Timed {
   private final Rosters rosters;
   private final LabelExchange labels;
   private final TopicManager topics;
+  private final OutboxManager outbox;
   private final PartialView view;
   private final SessionManager sessions;
   private final JournalStatus storage;
@@ -275,6 +277,15 @@ public final class SwarmCore implements Timed {
             peers,
             () -> overlay.hasMembers() && lifecycle().knowsSwarm(),
             random::nextLong);
+    this.outbox =
+        new OutboxManager(
+            self,
+            config.comms(),
+            comms.outbox(),
+            peers,
+            problems,
+            overlay::othersClockMillis,
+            random::nextLong);
 
     this.sampler = new LinkSampler(monitor.members(), comms, links);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
@@ -359,6 +370,7 @@ public final class SwarmCore implements Timed {
         .add(overlay, OverlayMessage.class, overlay::handleMessage)
         .add(comms, CommsMessage.class, comms::handleMessage)
         .add(topics)
+        .add(outbox)
         .add(topology, TopologyMessage.class, topology::handleMessage)
         .add(durability)
         .add(problems)
@@ -508,6 +520,11 @@ public final class SwarmCore implements Timed {
   /** Returns the component that publishes and receives the messages of topics. */
   public TopicManager topics() {
     return topics;
+  }
+
+  /** Returns the component that sends and receives stored messages. */
+  public OutboxManager outbox() {
+    return outbox;
   }
 
   /** Returns the labels of this process and of the members. */

@@ -46,8 +46,8 @@ public interface Outbox {
   List<OutboxMessage> pending(int limit);
 
   /**
-   * Returns a message with its state, which may be pending. Empty if the id is unknown, or 100,000
-   * other messages have ended since this one.
+   * Returns a message with its state, which may be pending. Empty if the id is unknown, or its
+   * outcome is no longer among the last 100,000. A heap below 200 MiB keeps fewer.
    */
   Optional<OutboxMessage> outcome(String id);
 

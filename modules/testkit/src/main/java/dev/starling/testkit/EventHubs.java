@@ -3,7 +3,11 @@ package dev.starling.testkit;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.LabelKind;
+import dev.starling.core.message.StoredMessage;
+import dev.starling.core.outbox.Handlers;
 import dev.starling.core.port.Now;
+import dev.starling.erldist.connection.NodeName;
+import dev.starling.swarm.Outbox;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.label.Labels;
@@ -14,8 +18,10 @@ import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.notes.RecordNotes;
+import dev.starling.swarm.internal.outbox.OutboxView;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;
+import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -60,6 +66,7 @@ final class EventHubs {
     final ShardGroups shards;
     final Labels labels;
     final Topics topics;
+    final Outbox outbox;
     private final SimulatedProcess process;
     private final Runnable forget;
     private boolean hasWarned;
@@ -98,6 +105,22 @@ final class EventHubs {
       this.locks =
           new Locks(new ProcessAccess(process, hubs), this::now, writes, this::advanceUntilDone);
       this.shards = new ShardGroups(locks, tasks, line -> {});
+      Handlers handlers = inbox.takeStored(() -> process.now().nanos(), due::add, this::concluded);
+      this.outbox =
+          new OutboxView(
+              new ProcessAccess(process, hubs),
+              process.world().disks().startOutbox(process, handlers),
+              writes,
+              name -> NodeName.isValid(name) || NodeName.isValid(name + "@host"));
+    }
+
+    private void concluded(SwarmEvent.MessageReceived message, StoredMessage.Verdict verdict) {
+      if (verdict == StoredMessage.Verdict.HANDLED) {
+        due.add(() -> events.emit(message));
+      }
+      process.input(
+          CoreInput.of(CoreInput.Kind.HANDLED, process.node()),
+          (core, now) -> core.outbox().handleVerdict(message.number(), verdict));
     }
 
     private Now now() {
@@ -205,6 +228,10 @@ final class EventHubs {
 
   MessageInbox inboxOf(SimulatedProcess process) {
     return listeners(process).inbox;
+  }
+
+  Outbox outboxOf(SimulatedProcess process) {
+    return listeners(process).outbox;
   }
 
   SharedIndex sharedOf(SimulatedProcess process) {

@@ -14,6 +14,7 @@ import dev.starling.swarm.Comms;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Monitor;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.Outbox;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
@@ -208,6 +209,15 @@ public final class VirtualNode implements Swarm {
   public Comms comms() {
     SimulatedProcess process = process();
     return new CommsView(new ProcessAccess(process, hubs), name, hubs.inboxOf(process), calls());
+  }
+
+  /**
+   * Sending needs a node that is {@linkplain VirtualSwarm#configure configured} with a data
+   * directory.
+   */
+  @Override
+  public Outbox outbox() {
+    return hubs.outboxOf(process());
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Lane;
+import dev.starling.core.message.StoredMessage;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Contact;
@@ -55,6 +56,7 @@ public final class CommsManager implements Protocol {
   private final Outbound outbound;
   private final SendAdmission admission;
   private final TopicChannel topics;
+  private final OutboxChannel outbox;
   private final RelayedIncarnations incarnations;
   private final AwaitedNames awaited;
   private final CriticalLedger ledger;
@@ -91,14 +93,20 @@ public final class CommsManager implements Protocol {
     this.incarnations =
         new RelayedIncarnations(
             relays, outbound, connected, members, this::incarnationOf, problems);
+    this.outbox = new OutboxChannel(config, peers, connected, links, relays, inbound, outbound);
     for (Priority priority : Priority.values()) {
-      links.pullFrom(Lane.of(priority), outbound);
+      links.pullFrom(Lane.of(priority), priority == Priority.HIGH ? outbox : outbound);
     }
   }
 
   /** Returns the part that carries the messages of topics. */
   public TopicChannel topics() {
     return topics;
+  }
+
+  /** Returns the part that carries the messages of the outbox. */
+  public OutboxChannel outbox() {
+    return outbox;
   }
 
   /** Sets which nodes have the role of a relay. Routes through them are preferred. */
@@ -279,6 +287,7 @@ public final class CommsManager implements Protocol {
     emitQuality(now, peer, before);
     relays.handleDisconnected(now, node);
     outbound.handleDisconnected(node);
+    outbox.handleDisconnected(node);
     peers.changed();
   }
 
@@ -511,6 +520,11 @@ public final class CommsManager implements Protocol {
     @Override
     public void handle(CommsMessage.TopicSync message) {
       topics.handleSync(now, from, message);
+    }
+
+    @Override
+    public void handle(StoredMessage message) {
+      outbox.handle(now, from, lastHop, message);
     }
   }
 

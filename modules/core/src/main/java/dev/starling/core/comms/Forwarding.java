@@ -5,6 +5,7 @@ import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Relayed;
 import dev.starling.core.message.Lane;
+import dev.starling.core.message.StoredMessage;
 import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
@@ -90,6 +91,8 @@ final class Forwarding {
   private static long bodyBytes(CommsMessage.Relayable payload) {
     if (payload instanceof CommsMessage.Topical topical) {
       return bodyBytes(topical.payload());
+    } else if (payload instanceof StoredMessage.Batch batch) {
+      return batch.bodyBytes();
     } else if (payload instanceof CommsMessage.Critical critical) {
       return critical.bodies().stream().mapToLong(OverlayLimits::size).sum();
     }

@@ -237,11 +237,21 @@ final class Inbound {
       @Nullable Priority priority,
       boolean again,
       Value body) {
+    events.accept(toEvent(now, from, via, priority, again, body));
+  }
+
+  SwarmEvent.MessageReceived toEvent(
+      Now now,
+      String from,
+      @Nullable String via,
+      @Nullable Priority priority,
+      boolean again,
+      Value body) {
     SwarmEvent.MessageReceived message =
         new SwarmEvent.MessageReceived(now.epochMillis(), ++received, from, priority, again, body);
     if (via != null) {
       relayed.accept(message, via);
     }
-    events.accept(message);
+    return message;
   }
 }

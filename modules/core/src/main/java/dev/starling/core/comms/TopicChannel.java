@@ -147,7 +147,11 @@ public final class TopicChannel {
     if (session != null) {
       long number = critical.number();
       for (Value body : critical.bodies()) {
-        session.handleAtOnce(number++, () -> receiver.take(from, via, Priority.CRITICAL, body));
+        session.handleAtOnce(
+            number++,
+            () ->
+                OutboxChannel.QUESTION.equals(body)
+                    || receiver.take(from, via, Priority.CRITICAL, body));
       }
     }
   }

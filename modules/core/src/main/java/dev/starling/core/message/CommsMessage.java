@@ -43,10 +43,15 @@ public sealed interface CommsMessage extends Message {
     void handle(Topical message);
 
     void handle(TopicSync message);
+
+    void handle(StoredMessage message);
   }
 
   /** Messages that can be relayed. */
   sealed interface Relayable extends CommsMessage {}
+
+  /** Lets the messages of the outbox be relayed, which have a file of their own. */
+  sealed interface Stored extends Relayable permits StoredMessage {}
 
   /** A message of a user that is not critical. */
   record Ordinary(Priority priority, Value body) implements Relayable {
@@ -405,7 +410,8 @@ public sealed interface CommsMessage extends Message {
 
     @Override
     public Feature feature() {
-      return payload.feature();
+      // On the wire, relays get the messages of the outbox as those of topics.
+      return payload instanceof Stored ? Feature.TOPICS : payload.feature();
     }
 
     @Override

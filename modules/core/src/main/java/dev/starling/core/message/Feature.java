@@ -55,7 +55,10 @@ public enum Feature {
   LARGE_TABLES,
   /** Announces and forwards the labels of processes. */
   LABELS,
-  /** Knows leaves, and exchanges {@linkplain RosterMessage rosters}. */
+  /**
+   * Knows leaves, exchanges {@linkplain RosterMessage rosters}, and receives the {@linkplain
+   * StoredMessage messages of an outbox}.
+   */
   LEAVES,
   /** Reads bundles of messages, and confirms their bytes. */
   BUNDLES,

@@ -613,6 +613,11 @@ public final class TacticalOverlay implements Protocol {
     return replica.clocks().offsetMillis(now);
   }
 
+  /** Returns the median of the other members' wall clocks; empty if none is known. */
+  public OptionalLong othersClockMillis(Now now) {
+    return replica.clocks().othersMillis(now);
+  }
+
   /** Returns how much memory the store takes. */
   public StoreMemory memory() {
     return new StoreMemory(

@@ -39,6 +39,7 @@ final class CoreRules {
           "dev.starling.core.overlay",
           "dev.starling.core.comms",
           "dev.starling.core.leaf",
+          "dev.starling.core.outbox",
           "dev.starling.core.topology",
           "dev.starling.core.lock",
           "dev.starling.core.label",

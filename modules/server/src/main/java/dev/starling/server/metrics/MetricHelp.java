@@ -51,6 +51,13 @@ final class MetricHelp {
       case "messages_unknown" -> "Number of messages between nodes that this version does not know";
       case "operations_malformed" -> "Number of requests of Erlang nodes that were not valid";
       case "operations_unknown" -> "Number of requests of Erlang nodes that were not known";
+      case "outbox_bytes" -> "Size of the bodies of all pending messages in the outbox";
+      case "outbox_damaged" -> "Number of stored messages whose body the disk has damaged";
+      case "outbox_delivered" -> "Number of stored messages that their receivers have handled";
+      case "outbox_expired" -> "Number of stored messages whose lifetime has ended unconfirmed";
+      case "outbox_messages" -> "Number of pending messages in the outbox";
+      case "outbox_oldest_seconds" -> "Time for which the oldest message in the outbox has waited";
+      case "outbox_used_percent" -> "Share of the outbox that is taken, by messages or by bytes";
       case "overlay_contradictions" ->
           "Number of inconsistent messages about shared data that were dropped";
       case "overlay_crowded_writes" ->

@@ -6,9 +6,13 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.StoredMessage;
+import dev.starling.core.outbox.Handlers;
+import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
+import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.erldist.tls.TlsFiles;
@@ -38,6 +42,9 @@ import dev.starling.swarm.internal.messaging.PlainMessageServer;
 import dev.starling.swarm.internal.messaging.StarlingServer;
 import dev.starling.swarm.internal.messaging.UserConnector;
 import dev.starling.swarm.internal.notes.RecordNotes;
+import dev.starling.swarm.internal.outbox.OutboxDisk;
+import dev.starling.swarm.internal.outbox.OutboxThread;
+import dev.starling.swarm.internal.outbox.OutboxView;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.topic.TopicHub;
@@ -53,6 +60,8 @@ import org.jspecify.annotations.Nullable;
 /** Creates the parts of a node, and passes messages and events from one to another. */
 final class NodeParts {
   final @Nullable DiskJournal disk;
+  final @Nullable OutboxThread outboxThread;
+  final OutboxView outbox;
   final @Nullable CookieInFile cookieFile;
   final @Nullable TlsFiles certificates;
   final ErlNode node;
@@ -87,9 +96,11 @@ final class NodeParts {
    *
    * @throws SwarmException if a file of the settings is not usable
    */
-  NodeParts(SwarmSettings settings, @Nullable DiskJournal disk) {
+  NodeParts(
+      SwarmSettings settings, @Nullable DiskJournal disk, @Nullable OutboxThread outboxThread) {
     this.settings = settings;
     this.disk = disk;
+    this.outboxThread = outboxThread;
     this.memory = settings.memory();
     long incarnation = disk == null ? Incarnations.next() : disk.incarnation();
     this.cookieFile = ErlNodeFactory.cookieFile(settings);
@@ -125,6 +136,7 @@ final class NodeParts {
     this.views =
         views(executor.listeners(), executor.subscribers(), executor.batchedOn(node.eventLoop()));
     this.beamViews = views(executor.beam(), executor.beam(), Runnable::run);
+    this.outbox = startOutbox(outboxThread == null ? null : outboxThread.disk());
     this.permissions =
         new Permissions(
             settings.rights(),
@@ -146,6 +158,28 @@ final class NodeParts {
     boolean preferTls = settings.tls() != null && settings.tls().mode() == TlsMode.PREFER;
     node.addListener(
         new ConnectionReports(loop, transport, connector, mesh, preferTls, this::emit));
+  }
+
+  private OutboxView startOutbox(@Nullable OutboxDisk store) {
+    Handlers handlers = inbox.takeStored(System::nanoTime, Runnable::run, this::concluded);
+    if (store == null) {
+      loop.outbox().start(CoreLoop.now(), null, OutboxStore.Kept.NOTHING, handlers);
+    } else {
+      store.start(loop.outbox(), CoreLoop.now(), handlers, loop::input);
+    }
+    return new OutboxView(loop, store, views.calls, NodeName::isValid);
+  }
+
+  /** Listeners see a stored message only now, when it can no longer be canceled. */
+  private void concluded(SwarmEvent.MessageReceived message, StoredMessage.Verdict verdict) {
+    loop.input(
+        (core, now) -> {
+          core.outbox().handleVerdict(message.number(), verdict);
+          if (verdict == StoredMessage.Verdict.HANDLED) {
+            views.events.emit(message);
+            beamViews.events.emit(message);
+          }
+        });
   }
 
   private @Nullable LeaseCalls leaseCalls() {

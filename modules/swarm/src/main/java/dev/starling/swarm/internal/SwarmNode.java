@@ -23,6 +23,7 @@ import dev.starling.swarm.Handover;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Monitor;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.Outbox;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
@@ -45,6 +46,7 @@ import dev.starling.swarm.internal.events.ChangeLog;
 import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.leader.Departure;
 import dev.starling.swarm.internal.loop.CoreLoop;
+import dev.starling.swarm.internal.outbox.OutboxThread;
 import dev.starling.swarm.internal.security.CertificateWatch;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.RightsInFile;
@@ -91,10 +93,16 @@ public final class SwarmNode implements Swarm, HostedNode {
   public static SwarmNode start(SwarmSettings settings) {
     List<DiscoveryStrategy> strategies = DiscoveryRunner.strategies(settings);
     DiskJournal disk = disk(settings);
+    OutboxThread outbox = null;
     SwarmNode swarm;
     try {
-      swarm = new SwarmNode(settings, disk);
+      Path data = settings.dataDirectory();
+      outbox = data == null ? null : OutboxThread.open(data);
+      swarm = new SwarmNode(settings, disk, outbox);
     } catch (RuntimeException | Error e) {
+      if (outbox != null) {
+        outbox.close();
+      }
       if (disk != null) {
         disk.close();
       }
@@ -116,9 +124,10 @@ public final class SwarmNode implements Swarm, HostedNode {
         : DiskJournal.open(settings.dataDirectory(), settings.fsync(), Incarnations.next());
   }
 
-  private SwarmNode(SwarmSettings settings, @Nullable DiskJournal disk) {
+  private SwarmNode(
+      SwarmSettings settings, @Nullable DiskJournal disk, @Nullable OutboxThread outbox) {
     this.settings = settings;
-    this.parts = new NodeParts(settings, disk);
+    this.parts = new NodeParts(settings, disk, outbox);
     this.loop = parts.loop;
     this.views = parts.views;
     this.beam = parts.beam();
@@ -301,6 +310,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public Outbox outbox() {
+    return parts.outbox;
+  }
+
+  @Override
   public <T> Topic<T> topic(String name, Codec<T> values) {
     return views.topics.topic(name, values);
   }
@@ -371,6 +385,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     Map<String, Long> counters = new TreeMap<>(parts.counters.read());
     views.locks.addCounters(counters);
     parts.topics.addCounters(counters);
+    counters.putAll(parts.outbox.counters());
     parts.beamViews.locks.addCounters(counters);
     return Collections.unmodifiableMap(counters);
   }
@@ -383,6 +398,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   @Override
   public Map<String, Long> gauges() {
     Map<String, Long> gauges = new TreeMap<>(loop.gauges());
+    gauges.putAll(parts.outbox.gauges());
     gauges.put("topic_subscriptions", parts.topics.subscriptions());
     gauges.put("locks_held", views.locks.held() + parts.beamViews.locks.held());
     gauges.put("locks_waiting", views.locks.waiting() + parts.beamViews.locks.waiting());
@@ -479,6 +495,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   private void awaitPublished() {
+    parts.outbox.awaitStored(settings.deployment().leaveTimeout().dividedBy(4));
     parts.topics.awaitSent(settings.deployment().leaveTimeout().dividedBy(4));
   }
 
@@ -508,6 +525,9 @@ public final class SwarmNode implements Swarm, HostedNode {
     parts.beamViews.calls.end();
     views.locks.end();
     parts.beamViews.locks.end();
+    if (parts.outboxThread != null) {
+      parts.outboxThread.close();
+    }
     if (parts.disk != null) {
       parts.disk.close();
     }

@@ -2,6 +2,7 @@ package dev.starling.testkit.world;
 
 import dev.starling.journal.JournalException.Reason;
 import dev.starling.testkit.disk.VirtualDisk;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
@@ -15,8 +16,16 @@ final class DataDirectory {
   private static final long LITTLE_BYTES = 300;
 
   final VirtualDisk disk;
+
+  /** The folder of the outbox. */
+  final VirtualDisk outbox;
+
+  /** Counts the processes that have opened it. */
+  int starts;
+
   private final SplittableRandom random;
   private Map<String, byte[]> saved = Map.of();
+  private Map<String, byte[]> savedOutbox = Map.of();
   private long slowNanos = GOOD_NANOS;
 
   /** Wall clock time of the last start with this disk, in milliseconds since the epoch. */
@@ -25,6 +34,11 @@ final class DataDirectory {
   DataDirectory(SplittableRandom random) {
     this.random = random;
     this.disk = new VirtualDisk(random.split(), PAGE_BYTES);
+    this.outbox = new VirtualDisk(random, PAGE_BYTES);
+  }
+
+  List<VirtualDisk> folders() {
+    return List.of(disk, outbox);
   }
 
   /** Applies the rule of {@link Disks#plantForgettingOfOld}, and stores the time of this start. */
@@ -45,28 +59,35 @@ final class DataDirectory {
   }
 
   void fill() {
-    long used = disk.files().values().stream().mapToLong(bytes -> bytes.length).sum();
-    disk.resize(used + LITTLE_BYTES);
+    for (VirtualDisk folder : folders()) {
+      long used = folder.files().values().stream().mapToLong(bytes -> bytes.length).sum();
+      folder.resize(used + LITTLE_BYTES);
+    }
   }
 
   void save() {
     saved = disk.files();
+    savedOutbox = outbox.files();
   }
 
   void restore() {
     disk.restore(saved);
+    outbox.restore(savedOutbox);
   }
 
   /** Makes one of the next five operations fail. */
   void failSoon() {
-    disk.failAt(disk.operations() + random.nextInt(5), Reason.IO);
+    int ahead = random.nextInt(5);
+    folders().forEach(folder -> folder.failAt(folder.operations() + ahead, Reason.IO));
   }
 
   /** Ends all faults of the disk. Its contents do not change. */
   void heal() {
     slowNanos = GOOD_NANOS;
-    disk.resize(Long.MAX_VALUE);
-    disk.setReadOnly(false);
-    disk.failAt(Long.MAX_VALUE, Reason.IO);
+    for (VirtualDisk folder : folders()) {
+      folder.resize(Long.MAX_VALUE);
+      folder.setReadOnly(false);
+      folder.failAt(Long.MAX_VALUE, Reason.IO);
+    }
   }
 }

@@ -2,8 +2,14 @@ package dev.starling.testkit.world;
 
 import dev.starling.core.lock.LockReplay;
 import dev.starling.core.message.Vote;
+import dev.starling.core.outbox.Handlers;
+import dev.starling.core.outbox.OutboxManager;
+import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.StateJournal;
-import dev.starling.journal.JournalException;
+import dev.starling.swarm.internal.outbox.OutboxDisk;
+import dev.starling.swarm.internal.outbox.OutboxLimits;
+import dev.starling.testkit.disk.VirtualDisk;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +34,8 @@ public final class Disks {
   private final Map<String, Votes> votes = new HashMap<>();
   private final Map<String, StateJournal.Image> saved = new HashMap<>();
   private final List<Consumer<String>> lossListeners = new ArrayList<>();
+  private final Map<String, OutboxDisk> outboxes = new HashMap<>();
+  private OutboxLimits outboxLimits = OutboxLimits.forHeap(Long.MAX_VALUE);
   private boolean forgettingOld;
 
   Disks(World world, WorldSettings settings, SplittableRandom random) {
@@ -62,9 +70,9 @@ public final class Disks {
    * Opens the disk of a node that starts.
    *
    * @param image the state to start with if the settings let no state remain on disks
-   * @throws JournalException if the disk does not work
+   * @throws IOException if the disk does not work
    */
-  Content open(String node, StateJournal.Image image) throws JournalException {
+  Content open(String node, StateJournal.Image image) throws IOException {
     if (settings.persistentVotes()) {
       Votes kept = votes.computeIfAbsent(node, first -> new Votes());
       return new Content(
@@ -76,11 +84,35 @@ public final class Disks {
     }
     try {
       VirtualJournal journal = VirtualJournal.open(world, node);
+      outboxes.put(node, VirtualOutbox.open(world, node, outboxLimits));
       return new Content(journal.kept(), journal);
-    } catch (JournalException e) {
+    } catch (IOException e) {
       kill(node);
       throw e;
     }
+  }
+
+  /** Sets the limits of the outboxes that start from now on. */
+  public void limitOutboxes(OutboxLimits limits) {
+    outboxLimits = limits;
+  }
+
+  /** Starts the outbox of a new process, and returns its store; null if it has no disk. */
+  public @Nullable OutboxDisk startOutbox(SimulatedProcess process, Handlers handlers) {
+    OutboxDisk store = outboxes.remove(process.host());
+    OutboxManager outbox = process.core().outbox();
+    if (store == null) {
+      outbox.start(process.now(), null, OutboxStore.Kept.NOTHING, handlers);
+    } else {
+      CoreInput answer = CoreInput.of(CoreInput.Kind.WRITE, process.node());
+      store.start(outbox, process.now(), handlers, input -> process.input(answer, input));
+    }
+    return store;
+  }
+
+  /** Returns the folder of a node's outbox. A power cut within an operation ends its process. */
+  public VirtualDisk outboxFolder(String node) {
+    return directory(node).outbox;
   }
 
   /** Saves a copy of the current state of a node, as if its disk were copied. */
@@ -122,7 +154,7 @@ public final class Disks {
   /** Ends the use by a process. Data that it passed to the operating system is written. */
   void kill(String node) {
     if (keepsState(node)) {
-      directory(node).disk.kill();
+      directory(node).folders().forEach(VirtualDisk::kill);
     }
   }
 
@@ -130,7 +162,7 @@ public final class Disks {
   void cutPower(String node) {
     if (keepsState(node)) {
       world.log("power cut", node);
-      directory(node).disk.crash();
+      directory(node).folders().forEach(VirtualDisk::crash);
     }
   }
 
@@ -138,7 +170,7 @@ public final class Disks {
   public void lose(String node) {
     if (keepsState(node) && world.process(node) == null) {
       world.log("disk lost", node);
-      directory(node).disk.lose();
+      directory(node).folders().forEach(VirtualDisk::lose);
       lossListeners.forEach(each -> each.accept(node));
     }
   }
@@ -155,7 +187,7 @@ public final class Disks {
 
   public void makeReadOnly(String node) {
     world.log("disk read-only", node);
-    directory(node).disk.setReadOnly(true);
+    directory(node).folders().forEach(folder -> folder.setReadOnly(true));
   }
 
   /** Makes each sync take a random time of at most {@code most}. */

@@ -13,8 +13,8 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
-import dev.starling.journal.JournalException;
 import dev.starling.swarm.SwarmBuilder;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -401,7 +401,7 @@ public final class World {
     Disks.Content disk;
     try {
       disk = disks.open(name, image);
-    } catch (JournalException e) {
+    } catch (IOException e) {
       // A supervisor would restart the process until the disk works again.
       log("cannot start", name + ": " + e.getMessage());
       eventQueue.after(SECOND_NANOS, () -> start(name));

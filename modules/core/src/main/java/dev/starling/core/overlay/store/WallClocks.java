@@ -5,6 +5,7 @@ import dev.starling.crdt.HybridClock;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * Corrects the wall clock of this node by those of the other members. If it differs from the median
@@ -89,5 +90,12 @@ public final class WallClocks {
       originNanos = now.nanos();
     }
     return (now.nanos() - originNanos) / NANOS;
+  }
+
+  /** Returns the median of the other clocks alone; empty if none is known. */
+  public OptionalLong othersMillis(Now now) {
+    return others.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(sorted[others.size() / 2] + sinceMillis(now));
   }
 }

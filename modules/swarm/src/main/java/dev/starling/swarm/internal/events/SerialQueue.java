@@ -51,6 +51,14 @@ public abstract class SerialQueue<T extends SerialQueue.Item> {
   /** Called without the lock, when a run has handled all that it could. */
   protected void drained() {}
 
+  /**
+   * Returns an item that waits elsewhere, and ranks between the urgent ones and the others. Called
+   * with the lock. It stays there until it is handled.
+   */
+  protected @Nullable T waitingElsewhere() {
+    return null;
+  }
+
   /** Returns whether items must wait for now. Its answer may change only with the lock. */
   protected boolean isPaused() {
     return false;
@@ -128,7 +136,8 @@ public abstract class SerialQueue<T extends SerialQueue.Item> {
   }
 
   private synchronized boolean keepRunning() {
-    boolean hasWork = !isPaused() && !(urgent.isEmpty() && items.isEmpty());
+    boolean hasWork =
+        !isPaused() && !(urgent.isEmpty() && items.isEmpty() && waitingElsewhere() == null);
     running = hasWork;
     return hasWork;
   }
@@ -155,7 +164,7 @@ public abstract class SerialQueue<T extends SerialQueue.Item> {
     if (isPaused()) {
       return null;
     }
-    T item = urgent.poll();
+    T item = urgent.isEmpty() ? waitingElsewhere() : urgent.poll();
     if (item == null) {
       item = items.poll();
       bytes -= item == null ? 0 : item.bytes();

@@ -49,6 +49,21 @@ public final class Backlog {
     return new Backlog(Long.MAX_VALUE, 0, () -> true);
   }
 
+  /** Returns an empty backlog with the same limits. */
+  public Backlog another() {
+    return new Backlog(maxBytes, maxWaitNanos, neverWaits);
+  }
+
+  /** Same as {@link #enter}, but adds nothing and returns false if no space has become free. */
+  public synchronized boolean tryEnter(long valueBytes) {
+    enter(valueBytes);
+    boolean fits = bytes <= Math.max(maxBytes, CALL_BYTES + valueBytes);
+    if (!fits) {
+      leave(valueBytes);
+    }
+    return fits;
+  }
+
   /**
    * Adds a call, and first waits for space. A call that is larger than the limit waits until there
    * is no other. An interrupt ends the waiting, but not the call.

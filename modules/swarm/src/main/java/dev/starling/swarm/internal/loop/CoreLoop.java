@@ -15,6 +15,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.label.LabelExchange;
+import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.topic.TopicManager;
@@ -104,6 +105,11 @@ public final class CoreLoop implements CoreAccess {
   /** Returns the topics in the core, to attach an adapter before the first input. */
   public TopicManager topics() {
     return core.topics();
+  }
+
+  /** Returns the outbox in the core, to start it before the first input. */
+  public OutboxManager outbox() {
+    return core.outbox();
   }
 
   /** Returns the labels in the core, to attach an adapter before the first input. */

@@ -41,6 +41,7 @@ final class CoreMetrics {
   private final long unsettledMembers;
   private final long lockTablePercent;
   private final long shardsOwned;
+  private final long outboxOldestMillis;
   private final StoreMemory memory;
   private final Voters voters;
   private final boolean ready;
@@ -50,6 +51,7 @@ final class CoreMetrics {
     ready = readiness.isReady();
     missingNodes = core.monitor().members().missing();
     candidates = core.connector().candidates();
+    outboxOldestMillis = core.outbox().oldestMillis();
     shardsOwned = core.locks().ownedShards();
     unsettledMembers = core.overlay().unsettledMembers();
     lockTablePercent = core.locks().usedPercent();
@@ -93,6 +95,7 @@ final class CoreMetrics {
         Map.entry("candidates", candidates),
         Map.entry("overlay_unsettled_members", unsettledMembers),
         Map.entry("lock_table_used_percent", lockTablePercent),
+        Map.entry("outbox_oldest_seconds", outboxOldestMillis / 1_000),
         Map.entry("shards_owned", shardsOwned),
         Map.entry("store_bytes", memory.usedBytes()),
         Map.entry("store_limit_bytes", memory.limits().limitBytes()));

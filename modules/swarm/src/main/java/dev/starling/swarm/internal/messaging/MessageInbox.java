@@ -2,6 +2,8 @@ package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.message.StoredMessage;
+import dev.starling.core.outbox.Handlers;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.BufferMemory;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,8 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   /** Takes all messages in place of this queue, once it is opened. */
   private volatile @Nullable HeldMessages held;
 
+  private @Nullable StoredMessages stored;
+
   /** Receives the outcome of critical messages, given by their numbers. */
   public interface Outcomes {
     /** All handlers have returned. */
@@ -68,7 +73,13 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   }
 
   /** A message in the queue. Only a critical one has a time, and only the others have a size. */
-  record Waiting(MessageReceived message, long bytes, long atNanos) implements Item {}
+  record Waiting(
+      MessageReceived message, long bytes, long atNanos, StoredMessages.@Nullable Delivery stored)
+      implements Item {
+    Waiting(MessageReceived message, long bytes, long atNanos) {
+      this(message, bytes, atNanos, null);
+    }
+  }
 
   private record Started(String from, long atNanos) {}
 
@@ -147,6 +158,32 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
     }
   }
 
+  /**
+   * Returns where the core puts the messages of outboxes. They rank below other critical ones.
+   *
+   * @param arrivals runs what follows an arrival, at once or after the input
+   */
+  public synchronized Handlers takeStored(
+      LongSupplier clock,
+      Executor arrivals,
+      BiConsumer<MessageReceived, StoredMessage.Verdict> verdicts) {
+    stored = new StoredMessages(clock, verdicts, next -> arrivals.execute(this::handleArrival));
+    return stored;
+  }
+
+  private void handleArrival() {
+    synchronized (this) {
+      // A run that is ending has either seen the message, or has ended by now.
+    }
+    wake();
+  }
+
+  @Override
+  protected @Nullable Waiting waitingElsewhere() {
+    StoredMessages.Delivery next = stored == null ? null : stored.first();
+    return next == null ? null : new Waiting(next.message(), 0, 0, next);
+  }
+
   /** Adds a received message. */
   public void add(MessageReceived message) {
     synchronized (this) {
@@ -217,15 +254,15 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   @Override
   protected void handle(Waiting waiting) {
     MessageReceived message = waiting.message();
-    boolean critical = message.priority() == Priority.CRITICAL;
+    boolean critical = message.priority() == Priority.CRITICAL && waiting.stored() == null;
     if (!critical || done.size() >= ACK_BATCH_SIZE) {
       acknowledge();
     }
-    started = new Started(message.from(), nanoClock.getAsLong());
-    for (Handler handler : current) {
-      call(handler, message);
+    if (waiting.stored() == null) {
+      callAll(message);
+    } else {
+      waiting.stored().run(() -> callAll(message));
     }
-    started = null;
     if (critical) {
       done.add(message.number());
     }
@@ -241,6 +278,14 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
       outcomes.handled(List.copyOf(done));
       done.clear();
     }
+  }
+
+  private void callAll(MessageReceived message) {
+    started = new Started(message.from(), nanoClock.getAsLong());
+    for (Handler handler : current) {
+      call(handler, message);
+    }
+    started = null;
   }
 
   private void call(Handler handler, MessageReceived message) {

@@ -220,7 +220,7 @@ final class CommsCodec {
     if (message.lifetimeMillis() != CommsMessage.Relayed.FOREVER) {
       out.put("lifetime", message.lifetimeMillis());
     }
-    encodePayload(message.payload(), out);
+    encodePayload(OutboxCodec.wrap(message.payload()), out);
   }
 
   private static void encodePayload(Relayable payload, FieldWriter out) {
@@ -261,7 +261,7 @@ final class CommsCodec {
   }
 
   private static CommsMessage.Relayed relayed(FieldReader in) throws FieldException {
-    Relayable content = payload(in);
+    Relayable content = OutboxCodec.unwrap(payload(in), in);
     return new CommsMessage.Relayed(
         in.text("origin"),
         in.integer("incarnation"),

@@ -18,6 +18,7 @@ public final class MessageTypes {
                   OverlayCodec.TYPES,
                   CatchUpCodec.TYPES,
                   CommsCodec.TYPES,
+                  OutboxCodec.TYPES,
                   TopologyCodec.TYPES,
                   ViewCodec.TYPES,
                   LabelCodec.TYPES,

@@ -56,6 +56,7 @@ class MessageTypesTest {
             "labels",
             "leaves",
             "topics",
+            "outbox",
             "locks")) {
       for (byte[] example : MessageCodecTest.examples(page + ".md").values()) {
         TupleTerm message = (TupleTerm) MessageCodecTest.decode(example);

@@ -1,0 +1,191 @@
+package dev.starling.core.comms;
+
+import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Value;
+import dev.starling.core.link.Links;
+import dev.starling.core.link.Source;
+import dev.starling.core.message.Feature;
+import dev.starling.core.message.Lane;
+import dev.starling.core.message.Message;
+import dev.starling.core.message.StoredMessage;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the messages of the outbox over the links and relays of all others. They take turns with
+ * messages of high priority, and the receivers behind one link take turns with each other.
+ */
+public final class OutboxChannel implements Source {
+  /** Sent as a critical message of topics. Releases without an outbox refuse it. */
+  static final Value QUESTION = Value.atom("$outbox");
+
+  private final CommsConfig config;
+  private final CommsPeers peers;
+  private final PeerView connected;
+  private final Links links;
+  private final Relays relays;
+  private final Inbound inbound;
+  private final Outbound outbound;
+  private final Map<String, Hop> hops = new HashMap<>();
+  private Endpoint endpoint = new Endpoint() {};
+
+  /** The outbox, as the channel sees it. */
+  public interface Endpoint {
+    /** Returns the next message for a node; after null, it must {@link #wake} the channel. */
+    default @Nullable StoredMessage poll(Now now, String node, int maxBytes) {
+      return null;
+    }
+
+    /** A message has come from a node, through the neighbor {@code via}. */
+    default void handle(Now now, String from, String via, StoredMessage message) {}
+  }
+
+  /** Whether a process reads the messages of an outbox. */
+  public enum Support {
+    YES,
+    NO,
+    /** It is behind a relay, see {@link #askForSupport}. */
+    UNKNOWN
+  }
+
+  /** The way to the process that has a name now. */
+  public record Path(String hop, long creation, Support support) {}
+
+  /** An ordinary critical message that waits for its outcome. */
+  public interface Attempt {
+    /** Lets it expire. */
+    void withdraw(Now now);
+  }
+
+  /** The receivers that wait for one link. */
+  private static final class Hop {
+    final Set<String> turns = new LinkedHashSet<>();
+    boolean othersFirst;
+  }
+
+  OutboxChannel(
+      CommsConfig config,
+      CommsPeers peers,
+      PeerView connected,
+      Links links,
+      Relays relays,
+      Inbound inbound,
+      Outbound outbound) {
+    this.config = config;
+    this.peers = peers;
+    this.connected = connected;
+    this.links = links;
+    this.relays = relays;
+    this.inbound = inbound;
+    this.outbound = outbound;
+  }
+
+  /** Sets who sends and receives the messages. */
+  public void serve(Endpoint outbox) {
+    endpoint = outbox;
+  }
+
+  /** In a large swarm, opens a connection to a member, or keeps that open. */
+  public void connect(Now now, String node) {
+    if (peers.member(node) != null) {
+      relays.distant().connect(now, node);
+    }
+  }
+
+  /** Returns null if there is no path, or only a silent connection. */
+  public @Nullable Path pathTo(String node) {
+    CommsPeer peer = peers.get(node);
+    String hop = peer == null ? null : peer.nextHop();
+    if (peer == null || hop == null || (peer.silent && peer.via == null)) {
+      return null;
+    }
+    Support direct = connected.supports(node, Feature.LEAVES) ? Support.YES : Support.NO;
+    return new Path(hop, peer.creation, peer.connected ? direct : Support.UNKNOWN);
+  }
+
+  /** The outbox has something for a node. It is asked after this input, or later. */
+  public void wake(String node, Path path) {
+    hops.computeIfAbsent(path.hop(), none -> new Hop()).turns.add(node);
+    links.wake(path.hop(), Lane.HIGH);
+  }
+
+  /** Sends at once if there is a path. */
+  public void answer(String node, StoredMessage.Answer answer) {
+    relays.answer(node, outbound.incarnation(), answer, relays.lastHop(node));
+  }
+
+  /** Returns the event for a received message, without reporting it. */
+  public SwarmEvent.MessageReceived toEvent(
+      Now now, String from, String via, boolean again, Value body) {
+    return inbound.toEvent(
+        now, from, via.equals(from) ? null : via, Priority.CRITICAL, again, body);
+  }
+
+  /** Asks a node with a path for its support. The outcome is {@code NOT_TAKEN} if it has none. */
+  public void askForSupport(Now now, String node, Completion last) {
+    QueuedMessage question = new QueuedMessage(QUESTION, 1, 0, true, last);
+    enqueue(now, node, question, Long.MAX_VALUE);
+  }
+
+  /** Sends an ordinary critical message to a node with a path. The caller sends one at a time. */
+  public Attempt sendPlain(
+      Now now, String node, Value body, boolean again, long lifetimeNanos, Completion last) {
+    QueuedMessage message = new QueuedMessage(body, 1, OverlayLimits.size(body), false, last);
+    message.again = again;
+    enqueue(now, node, message, lifetimeNanos);
+    return then -> message.deadlineNanos = then.nanos();
+  }
+
+  private void enqueue(Now now, String node, QueuedMessage message, long lifetimeNanos) {
+    CommsPeer peer = Objects.requireNonNull(peers.get(node));
+    peer.enqueue(now.nanos(), message, Priority.CRITICAL, config);
+    message.deadlineNanos =
+        now.nanos() + Math.min(lifetimeNanos, message.untilExpiredNanos(now.nanos()));
+    outbound.handleQueued(now, peer, Priority.CRITICAL);
+  }
+
+  void handle(Now now, String from, String via, StoredMessage message) {
+    endpoint.handle(now, from, via, message);
+  }
+
+  void handleDisconnected(String node) {
+    hops.remove(node);
+  }
+
+  @Override
+  public @Nullable Message poll(Now now, String node, Lane lane, int maxBytes) {
+    Hop hop = hops.get(node);
+    if (hop == null) {
+      return outbound.poll(now, node, lane, maxBytes);
+    }
+    hop.othersFirst = !hop.othersFirst;
+    Message message = hop.othersFirst ? outbound.poll(now, node, lane, maxBytes) : null;
+    message = message == null ? pollOutbox(now, node, hop, maxBytes) : message;
+    return message == null ? outbound.poll(now, node, lane, maxBytes) : message;
+  }
+
+  private @Nullable Message pollOutbox(Now now, String node, Hop hop, int maxBytes) {
+    while (!hop.turns.isEmpty()) {
+      String to = hop.turns.iterator().next();
+      CommsPeer peer = peers.get(to);
+      StoredMessage message =
+          peer != null && node.equals(peer.nextHop()) ? endpoint.poll(now, to, maxBytes) : null;
+      hop.turns.remove(to);
+      if (peer != null && message != null) {
+        hop.turns.add(to);
+        return relays.address(peer, outbound.incarnation(), message, QueuedMessage.NEVER);
+      }
+    }
+    hops.remove(node);
+    return null;
+  }
+}

@@ -1,0 +1,184 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Value;
+import dev.starling.core.outbox.OutboxStore.ClockMark;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The pending messages for one receiver, in their order and by their deadlines. */
+final class Backlog {
+  /** So that a long backlog that expires at once does not stall the event loop. */
+  private static final int EXPIRED_AT_ONCE = 10_000;
+
+  /** The messages that one process has accepted. */
+  private static final class Series {
+    final long id;
+    final SeriesClock clock;
+    final TreeMap<Long, Pending> byNumber = new TreeMap<>();
+    final TreeSet<Pending> byDeadline =
+        new TreeSet<>(
+            Comparator.comparingLong((Pending each) -> each.letter.deadlineMillis())
+                .thenComparingLong(each -> each.id().number()));
+
+    /** The number that {@link #takeNext} has returned last. */
+    long taken;
+
+    Series(Now now, long clockMillis, ClockMark mark) {
+      this.id = mark.series();
+      this.clock = new SeriesClock(now, clockMillis, mark);
+    }
+
+    void add(Letter letter, boolean hasLeft) {
+      Pending message = new Pending(letter, clock, hasLeft);
+      byNumber.put(letter.id().number(), message);
+      byDeadline.add(message);
+    }
+  }
+
+  private final String to;
+  private final OutboxStore store;
+  private final WallClock wall;
+  private final Series own;
+
+  /** Those with pending messages, the oldest first. */
+  private final Map<Long, Series> all = new LinkedHashMap<>();
+
+  private long lastNumber;
+  private int unstored;
+  private long delivered;
+
+  Backlog(Now now, String to, long series, OutboxStore store, WallClock wall) {
+    this.to = to;
+    this.store = store;
+    this.wall = wall;
+    this.own = new Series(now, wall.millis(now), new ClockMark(series, 0, wall.millis(now)));
+  }
+
+  /** Adds a message of an earlier process. */
+  void restore(Now now, Letter letter, ClockMark mark, boolean hasLeft) {
+    all.computeIfAbsent(mark.series(), none -> new Series(now, wall.millis(now), mark))
+        .add(letter, hasLeft);
+  }
+
+  /** Stores a new message, which is pending from then on. Returns its id. */
+  LetterId add(Now now, Value body, long lifetimeMillis, OutboxStore.Stored done) {
+    own.clock.follow(now, wall.millis(now));
+    ClockMark mark = own.clock.mark(now);
+    Letter letter =
+        new Letter(
+            new LetterId(own.id, ++lastNumber),
+            to,
+            (int) OverlayLimits.size(body),
+            wall.millis(now),
+            lifetimeMillis,
+            mark.ageMillis() + lifetimeMillis);
+    unstored++;
+    store.add(
+        letter,
+        body,
+        mark,
+        refusal -> {
+          unstored--;
+          if (refusal == null) {
+            all.putIfAbsent(own.id, own);
+            own.add(letter, false);
+          }
+          done.handle(refusal);
+        });
+    return letter.id();
+  }
+
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  long delivered() {
+    return delivered;
+  }
+
+  boolean isStoring() {
+    return unstored > 0;
+  }
+
+  /** Returns whether messages wait because their age is unknown. */
+  boolean isHeld() {
+    return all.values().stream().anyMatch(series -> !series.clock.isKnown());
+  }
+
+  @Nullable Pending find(LetterId id) {
+    Series series = all.get(id.series());
+    return series == null ? null : series.byNumber.get(id.number());
+  }
+
+  /** Returns each message once, in order; null if none is left, or the next one is held. */
+  @Nullable Pending takeNext() {
+    for (Series series : all.values()) {
+      if (!series.clock.isKnown()) {
+        return null;
+      }
+      Map.Entry<Long, Pending> next = series.byNumber.higherEntry(series.taken);
+      if (next != null) {
+        series.taken = next.getKey();
+        return next.getValue();
+      }
+    }
+    return null;
+  }
+
+  /** Stores the outcome of a message, or a more exact one. */
+  void end(Pending message, State state, boolean mayHaveArrived) {
+    Series series = all.get(message.id().series());
+    if (series != null) {
+      series.byNumber.remove(message.id().number());
+      series.byDeadline.remove(message);
+      if (series.byNumber.isEmpty()) {
+        all.remove(series.id);
+      }
+    }
+    delivered += state == State.DELIVERED ? 1 : 0;
+    message.end(state);
+    store.end(message.id(), state, mayHaveArrived);
+  }
+
+  /** Compares the clocks, and stores the marks that are due. */
+  void markClocks(Now now) {
+    for (Series series : all.values()) {
+      wall.peerMillis(now).ifPresent(millis -> series.clock.handlePeerTime(now, millis));
+      if (series.clock.follow(now, wall.millis(now))) {
+        store.note(series.clock.mark(now));
+      }
+    }
+  }
+
+  /** Returns messages whose lifetime is over. */
+  List<Pending> expired(Now now) {
+    List<Pending> expired = new ArrayList<>();
+    for (Series series : all.values()) {
+      for (Pending message : series.byDeadline) {
+        if (message.remainingMillis(now) > 0 || expired.size() == EXPIRED_AT_ONCE) {
+          break;
+        }
+        expired.add(message);
+      }
+    }
+    return expired;
+  }
+
+  /** Returns for how long the oldest message has waited; 0 if there is none. */
+  long oldestMillis(Now now) {
+    if (isEmpty()) {
+      return 0;
+    }
+    Pending oldest = all.values().iterator().next().byNumber.values().iterator().next();
+    return oldest.letter.lifetimeMillis() - oldest.remainingMillis(now);
+  }
+}

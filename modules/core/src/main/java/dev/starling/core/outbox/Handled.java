@@ -1,0 +1,44 @@
+package dev.starling.core.outbox;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The messages of a series that this node has handled. Gaps are messages that had ended before.
+ *
+ * @param ranges the latest ones, in rising order
+ */
+public record Handled(Key key, List<Range> ranges) {
+  /** The most series that a node remembers. */
+  public static final int MAX_SERIES = 16_384;
+
+  static final int MAX_RANGES = 16;
+
+  /** Includes the sender, so that no node can make the messages of another look handled. */
+  public record Key(String from, long series) {}
+
+  /** Consecutive numbers, including both ends. */
+  public record Range(long first, long last) {}
+
+  public Handled {
+    ranges = List.copyOf(ranges);
+  }
+
+  /** Returns the highest number; 0 if there is none. */
+  long last() {
+    return ranges.isEmpty() ? 0 : ranges.get(ranges.size() - 1).last();
+  }
+
+  boolean contains(long number) {
+    return ranges.stream().anyMatch(range -> range.first() <= number && number <= range.last());
+  }
+
+  /** Returns these ranges with a number above {@link #last}. */
+  Handled with(long number) {
+    List<Range> more = new ArrayList<>(ranges);
+    boolean joins = !more.isEmpty() && number == last() + 1;
+    long first = joins ? more.remove(more.size() - 1).first() : number;
+    more.add(new Range(first, number));
+    return new Handled(key, more.subList(Math.max(0, more.size() - MAX_RANGES), more.size()));
+  }
+}

@@ -1,0 +1,72 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.Value;
+import dev.starling.core.comms.Completion;
+import dev.starling.core.comms.OutboxChannel;
+import dev.starling.core.port.Now;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends to an earlier release or a BEAM node, by ordinary critical messages. The next one leaves
+ * when the last is confirmed, so none overtakes one that has to be repeated.
+ */
+final class OneAtATime implements Carrier {
+  private record UnderWay(Pending message, OutboxChannel.Attempt attempt) {}
+
+  private final String to;
+  private final Backlog backlog;
+  private final Window window;
+  private final OutboxChannel channel;
+  private final Runnable wake;
+  private @Nullable UnderWay underWay;
+
+  OneAtATime(String to, Backlog backlog, Window window, OutboxChannel channel, Runnable wake) {
+    this.to = to;
+    this.backlog = backlog;
+    this.window = window;
+    this.channel = channel;
+    this.wake = wake;
+  }
+
+  @Override
+  public boolean pump(Now now, OutboxChannel.Path path) {
+    if (underWay != null) {
+      return false;
+    }
+    Pending message = window.firstPending();
+    Value body = message == null ? null : window.release(now, message);
+    if (message == null || body == null) {
+      window.fill(0, wake);
+      return false;
+    }
+    long lifetimeNanos = message.remainingMillis(now) * 1_000_000;
+    Completion last = outcome -> handleOutcome(message, outcome);
+    underWay =
+        new UnderWay(
+            message, channel.sendPlain(now, to, body, message.isRepeat(), lifetimeNanos, last));
+    return false;
+  }
+
+  private void handleOutcome(Pending message, SendOutcome outcome) {
+    underWay = null;
+    message.handleSessionEnded();
+    if (outcome.equals(SendOutcome.DELIVERED)) {
+      backlog.end(message, State.DELIVERED, true);
+    }
+    wake.run();
+  }
+
+  @Override
+  public void withdraw(Now now, Pending message) {
+    if (underWay != null && underWay.message().equals(message)) {
+      underWay.attempt().withdraw(now);
+    }
+  }
+
+  @Override
+  public boolean isBusy() {
+    return underWay != null;
+  }
+}

@@ -1,0 +1,297 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.OutboxException;
+import dev.starling.core.api.OutboxException.Reason;
+import dev.starling.core.api.OutboxMessage;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Value;
+import dev.starling.core.comms.OutboxChannel;
+import dev.starling.core.comms.OutboxChannel.Path;
+import dev.starling.core.message.StoredMessage;
+import dev.starling.core.port.Greeting;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.problem.Problems;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the stored messages of this node, and receives those of others. Not thread-safe. */
+public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
+  static final int MAX_RECEIVERS = 4_096;
+  private static final long TICK_NANOS = 1_000_000_000;
+
+  private final String self;
+  private final CommsConfig config;
+  private final OverlayLimits limits;
+  private final OutboxChannel channel;
+  private final PeerView peers;
+  private final OutboxProblems problems;
+  private final LongSupplier random;
+  private final WallClock wall;
+  private final Map<String, Sender> senders = new LinkedHashMap<>();
+
+  /** The receivers whose senders are pumped at the end of the event loop's turn. */
+  private final Set<String> awake = new LinkedHashSet<>();
+
+  private Receptions receptions;
+  private @Nullable OutboxStore store;
+  private long tickedNanos;
+  private long oldestMillis;
+  private boolean closed;
+
+  /** Creates an outbox that does nothing before {@link #start}. */
+  public OutboxManager(
+      String self,
+      CommsConfig config,
+      OutboxChannel channel,
+      PeerView peers,
+      Problems problems,
+      Function<Now, OptionalLong> membersClock,
+      LongSupplier random) {
+    this.wall = new WallClock(membersClock);
+    this.self = self;
+    this.config = config;
+    this.limits =
+        new OverlayLimits(
+            Math.min(config.maxMessageBytes(), Letter.MAX_BYTES),
+            OverlayLimits.DEFAULT.maxDepth(),
+            0);
+    this.channel = channel;
+    this.peers = peers;
+    this.problems = new OutboxProblems(problems);
+    this.random = random;
+    this.receptions = new Receptions(channel, Handlers.NONE, handled -> {}, random, 0);
+  }
+
+  /**
+   * Continues what earlier processes have stored. Call it once, before the first input.
+   *
+   * @param disk null without a data directory; the node then only receives
+   */
+  public void start(Now now, @Nullable OutboxStore disk, OutboxStore.Kept kept, Handlers handlers) {
+    store = disk;
+    tickedNanos = now.nanos() - TICK_NANOS;
+    Consumer<Handled> note = disk == null ? handled -> {} : disk::note;
+    receptions = new Receptions(channel, handlers, note, random, config.maxUnhandledBytes() / 2);
+    kept.handled().forEach(receptions::remember);
+    for (Letter letter : kept.pending()) {
+      OutboxStore.ClockMark mark = Objects.requireNonNull(kept.clocks().get(letter.id().series()));
+      senderTo(now, letter.to())
+          .backlog
+          .restore(now, letter, mark, kept.left().contains(letter.id()));
+    }
+    channel.serve(this);
+  }
+
+  private Sender senderTo(Now now, String node) {
+    OutboxStore disk = Objects.requireNonNull(store);
+    return senders.computeIfAbsent(
+        node, to -> new Sender(now, to, disk, wall, channel, random, () -> awake.add(to)));
+  }
+
+  /**
+   * Stores a message, and returns the id that it has unless the store refuses it.
+   *
+   * @throws OutboxException if it is refused at once; {@code done} is not called then
+   */
+  public LetterId send(
+      Now now, String node, Value body, long lifetimeMillis, OutboxStore.Stored done) {
+    admit(body);
+    if (senders.size() >= MAX_RECEIVERS && !senders.containsKey(node)) {
+      makeRoomForReceiver(now);
+    }
+    return senderTo(now, node)
+        .backlog
+        .add(
+            now,
+            body,
+            lifetimeMillis,
+            refusal -> {
+              awake.add(node);
+              done.handle(refusal);
+            });
+  }
+
+  private void admit(Value body) {
+    if (closed) {
+      throw new OutboxException(Reason.CLOSED, self + " has left the swarm");
+    } else if (store == null) {
+      throw new OutboxException(
+          Reason.NO_DIRECTORY, "the outbox needs a data directory, and " + self + " has none");
+    } else if (!maySend()) {
+      throw new OutboxException(Reason.NOT_ALLOWED, self + " lacks the right to send");
+    }
+    try {
+      limits.checkValue(body);
+    } catch (OverlayException e) {
+      boolean large = e.reason() == OverlayException.Reason.TOO_LARGE;
+      throw new OutboxException(
+          large ? Reason.TOO_LARGE : Reason.BAD_VALUE, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void makeRoomForReceiver(Now now) {
+    for (Sender sender : senders.values()) {
+      if (sender.isDispensable()) {
+        problems.update(now, sender, true);
+        senders.remove(sender.to);
+        return;
+      }
+    }
+    throw new OutboxException(
+        Reason.FULL, "the outbox is full: messages wait for " + MAX_RECEIVERS + " other nodes");
+  }
+
+  private boolean maySend() {
+    return peers.ownRights().contains(Right.SEND);
+  }
+
+  /** Ends a stored message for a node, unless it has ended. */
+  public void cancel(Now now, String node, LetterId id, OutboxStore.Stored done) {
+    Sender sender = senders.get(node);
+    Pending message = sender == null ? null : sender.backlog.find(id);
+    if (sender != null && message != null) {
+      sender.giveUp(now, message, OutboxMessage.State.CANCELED);
+    }
+    Objects.requireNonNull(store).sync(done);
+  }
+
+  /** The handlers are done with the received message that has this number. */
+  public void handleVerdict(long number, StoredMessage.Verdict verdict) {
+    receptions.handleVerdict(number, verdict);
+  }
+
+  /** Returns for how long the oldest pending message has waited; 0 if there is none. */
+  public long oldestMillis() {
+    return oldestMillis;
+  }
+
+  @Override
+  public void handle(Now now, String from, String via, StoredMessage message) {
+    Sender sender = senders.get(from);
+    if (message instanceof StoredMessage.Ask ask) {
+      receptions.handleAsk(now, from, ask);
+    } else if (message instanceof StoredMessage.Batch batch) {
+      receptions.handleBatch(now, from, via, batch);
+    } else if (message instanceof StoredMessage.Answer answer && sender != null) {
+      wall.handleReceiverTime(now, answer.clockMillis());
+      sender.handleAnswer(now, answer);
+    }
+  }
+
+  @Override
+  public @Nullable StoredMessage poll(Now now, String node, int maxBytes) {
+    Sender sender = senders.get(node);
+    return sender == null ? null : sender.poll(now, pathTo(node), maxBytes);
+  }
+
+  private @Nullable Path pathTo(String node) {
+    if (closed || !maySend()) {
+      return null;
+    }
+    return node.equals(self) ? new Path(self, 0, OutboxChannel.Support.YES) : channel.pathTo(node);
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (senders.containsKey(greeting.node())) {
+      awake.add(greeting.node());
+    }
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    Sender sender = senders.get(node);
+    if (sender != null) {
+      sender.pump(now, null);
+    }
+  }
+
+  @Override
+  public void handleLeave(Now now) {
+    answer(now);
+    receptions.closeAll();
+    senders.values().forEach(sender -> sender.backlog.markClocks(now));
+    closed = true;
+  }
+
+  @Override
+  public void advance(Now now) {
+    if (untilTickNanos(now) <= 0) {
+      tick(now);
+    }
+    if (receptions.owesAnswers()) {
+      answer(now);
+    }
+    if (!awake.isEmpty()) {
+      List<String> nodes = List.copyOf(awake);
+      awake.clear();
+      nodes.forEach(node -> pump(now, node));
+    }
+  }
+
+  private void tick(Now now) {
+    tickedNanos = now.nanos();
+    oldestMillis = 0;
+    receptions.withdrawExpired(now);
+    for (Sender sender : senders.values()) {
+      sender.tick(now);
+      problems.update(now, sender, maySend());
+      oldestMillis = Math.max(oldestMillis, sender.backlog.oldestMillis(now));
+    }
+    senders.values().removeIf(sender -> sender.isOver(now));
+  }
+
+  private void answer(Now now) {
+    receptions.answer(
+        now,
+        wall.millis(now),
+        (to, answer) -> {
+          if (to.equals(self)) {
+            handle(now, self, self, answer);
+          } else {
+            channel.answer(to, answer);
+          }
+        });
+  }
+
+  private void pump(Now now, String node) {
+    Sender sender = senders.get(node);
+    Path path = pathTo(node);
+    if (sender == null || !sender.pump(now, path) || path == null) {
+      return;
+    }
+    if (!node.equals(self)) {
+      channel.wake(node, path);
+      return;
+    }
+    StoredMessage message = sender.poll(now, path, Integer.MAX_VALUE);
+    if (message != null) {
+      handle(now, self, self, message);
+      awake.add(self);
+    }
+  }
+
+  private long untilTickNanos(Now now) {
+    boolean hasWork = !senders.isEmpty() || receptions.hasOffers();
+    return hasWork ? tickedNanos + TICK_NANOS - now.nanos() : Long.MAX_VALUE;
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return receptions.owesAnswers() || !awake.isEmpty() ? 0 : untilTickNanos(now);
+  }
+}

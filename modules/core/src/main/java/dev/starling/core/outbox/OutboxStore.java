@@ -1,0 +1,59 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.OutboxException;
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.api.Value;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The disk of an outbox. No method blocks. Changes become durable in the order of the calls. Only
+ * {@link #add} can be refused; all others wait until the disk works again. Each callback is a later
+ * input of the core.
+ */
+public interface OutboxStore {
+  /** Told whether a change is durable. */
+  interface Stored {
+    /** The refusal is null if it is. */
+    void handle(@Nullable OutboxException refusal);
+  }
+
+  /** Says how old a series was when the wall clock showed a time. */
+  record ClockMark(long series, long ageMillis, long clockMillis) {}
+
+  /**
+   * What earlier processes have stored.
+   *
+   * @param pending in the order in which they were accepted
+   * @param left those of them that may have left
+   * @param clocks by series
+   */
+  record Kept(
+      List<Letter> pending,
+      Set<LetterId> left,
+      Map<Long, ClockMark> clocks,
+      List<Handled> handled) {
+    public static final Kept NOTHING = new Kept(List.of(), Set.of(), Map.of(), List.of());
+  }
+
+  /** Stores a new message. */
+  void add(Letter letter, Value body, ClockMark clock, Stored done);
+
+  /** Notes that messages may leave, and then reads their bodies. Damaged ones are missing. */
+  void take(List<LetterId> ids, Consumer<Map<LetterId, Value>> done);
+
+  /** Stores the outcome of a message, or a more exact one. */
+  void end(LetterId id, State state, boolean mayHaveArrived);
+
+  /** Replaces the mark of a series. */
+  void note(ClockMark clock);
+
+  /** Replaces what this node has handled of another's series. */
+  void note(Handled handled);
+
+  /** Tells whether all changes so far are durable after the next attempt. */
+  void sync(Stored done);
+}

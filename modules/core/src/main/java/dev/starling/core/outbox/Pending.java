@@ -1,0 +1,62 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.port.Now;
+
+/** A stored message at its sender, until it has ended and no verdict is expected any more. */
+final class Pending {
+  /** How far a body has come. */
+  private enum Journey {
+    NEVER_LEFT,
+    /** Only the present session can have it, so its verdict is the whole truth. */
+    LEFT_NOW,
+    LEFT_EARLIER
+  }
+
+  final Letter letter;
+  private final SeriesClock clock;
+  private Journey journey;
+  private State state = State.PENDING;
+
+  Pending(Letter letter, SeriesClock clock, boolean hasLeft) {
+    this.letter = letter;
+    this.clock = clock;
+    this.journey = hasLeft ? Journey.LEFT_EARLIER : Journey.NEVER_LEFT;
+  }
+
+  LetterId id() {
+    return letter.id();
+  }
+
+  State state() {
+    return state;
+  }
+
+  boolean hasEnded() {
+    return state != State.PENDING;
+  }
+
+  boolean hasLeft() {
+    return journey != Journey.NEVER_LEFT;
+  }
+
+  boolean isRepeat() {
+    return journey == Journey.LEFT_EARLIER;
+  }
+
+  long remainingMillis(Now now) {
+    return letter.deadlineMillis() - clock.ageMillis(now);
+  }
+
+  void leave() {
+    journey = hasLeft() ? journey : Journey.LEFT_NOW;
+  }
+
+  void handleSessionEnded() {
+    journey = hasLeft() ? Journey.LEFT_EARLIER : journey;
+  }
+
+  void end(State outcome) {
+    state = outcome;
+  }
+}

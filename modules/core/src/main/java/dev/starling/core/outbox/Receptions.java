@@ -1,0 +1,205 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueMemory;
+import dev.starling.core.comms.OutboxChannel;
+import dev.starling.core.message.StoredMessage;
+import dev.starling.core.message.StoredMessage.Verdict;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Receives from the outboxes of all nodes, and gives handlers what they have not had yet. */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
+final class Receptions {
+  static final int MAX_SENDERS = 5_120;
+
+  /** The memory of a waiting message beside its body. */
+  private static final long MESSAGE_BYTES = 400;
+
+  /** A message that handlers have. */
+  private record Offer(Reception reception, long position, long bytes, long deadlineNanos) {}
+
+  private final OutboxChannel channel;
+  private final Handlers handlers;
+  private final Consumer<Handled> store;
+  private final LongSupplier random;
+  private final long maxBytes;
+
+  /** In both maps, those that were used last come last. */
+  private final Map<String, Reception> bySender = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final Map<Handled.Key, Handled> handled = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** By the number of their event. */
+  private final Map<Long, Offer> offers = new LinkedHashMap<>();
+
+  private final Set<Reception> unanswered = new LinkedHashSet<>();
+  private long offeredBytes;
+
+  Receptions(
+      OutboxChannel channel,
+      Handlers handlers,
+      Consumer<Handled> store,
+      LongSupplier random,
+      long maxBytes) {
+    this.channel = channel;
+    this.handlers = handlers;
+    this.store = store;
+    this.random = random;
+    this.maxBytes = maxBytes;
+  }
+
+  void remember(Handled series) {
+    handled.put(series.key(), series);
+    if (handled.size() > Handled.MAX_SERIES) {
+      handled.remove(handled.keySet().iterator().next());
+    }
+  }
+
+  void handleAsk(Now now, String from, StoredMessage.Ask ask) {
+    Reception reception = bySender.get(from);
+    if (reception == null || reception.session != ask.session()) {
+      close(from);
+      reception = new Reception(now, from, ask.session(), random.getAsLong() | 1);
+      bySender.put(from, reception);
+    }
+    if (bySender.size() > MAX_SENDERS) {
+      close(bySender.keySet().iterator().next());
+    }
+    for (Long position : ask.withdrawn()) {
+      Long number = reception.offered().get(position);
+      if (number != null && ask.token() == reception.token) {
+        handlers.withdraw(number);
+      }
+    }
+    reception.handleAsk(ask.number());
+    unanswered.add(reception);
+  }
+
+  /** The last message goes first. Otherwise a handler could start one behind a withdrawn one. */
+  private void close(String from) {
+    Reception reception = bySender.remove(from);
+    if (reception != null) {
+      unanswered.remove(reception);
+      List<Long> numbers = new ArrayList<>(reception.offered().values());
+      Collections.reverse(numbers);
+      for (long number : numbers) {
+        release(number);
+        handlers.withdraw(number);
+      }
+    }
+  }
+
+  void closeAll() {
+    List.copyOf(bySender.keySet()).forEach(this::close);
+  }
+
+  void handleBatch(Now now, String from, String via, StoredMessage.Batch batch) {
+    Reception reception = bySender.get(from);
+    if (reception == null || reception.token != batch.token()) {
+      return;
+    }
+    reception.raiseFloor(batch.floor());
+    long position = batch.position();
+    for (StoredMessage.Item item : batch.items()) {
+      LetterId id = new LetterId(batch.series(), item.number());
+      if (offeredBytes < maxBytes && reception.accept(position, id)) {
+        take(now, reception, via, position, handledOf(from, id), item);
+      }
+      position++;
+    }
+  }
+
+  private void take(
+      Now now,
+      Reception reception,
+      String via,
+      long position,
+      Handled known,
+      StoredMessage.Item item) {
+    Value body = item.body();
+    if (item.number() <= known.last()) {
+      conclude(
+          reception, position, known.contains(item.number()) ? Verdict.HANDLED : Verdict.UNSURE);
+    } else if (body == null) {
+      conclude(reception, position, Verdict.SKIPPED);
+    } else {
+      SwarmEvent.MessageReceived event =
+          channel.toEvent(now, reception.from, via, item.again(), body);
+      long bytes = MESSAGE_BYTES + ValueMemory.bytes(body);
+      long deadlineNanos = reception.toNanos(item.deadlineMillis());
+      offeredBytes += bytes;
+      offers.put(event.number(), new Offer(reception, position, bytes, deadlineNanos));
+      reception.handleOffered(position, event.number());
+      handlers.offer(event, deadlineNanos);
+    }
+  }
+
+  private Handled handledOf(String from, LetterId id) {
+    Handled.Key key = new Handled.Key(from, id.series());
+    return handled.getOrDefault(key, new Handled(key, List.of()));
+  }
+
+  void handleVerdict(long number, Verdict verdict) {
+    Offer offer = release(number);
+    if (offer != null) {
+      conclude(offer.reception(), offer.position(), verdict);
+    }
+  }
+
+  private @Nullable Offer release(long number) {
+    Offer offer = offers.remove(number);
+    offeredBytes -= offer == null ? 0 : offer.bytes();
+    return offer;
+  }
+
+  private void conclude(Reception reception, long position, Verdict verdict) {
+    unanswered.add(reception);
+    reception.conclude(
+        position,
+        verdict,
+        id -> {
+          Handled before = handledOf(reception.from, id);
+          if (id.number() > before.last()) {
+            Handled after = before.with(id.number());
+            remember(after);
+            store.accept(after);
+          }
+        });
+  }
+
+  boolean hasOffers() {
+    return !offers.isEmpty();
+  }
+
+  /** Frees the memory of messages that no handler may start any more. */
+  void withdrawExpired(Now now) {
+    offers.forEach(
+        (number, offer) -> {
+          if (now.nanos() - offer.deadlineNanos() >= 0) {
+            handlers.withdraw(number);
+          }
+        });
+  }
+
+  boolean owesAnswers() {
+    return !unanswered.isEmpty();
+  }
+
+  /** One answer covers all that has happened in a turn of the event loop. */
+  void answer(Now now, long clockMillis, BiConsumer<String, StoredMessage.Answer> send) {
+    unanswered.forEach(each -> send.accept(each.from, each.answer(now, clockMillis)));
+    unanswered.clear();
+  }
+}

@@ -1,0 +1,80 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.outbox.OutboxStore.ClockMark;
+import dev.starling.core.port.Now;
+
+/**
+ * The age of a series, in which its lifetimes are measured. It follows the monotonic clock. The
+ * wall clock only tells for how long the node was off, by comparison with the last stored mark.
+ */
+final class SeriesClock {
+  private static final long MARK_INTERVAL_MILLIS = 600_000;
+
+  /** A wall clock that has moved this far against the monotonic one was set. */
+  private static final long STEP_MILLIS = 1_000;
+
+  private final long series;
+  private final long startNanos;
+
+  /** False if the wall clock has gone backwards, so that the age is only a lower bound. */
+  private boolean known;
+
+  private long startAgeMillis;
+
+  /** The date of the age 0. */
+  private long originMillis;
+
+  /** What the wall clock would have shown at {@link #startNanos}, had it been set as it is now. */
+  private long startClockMillis;
+
+  private long markedAgeMillis;
+
+  /** Continues from a mark. A new series has one with the age 0 and the present time. */
+  SeriesClock(Now now, long clockMillis, ClockMark mark) {
+    this.series = mark.series();
+    this.startNanos = now.nanos();
+    this.startClockMillis = clockMillis;
+    this.originMillis = mark.clockMillis() - mark.ageMillis();
+    this.startAgeMillis = Math.max(mark.ageMillis(), clockMillis - originMillis);
+    this.markedAgeMillis = mark.ageMillis();
+    this.known = clockMillis >= mark.clockMillis();
+  }
+
+  boolean isKnown() {
+    return known;
+  }
+
+  long ageMillis(Now now) {
+    return startAgeMillis + runningMillis(now);
+  }
+
+  private long runningMillis(Now now) {
+    return (now.nanos() - startNanos) / 1_000_000;
+  }
+
+  /** The time is of use unless it lies before the mark, too. */
+  void handlePeerTime(Now now, long clockMillis) {
+    if (!known && clockMillis - originMillis >= startAgeMillis) {
+      startAgeMillis += Math.max(0, clockMillis - originMillis - ageMillis(now));
+      known = true;
+    }
+  }
+
+  /** Notices if the wall clock was set. Returns whether a new mark should be stored. */
+  boolean follow(Now now, long clockMillis) {
+    boolean wasSet = Math.abs(clockMillis - runningMillis(now) - startClockMillis) >= STEP_MILLIS;
+    if (wasSet) {
+      startClockMillis = clockMillis - runningMillis(now);
+      handlePeerTime(now, clockMillis);
+      if (isKnown()) {
+        originMillis = clockMillis - ageMillis(now);
+      }
+    }
+    return wasSet || ageMillis(now) - markedAgeMillis >= MARK_INTERVAL_MILLIS;
+  }
+
+  ClockMark mark(Now now) {
+    markedAgeMillis = ageMillis(now);
+    return new ClockMark(series, markedAgeMillis, originMillis + markedAgeMillis);
+  }
+}

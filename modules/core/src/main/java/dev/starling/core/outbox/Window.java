@@ -1,0 +1,240 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.StoredMessage;
+import dev.starling.core.message.StoredMessage.Verdict;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first messages of a backlog, by their positions in a session, until their verdicts come. A
+ * body is in memory only shortly before it leaves, and is read again if it must be repeated.
+ */
+final class Window {
+  private static final long READ_AHEAD_BYTES = 64 << 10;
+  private static final int MAX_BATCH_BYTES = 8 << 10;
+
+  /** About the size of an item without its body. */
+  private static final int ITEM_BYTES = 16;
+
+  private final Backlog backlog;
+  private final OutboxStore store;
+  private final TreeMap<Long, Pending> slots = new TreeMap<>();
+  private final Map<LetterId, Value> bodies = new HashMap<>();
+  private long bytes;
+  private long next = 1;
+
+  /** The position that leaves next. */
+  private long cursor = 1;
+
+  private boolean reading;
+
+  Window(Backlog backlog, OutboxStore store) {
+    this.backlog = backlog;
+    this.store = store;
+  }
+
+  boolean isEmpty() {
+    return slots.isEmpty();
+  }
+
+  long sentUpTo() {
+    return cursor - 1;
+  }
+
+  boolean awaitsVerdicts() {
+    return floor() < cursor;
+  }
+
+  private long floor() {
+    return slots.isEmpty() ? next : slots.firstKey();
+  }
+
+  /** Counts from 1 again. Ended messages stay if the receiver may know more about them. */
+  void handleSessionEnded() {
+    List<Pending> before = List.copyOf(slots.values());
+    slots.clear();
+    bodies.clear();
+    bytes = 0;
+    next = 1;
+    cursor = 1;
+    for (Pending message : before) {
+      message.handleSessionEnded();
+      if (!message.hasEnded() || message.hasLeft()) {
+        add(message);
+      }
+    }
+  }
+
+  private void add(Pending message) {
+    slots.put(next++, message);
+    bytes += message.letter.bytes();
+  }
+
+  private @Nullable Pending remove(long position) {
+    Pending message = slots.remove(position);
+    if (message != null) {
+      bytes -= message.letter.bytes();
+      bodies.remove(message.id());
+    }
+    return message;
+  }
+
+  /**
+   * Takes messages from the backlog until they exceed {@code maxBytes}, and reads the next ones.
+   */
+  void fill(long maxBytes, Runnable whenRead) {
+    while (bytes <= maxBytes && next - floor() < StoredMessage.WINDOW) {
+      Pending message = backlog.takeNext();
+      if (message == null) {
+        break;
+      }
+      add(message);
+    }
+    List<Pending> wanted = reading ? List.of() : toRead();
+    if (!wanted.isEmpty()) {
+      reading = true;
+      store.take(
+          wanted.stream().map(Pending::id).toList(),
+          read -> {
+            reading = false;
+            wanted.forEach(message -> handleRead(message, read.get(message.id())));
+            whenRead.run();
+          });
+    }
+  }
+
+  /** Reads only when half of the bodies have left, since each reading syncs the disk. */
+  private List<Pending> toRead() {
+    List<Pending> wanted = new ArrayList<>();
+    long aheadBytes = 0;
+    for (Pending message : slots.tailMap(cursor).values()) {
+      if (aheadBytes >= (wanted.isEmpty() ? READ_AHEAD_BYTES / 2 : READ_AHEAD_BYTES)) {
+        break;
+      }
+      aheadBytes += message.letter.bytes();
+      if (!isReady(message)) {
+        wanted.add(message);
+      }
+    }
+    return wanted;
+  }
+
+  private void handleRead(Pending message, @Nullable Value body) {
+    if (message.hasEnded()) {
+      return;
+    }
+    if (body == null) {
+      backlog.end(message, State.DAMAGED, message.hasLeft());
+    } else {
+      bodies.put(message.id(), body);
+    }
+  }
+
+  private boolean isReady(Pending message) {
+    return message.hasEnded() || bodies.containsKey(message.id());
+  }
+
+  boolean hasBatch() {
+    Pending first = slots.get(cursor);
+    return first != null && isReady(first);
+  }
+
+  void dropBodies() {
+    bodies.clear();
+  }
+
+  /** Returns the body of a message, which leaves now; null if it has ended or is not read yet. */
+  @Nullable Value release(Now now, Pending message) {
+    Value body = bodies.remove(message.id());
+    if (!message.hasEnded() && message.remainingMillis(now) <= 0) {
+      backlog.end(message, State.EXPIRED, message.hasLeft());
+    }
+    if (body == null || message.hasEnded()) {
+      return null;
+    }
+    message.leave();
+    return body;
+  }
+
+  /**
+   * Returns the next messages, if {@link #hasBatch}.
+   *
+   * @param ageMillis at most the age that the session has at the receiver now
+   */
+  StoredMessage.Batch nextBatch(Now now, long token, long ageMillis, int maxBytes) {
+    long first = cursor;
+    long series = Objects.requireNonNull(slots.get(first)).id().series();
+    long roomBytes = Math.min(maxBytes, MAX_BATCH_BYTES);
+    List<StoredMessage.Item> items = new ArrayList<>();
+    for (Pending message : slots.tailMap(first).values()) {
+      roomBytes -= ITEM_BYTES + message.letter.bytes();
+      boolean fits = roomBytes >= 0 && items.size() < StoredMessage.Batch.MAX_ITEMS;
+      if (!items.isEmpty() && !(fits && isReady(message) && message.id().series() == series)) {
+        break;
+      }
+      Value body = release(now, message);
+      long deadline = body == null ? 0 : Math.max(0, ageMillis + message.remainingMillis(now));
+      items.add(new StoredMessage.Item(message.id().number(), deadline, message.isRepeat(), body));
+    }
+    cursor += items.size();
+    return new StoredMessage.Batch(token, first, floor(), series, items);
+  }
+
+  /** Returns the positions of messages that have ended after they left. */
+  List<Long> withdrawn() {
+    return slots.entrySet().stream()
+        .filter(slot -> slot.getValue().hasEnded() && slot.getValue().hasLeft())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns whether a position was given to a message. */
+  boolean hasUsed(long position) {
+    return position < next;
+  }
+
+  /** Continues behind a position. */
+  void sendAfter(long position) {
+    cursor = position + 1;
+  }
+
+  /** Ends the messages that have a verdict. Returns whether there were any. */
+  boolean conclude(StoredMessage.Answer answer) {
+    int before = slots.size();
+    answer.verdicts().forEach(this::conclude);
+    while (floor() <= answer.concluded()) {
+      conclude(floor(), Verdict.HANDLED);
+    }
+    return slots.size() < before;
+  }
+
+  private void conclude(long position, Verdict verdict) {
+    Pending message = remove(position);
+    if (message == null) {
+      return;
+    }
+    State failure = message.hasEnded() ? message.state() : State.EXPIRED;
+    backlog.end(
+        message,
+        verdict == Verdict.HANDLED ? State.DELIVERED : failure,
+        verdict != Verdict.SKIPPED || message.isRepeat());
+  }
+
+  /** For receivers that give no verdicts: drops ended messages, and returns the first other one. */
+  @Nullable Pending firstPending() {
+    Pending first = slots.get(floor());
+    while (first != null && first.hasEnded()) {
+      remove(floor());
+      first = slots.get(floor());
+    }
+    return first;
+  }
+}

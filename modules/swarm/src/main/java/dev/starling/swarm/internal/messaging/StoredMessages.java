@@ -1,0 +1,135 @@
+package dev.starling.swarm.internal.messaging;
+
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.message.StoredMessage.Verdict;
+import dev.starling.core.outbox.Handlers;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Received messages of outboxes that wait for handlers. Here it is decided whether a handler starts
+ * before a message is withdrawn or its lifetime ends. Thread-safe.
+ */
+public final class StoredMessages implements Handlers {
+  private final LongSupplier nanoClock;
+  private final BiConsumer<MessageReceived, Verdict> verdicts;
+  private final Consumer<Delivery> arrivals;
+
+  /** Those without a verdict, by the number of their event and in its order. */
+  private final Map<Long, Delivery> open = new LinkedHashMap<>();
+
+  private enum Phase {
+    WAITING,
+    /** A client has read it, and may or may not act on it. */
+    SHOWN,
+    /** Handlers have it, and will return. */
+    RUNNING,
+    OVER
+  }
+
+  /**
+   * Creates an empty queue.
+   *
+   * @param verdicts called once for each message, on any thread
+   * @param arrivals told of each new message
+   */
+  public StoredMessages(
+      LongSupplier nanoClock,
+      BiConsumer<MessageReceived, Verdict> verdicts,
+      Consumer<Delivery> arrivals) {
+    this.nanoClock = nanoClock;
+    this.verdicts = verdicts;
+    this.arrivals = arrivals;
+  }
+
+  /** One message. */
+  public final class Delivery {
+    private final MessageReceived message;
+    private final long deadlineNanos;
+    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
+
+    private Delivery(MessageReceived message, long deadlineNanos) {
+      this.message = message;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    public MessageReceived message() {
+      return message;
+    }
+
+    /** Returns whether it was handled or withdrawn, or its lifetime has ended. */
+    public boolean isOver() {
+      return phase.get() == Phase.OVER || nanoClock.getAsLong() - deadlineNanos >= 0;
+    }
+
+    /** Returns whether a client may read it, once more or for the first time. */
+    public boolean begin() {
+      return !isOver()
+          && (phase.compareAndSet(Phase.WAITING, Phase.SHOWN) || phase.get() == Phase.SHOWN);
+    }
+
+    /** Reports it as handled, unless it has another verdict. */
+    public void handled() {
+      if (phase.getAndSet(Phase.OVER) != Phase.OVER) {
+        report(Verdict.HANDLED);
+      }
+    }
+
+    /** Runs the handlers, unless it is over. */
+    void run(Runnable handlers) {
+      if (!isOver() && phase.compareAndSet(Phase.WAITING, Phase.RUNNING)) {
+        handlers.run();
+        handled();
+      } else {
+        withdraw();
+      }
+    }
+
+    private void withdraw() {
+      if (phase.compareAndSet(Phase.WAITING, Phase.OVER)) {
+        report(Verdict.SKIPPED);
+      } else if (phase.compareAndSet(Phase.SHOWN, Phase.OVER)) {
+        report(Verdict.UNSURE);
+      }
+    }
+
+    private void report(Verdict verdict) {
+      synchronized (open) {
+        open.remove(message.number());
+      }
+      verdicts.accept(message, verdict);
+    }
+  }
+
+  @Override
+  public void offer(MessageReceived message, long deadlineNanos) {
+    Delivery delivery = new Delivery(message, deadlineNanos);
+    synchronized (open) {
+      open.put(message.number(), delivery);
+    }
+    arrivals.accept(delivery);
+  }
+
+  @Override
+  public void withdraw(long number) {
+    Delivery delivery;
+    synchronized (open) {
+      delivery = open.get(number);
+    }
+    if (delivery != null) {
+      delivery.withdraw();
+    }
+  }
+
+  /** Returns the oldest message without a verdict; null if there is none. */
+  @Nullable Delivery first() {
+    synchronized (open) {
+      return open.isEmpty() ? null : open.values().iterator().next();
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package dev.starling.swarm.internal.outbox;
+
+import dev.starling.journal.Storage;
+import dev.starling.journal.StorageFile;
+import dev.starling.swarm.internal.outbox.Change.Place;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files with the bodies. Only the newest one grows, and only until its process ends or a write
+ * fails. A file is deleted when no pending message has its body in it.
+ */
+final class BodyFiles {
+  private static final Pattern NAME = Pattern.compile("bodies-([1-9]\\d{0,17})(\\.damaged)?");
+
+  private final Storage storage;
+  private final int fileBytes;
+
+  /** The size of each file. */
+  private final Map<Long, Long> sizes = new TreeMap<>();
+
+  private long newest;
+
+  /** The newest file; null if the next body begins another. */
+  private @Nullable StorageFile growing;
+
+  BodyFiles(Storage storage, int fileBytes) {
+    this.storage = storage;
+    this.fileBytes = fileBytes;
+  }
+
+  private static String name(long file) {
+    return "bodies-" + file;
+  }
+
+  /**
+   * Finds the files of earlier processes.
+   *
+   * @param used those that the journal names
+   * @param keepOthers whether the journal is damaged, and so may have named the others, too
+   */
+  void open(Set<Long> used, boolean keepOthers) throws IOException {
+    newest = used.stream().reduce(0L, Math::max);
+    for (String name : storage.list()) {
+      Matcher parts = NAME.matcher(name);
+      if (parts.matches()) {
+        long file = Long.parseLong(parts.group(1));
+        newest = Math.max(newest, file);
+        if (parts.group(2) == null && keepOthers && !used.contains(file)) {
+          storage.rename(name, name + ".damaged");
+        } else if (parts.group(2) == null) {
+          sizes.put(file, storage.size(name));
+        }
+      }
+    }
+  }
+
+  /** Writes bodies, and returns their places once they are durable. */
+  List<Place> write(List<byte[]> bodies) throws IOException {
+    StorageFile file = growing;
+    if (file == null || file.size() >= fileBytes || file.size() != storage.size(name(newest))) {
+      file = begin();
+    }
+    int start = (int) file.size();
+    ByteBuffer all = ByteBuffer.allocate(bodies.stream().mapToInt(body -> body.length).sum());
+    List<Place> places = new ArrayList<>();
+    for (byte[] body : bodies) {
+      places.add(new Place(newest, start + all.position(), body.length, checksum(body)));
+      all.put(body);
+    }
+    sizes.put(newest, (long) start + all.position());
+    for (all.flip(); all.hasRemaining(); ) {
+      file.write(all);
+    }
+    file.force();
+    return places;
+  }
+
+  private StorageFile begin() throws IOException {
+    close();
+    sizes.put(++newest, 0L);
+    StorageFile file = storage.open(name(newest), Storage.Mode.CREATE);
+    growing = file;
+    storage.syncDirectory();
+    return file;
+  }
+
+  /** Returns the bodies at some places, except for those that are damaged. */
+  Map<Place, byte[]> read(List<Place> places) throws IOException {
+    Map<Place, byte[]> bodies = new HashMap<>();
+    for (List<Place> inOne : places.stream().collect(Collectors.groupingBy(Place::file)).values()) {
+      String name = name(inOne.get(0).file());
+      if (storage.size(name) >= 0) {
+        try (StorageFile file = storage.open(name, Storage.Mode.READ)) {
+          for (Place place : inOne) {
+            read(file, place).ifPresent(body -> bodies.put(place, body));
+          }
+        }
+      }
+    }
+    return bodies;
+  }
+
+  private static Optional<byte[]> read(StorageFile file, Place place) throws IOException {
+    ByteBuffer body = ByteBuffer.allocate(place.length());
+    while (body.hasRemaining()) {
+      if (file.read(body, (long) place.offset() + body.position()) < 0) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(body.array()).filter(bytes -> checksum(bytes) == place.checksum());
+  }
+
+  private static int checksum(byte[] body) {
+    CRC32C sum = new CRC32C();
+    sum.update(body);
+    return (int) sum.getValue();
+  }
+
+  /** Deletes all files but these and the growing one. */
+  void keepOnly(Set<Long> used) throws IOException {
+    for (long file : List.copyOf(sizes.keySet())) {
+      if (!used.contains(file) && !isGrowing(file)) {
+        storage.delete(name(file));
+        sizes.remove(file);
+      }
+    }
+  }
+
+  private boolean isGrowing(long file) {
+    return growing != null && file == newest;
+  }
+
+  /** Returns the file with the smallest share of pending bodies, if most of all space is wasted. */
+  Optional<Long> wasteful(Map<Long, Long> liveBytes) {
+    if (sum(sizes) <= 2 * sum(liveBytes) + 4L * fileBytes) {
+      return Optional.empty();
+    }
+    return sizes.entrySet().stream()
+        .filter(file -> !isGrowing(file.getKey()))
+        .min(
+            Comparator.comparingDouble(
+                file -> (double) liveBytes.getOrDefault(file.getKey(), 0L) / file.getValue()))
+        .map(Map.Entry::getKey);
+  }
+
+  private static long sum(Map<Long, Long> byFile) {
+    return byFile.values().stream().mapToLong(bytes -> bytes).sum();
+  }
+
+  /** Ends the growing file. */
+  void close() throws IOException {
+    StorageFile file = growing;
+    growing = null;
+    if (file != null) {
+      file.close();
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package dev.starling.swarm.internal.outbox;
+
+import dev.starling.core.api.OutboxMessage;
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.outbox.Handled;
+import dev.starling.core.outbox.Letter;
+import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.OutboxStore.ClockMark;
+
+/** A record of the outbox's journal. */
+sealed interface Change {
+  /** All that is known of a message. Only a pending one has a body at its place. */
+  record Row(Letter letter, State state, boolean mayHaveArrived, Place place) implements Change {
+    OutboxMessage toMessage() {
+      return new OutboxMessage(
+          letter.id().toString(),
+          letter.to(),
+          letter.bytes(),
+          letter.acceptedAtMillis(),
+          letter.lifetimeMillis(),
+          state,
+          mayHaveArrived);
+    }
+  }
+
+  /** A message may leave, or has an outcome. */
+  record Status(LetterId id, State state, boolean mayHaveArrived) implements Change {}
+
+  /** The age of a series. */
+  record Clock(ClockMark mark) implements Change {}
+
+  /** What this node has handled as a receiver. */
+  record Received(Handled handled) implements Change {}
+
+  /** Where a body is, and its CRC-32C. */
+  record Place(long file, int offset, int length, int checksum) {
+    static final Place NONE = new Place(0, 0, 0, 0);
+  }
+}

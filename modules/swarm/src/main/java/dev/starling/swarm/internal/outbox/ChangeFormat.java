@@ -1,0 +1,140 @@
+package dev.starling.swarm.internal.outbox;
+
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.outbox.Handled;
+import dev.starling.core.outbox.Letter;
+import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.OutboxStore.ClockMark;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The bytes of a record, which {@code docs/protocols/outbox.md} describes. */
+final class ChangeFormat {
+  private static final int VERSION = 1;
+  private static final int ROW = 1;
+  private static final int STATUS = 2;
+  private static final int CLOCK = 3;
+  private static final int RECEIVED = 4;
+
+  /** By their stored numbers. */
+  private static final List<State> STATES =
+      List.of(State.PENDING, State.DELIVERED, State.EXPIRED, State.CANCELED, State.DAMAGED);
+
+  private ChangeFormat() {}
+
+  static byte[] encode(Change change) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
+    try (DataOutputStream out = new DataOutputStream(bytes)) {
+      out.writeByte(VERSION);
+      if (change instanceof Change.Row row) {
+        out.writeByte(ROW);
+        writeRow(row, out);
+      } else if (change instanceof Change.Status status) {
+        out.writeByte(STATUS);
+        writeStatus(status, out);
+      } else if (change instanceof Change.Clock clock) {
+        out.writeByte(CLOCK);
+        out.writeLong(clock.mark().series());
+        out.writeLong(clock.mark().ageMillis());
+        out.writeLong(clock.mark().clockMillis());
+      } else if (change instanceof Change.Received received) {
+        out.writeByte(RECEIVED);
+        writeHandled(received.handled(), out);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /**
+   * Reads a record whose checksum is right.
+   *
+   * @throws IllegalArgumentException if a later release has written it
+   */
+  static Change decode(byte[] record) {
+    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(record))) {
+      int version = in.readUnsignedByte();
+      if (version != VERSION) {
+        throw new IllegalArgumentException("a record has the version " + version);
+      }
+      int kind = in.readUnsignedByte();
+      return switch (kind) {
+        case ROW -> readRow(in);
+        case STATUS -> readStatus(in);
+        case CLOCK -> new Change.Clock(new ClockMark(in.readLong(), in.readLong(), in.readLong()));
+        case RECEIVED -> new Change.Received(readHandled(in));
+        default -> throw new IllegalArgumentException("a record has the kind " + kind);
+      };
+    } catch (IOException | IndexOutOfBoundsException e) {
+      throw new IllegalArgumentException("a record has other fields", e);
+    }
+  }
+
+  private static void writeStatus(Change.Status status, DataOutput out) throws IOException {
+    out.writeLong(status.id().series());
+    out.writeLong(status.id().number());
+    out.writeByte(STATES.indexOf(status.state()));
+    out.writeBoolean(status.mayHaveArrived());
+  }
+
+  private static Change.Status readStatus(DataInput in) throws IOException {
+    LetterId id = new LetterId(in.readLong(), in.readLong());
+    return new Change.Status(id, STATES.get(in.readUnsignedByte()), in.readBoolean());
+  }
+
+  private static void writeRow(Change.Row row, DataOutput out) throws IOException {
+    Letter letter = row.letter();
+    writeStatus(new Change.Status(letter.id(), row.state(), row.mayHaveArrived()), out);
+    out.writeUTF(letter.to());
+    out.writeInt(letter.bytes());
+    out.writeLong(letter.acceptedAtMillis());
+    out.writeLong(letter.lifetimeMillis());
+    out.writeLong(letter.deadlineMillis());
+    if (row.state() == State.PENDING) {
+      out.writeLong(row.place().file());
+      out.writeInt(row.place().offset());
+      out.writeInt(row.place().length());
+      out.writeInt(row.place().checksum());
+    }
+  }
+
+  private static Change.Row readRow(DataInput in) throws IOException {
+    Change.Status status = readStatus(in);
+    String to = in.readUTF().intern(); // A backlog repeats few names many times.
+    Letter letter =
+        new Letter(status.id(), to, in.readInt(), in.readLong(), in.readLong(), in.readLong());
+    Change.Place place =
+        status.state() == State.PENDING
+            ? new Change.Place(in.readLong(), in.readInt(), in.readInt(), in.readInt())
+            : Change.Place.NONE;
+    return new Change.Row(letter, status.state(), status.mayHaveArrived(), place);
+  }
+
+  private static void writeHandled(Handled handled, DataOutput out) throws IOException {
+    out.writeUTF(handled.key().from());
+    out.writeLong(handled.key().series());
+    out.writeByte(handled.ranges().size());
+    for (Handled.Range range : handled.ranges()) {
+      out.writeLong(range.first());
+      out.writeLong(range.last());
+    }
+  }
+
+  private static Handled readHandled(DataInput in) throws IOException {
+    Handled.Key key = new Handled.Key(in.readUTF(), in.readLong());
+    List<Handled.Range> ranges = new ArrayList<>();
+    for (int left = in.readUnsignedByte(); left > 0; left--) {
+      ranges.add(new Handled.Range(in.readLong(), in.readLong()));
+    }
+    return new Handled(key, ranges);
+  }
+}

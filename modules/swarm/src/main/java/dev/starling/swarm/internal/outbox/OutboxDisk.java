@@ -1,0 +1,322 @@
+package dev.starling.swarm.internal.outbox;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.OutboxException;
+import dev.starling.core.api.OutboxException.Reason;
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.LockMessage.Stored;
+import dev.starling.core.outbox.Handled;
+import dev.starling.core.outbox.Handlers;
+import dev.starling.core.outbox.Letter;
+import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.OutboxManager;
+import dev.starling.core.outbox.OutboxStore;
+import dev.starling.core.outbox.OutboxStore.ClockMark;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import dev.starling.journal.Finding;
+import dev.starling.journal.Storage;
+import dev.starling.swarm.internal.outbox.Change.Place;
+import dev.starling.swarm.internal.outbox.Change.Row;
+import dev.starling.swarm.internal.outbox.Requests.Addition;
+import dev.starling.swarm.internal.outbox.Requests.Round;
+import dev.starling.swarm.internal.outbox.Requests.Taking;
+import dev.starling.swarm.internal.wire.OutboxCodec;
+import dev.starling.swarm.internal.wire.ValueCodec;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of an outbox. Requests that arrive while the disk is busy share its next sync. It has
+ * no thread or clock of its own, so the simulator runs it, too.
+ */
+public final class OutboxDisk implements OutboxStore {
+  private static final Problems.Cause FAILING =
+      new Problems.Cause(Problem.Kind.DISK, "outbox-disk");
+  private static final Problems.Cause REFUSING =
+      new Problems.Cause(Problem.Kind.DISK, "outbox-full");
+  private static final Problems.Cause DAMAGED =
+      new Problems.Cause(Problem.Kind.DISK, "outbox-damaged");
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** Runs tasks one at a time, where they may block. */
+  public interface Worker {
+    void runAfter(Duration delay, Runnable task);
+  }
+
+  private final String directory;
+  private final Index index;
+  private final OutboxFiles files;
+  private final Requests requests = new Requests();
+  private final Worker worker;
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private Consumer<BiConsumer<SwarmCore, Now>> inputs = input -> {};
+  private List<Finding> damage = List.of();
+
+  /** Whether the last round has left work undone. Only the worker uses it. */
+  private boolean failing;
+
+  private boolean retrying;
+
+  /** Creates an empty store, which first touches the disk when it has something to write. */
+  public OutboxDisk(Storage storage, OutboxLimits limits, Worker worker) {
+    this.directory = storage.path("");
+    this.index = new Index(limits);
+    this.files = new OutboxFiles(storage, index, limits.fileBytes());
+    this.worker = worker;
+  }
+
+  /**
+   * Reads what earlier processes have stored.
+   *
+   * @throws IllegalArgumentException if a later release has written it
+   */
+  public void open() throws IOException {
+    damage = files.open();
+    if (!damage.isEmpty()) {
+      // The lost records may have said that these have left.
+      for (Row row : index.oldest(Integer.MAX_VALUE)) {
+        Change left = new Change.Status(row.letter().id(), State.PENDING, true);
+        index.apply(left);
+        requests.put(row.letter().id(), left);
+      }
+    }
+  }
+
+  /** Starts the outbox of a core, before its first input. */
+  public void start(
+      OutboxManager outbox, Now now, Handlers handlers, Consumer<BiConsumer<SwarmCore, Now>> loop) {
+    inputs = loop;
+    outbox.start(now, this, index.begin(), handlers);
+    if (!damage.isEmpty()) {
+      String text = "the outbox may have lost messages or outcomes: " + damage.get(0);
+      worker.runAfter(Duration.ZERO, () -> occurred(DAMAGED, text));
+      schedule();
+    }
+  }
+
+  Index index() {
+    return index;
+  }
+
+  @Override
+  public void add(Letter letter, Value body, ClockMark clock, Stored done) {
+    requests.add(new Addition(letter, body, clock, done));
+    schedule();
+  }
+
+  @Override
+  public void take(List<LetterId> ids, Consumer<Map<LetterId, Value>> done) {
+    requests.add(new Taking(ids, done));
+    schedule();
+  }
+
+  @Override
+  public void end(LetterId id, State state, boolean mayHaveArrived) {
+    requests.put(id, new Change.Status(id, state, mayHaveArrived));
+    schedule();
+  }
+
+  @Override
+  public void note(ClockMark clock) {
+    requests.put(clock.series(), new Change.Clock(clock));
+    schedule();
+  }
+
+  @Override
+  public void note(Handled handled) {
+    requests.put(handled.key(), new Change.Received(handled));
+    schedule();
+  }
+
+  @Override
+  public void sync(Stored done) {
+    requests.addSync(done);
+    schedule();
+  }
+
+  private void schedule() {
+    if (scheduled.compareAndSet(false, true)) {
+      worker.runAfter(Duration.ZERO, this::work);
+    }
+  }
+
+  private void work() {
+    scheduled.set(false);
+    if (!perform(requests.next()) && !retrying) {
+      retrying = true;
+      worker.runAfter(
+          RETRY,
+          () -> {
+            retrying = false;
+            schedule();
+          });
+    }
+    if (requests.hasAdditions()) {
+      schedule();
+    }
+  }
+
+  /** Returns false if work is left for another attempt. */
+  private boolean perform(Round round) {
+    Map<LetterId, OutboxException> refusals =
+        index.refusals(round.additions().stream().map(Addition::letter).toList());
+    List<Change> changes = new ArrayList<>(round.changes().values());
+    changes.addAll(writeBodies(round.additions(), refusals));
+    round.takings().forEach(taking -> changes.addAll(marksOf(taking)));
+    try {
+      files.write(changes);
+    } catch (IOException e) {
+      requests.repeat(round);
+      answer(round, refusals, refusal(e));
+      return report(e);
+    }
+    answer(round, refusals, null);
+    IOException failure = null;
+    for (Taking taking : round.takings()) {
+      try {
+        read(taking);
+      } catch (IOException e) {
+        requests.add(taking);
+        failure = e;
+      }
+    }
+    try {
+      files.tidy();
+    } catch (IOException e) {
+      failure = e;
+    }
+    return report(failure);
+  }
+
+  /** Returns the records of the messages whose bodies are durable, and refuses the others. */
+  private List<Change> writeBodies(List<Addition> all, Map<LetterId, OutboxException> refusals) {
+    List<Addition> fitting = new ArrayList<>();
+    List<byte[]> bodies = new ArrayList<>();
+    for (Addition each : all) {
+      byte[] body = OutboxCodec.toBytes(ValueCodec.toExactTerm(each.body()));
+      if (body.length > Letter.MAX_BYTES) {
+        String text = "the body has " + body.length + " bytes; accepted: " + Letter.MAX_BYTES;
+        refusals.put(each.letter().id(), new OutboxException(Reason.TOO_LARGE, text));
+      } else if (!refusals.containsKey(each.letter().id())) {
+        fitting.add(each);
+        bodies.add(body);
+      }
+    }
+    try {
+      return fitting.isEmpty() ? List.of() : recordsOf(fitting, files.writeBodies(bodies));
+    } catch (IOException e) {
+      OutboxException refusal = refusal(e);
+      fitting.forEach(each -> refusals.put(each.letter().id(), refusal));
+      return List.of();
+    }
+  }
+
+  /** The clocks come first, since a crash may keep only the first records. */
+  private static List<Change> recordsOf(List<Addition> additions, List<Place> places) {
+    Map<Long, Change> clocks = new LinkedHashMap<>();
+    additions.forEach(each -> clocks.put(each.clock().series(), new Change.Clock(each.clock())));
+    List<Change> records = new ArrayList<>(clocks.values());
+    for (int i = 0; i < additions.size(); i++) {
+      records.add(new Row(additions.get(i).letter(), State.PENDING, false, places.get(i)));
+    }
+    return records;
+  }
+
+  private List<Change.Status> marksOf(Taking taking) {
+    return pendingOf(taking).stream()
+        .filter(row -> !row.mayHaveArrived())
+        .map(row -> new Change.Status(row.letter().id(), State.PENDING, true))
+        .toList();
+  }
+
+  private List<Row> pendingOf(Taking taking) {
+    List<Row> rows = new ArrayList<>();
+    for (LetterId id : taking.ids()) {
+      Row row = index.find(id);
+      if (row != null && row.state() == State.PENDING) {
+        rows.add(row);
+      }
+    }
+    return rows;
+  }
+
+  private void read(Taking taking) throws IOException {
+    List<Row> rows = pendingOf(taking);
+    Map<Place, byte[]> read = files.readBodies(rows);
+    Map<LetterId, Value> bodies = new HashMap<>();
+    for (Row row : rows) {
+      byte[] body = read.get(row.place());
+      if (body == null) {
+        occurred(DAMAGED, "the body of the message " + row.letter().id() + " is damaged");
+      } else {
+        bodies.put(row.letter().id(), ValueCodec.fromExactTerm(OutboxCodec.toTerm(body)));
+      }
+    }
+    inputs.accept((core, now) -> taking.done().accept(bodies));
+  }
+
+  private void answer(
+      Round round, Map<LetterId, OutboxException> refusals, @Nullable OutboxException failure) {
+    refusals.values().stream()
+        .filter(refusal -> refusal.reason() != Reason.TOO_LARGE)
+        .findAny()
+        .ifPresent(refusal -> occurred(REFUSING, "a message was refused: " + refusal.getMessage()));
+    if (round.additions().isEmpty() && round.syncs().isEmpty()) {
+      return;
+    }
+    inputs.accept(
+        (core, now) -> {
+          for (Addition each : round.additions()) {
+            each.done().handle(refusals.getOrDefault(each.letter().id(), failure));
+          }
+          round.syncs().forEach(done -> done.handle(failure));
+        });
+  }
+
+  private OutboxException refusal(IOException failure) {
+    return new OutboxException(Reason.DISK, "the outbox cannot write: " + files.describe(failure));
+  }
+
+  private void occurred(Problems.Cause cause, String text) {
+    inputs.accept((core, now) -> core.problems().occurred(now, cause, directory, 1, text));
+  }
+
+  /** Returns whether the disk works. */
+  private boolean report(@Nullable IOException failure) {
+    if (failure != null) {
+      String text =
+          "the outbox waits for its disk; free space or repair " + files.describe(failure);
+      inputs.accept(
+          (core, now) -> core.problems().report(now.epochMillis(), FAILING, directory, text));
+    } else if (failing) {
+      inputs.accept((core, now) -> core.problems().solved(FAILING, directory));
+    }
+    failing = failure != null;
+    return !failing;
+  }
+
+  /** Writes the outcomes that wait, and unlocks the directory. The worker's last task. */
+  public void close() throws IOException {
+    try {
+      Collection<Change> last = requests.next().changes().values();
+      if (!last.isEmpty()) {
+        files.write(List.copyOf(last));
+      }
+    } finally {
+      files.close();
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package dev.starling.swarm.internal.outbox;
+
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.journal.Finding;
+import dev.starling.journal.Journal;
+import dev.starling.journal.JournalException;
+import dev.starling.journal.OpenedJournal;
+import dev.starling.journal.Options;
+import dev.starling.journal.Storage;
+import dev.starling.swarm.internal.outbox.Change.Place;
+import dev.starling.swarm.internal.outbox.Change.Row;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The directory of an outbox. Used by one thread, and all methods may block on the disk. */
+final class OutboxFiles {
+  /** A file of bodies has the size of so many steps of the reserve. */
+  private static final int RESERVE_STEPS = 64;
+
+  private final Storage storage;
+  private final Index index;
+  private final int fileBytes;
+  private final BodyFiles bodies;
+  private final Reserve reserve;
+
+  /** Null until the directory is needed. Most nodes never use an outbox. */
+  private @Nullable Journal journal;
+
+  OutboxFiles(Storage storage, Index index, int fileBytes) {
+    this.storage = storage;
+    this.index = index;
+    this.fileBytes = fileBytes;
+    this.bodies = new BodyFiles(storage, fileBytes);
+    this.reserve = new Reserve(storage, fileBytes / RESERVE_STEPS);
+  }
+
+  /**
+   * Reads the journal into the index, and returns the damage that was found.
+   *
+   * @throws IllegalArgumentException if a later release has written it
+   */
+  List<Finding> open() throws IOException {
+    OpenedJournal opened =
+        Journal.open(storage, Options.DEFAULT, record -> index.apply(ChangeFormat.decode(record)));
+    journal = opened.journal();
+    List<Finding> damage =
+        opened.report().findings().stream()
+            .filter(finding -> finding.kind() == Finding.Kind.DAMAGED)
+            .toList();
+    bodies.open(index.liveBytes().keySet(), !damage.isEmpty());
+    return damage;
+  }
+
+  /** Returns the journal, after a repair if a write has failed. */
+  private Journal usable() throws IOException {
+    if (journal == null) {
+      open();
+    }
+    Journal open = Objects.requireNonNull(journal);
+    if (!open.isUsable()) {
+      reserve.release();
+      open.checkpoint(index.snapshot());
+    }
+    return open;
+  }
+
+  /** Makes changes durable, and then visible. */
+  void write(List<? extends Change> changes) throws IOException {
+    try {
+      append(changes);
+    } catch (IOException e) {
+      append(changes); // The repair may be all that it takes.
+    }
+    changes.forEach(index::apply);
+  }
+
+  private void append(List<? extends Change> changes) throws IOException {
+    Journal open = usable();
+    for (Change change : changes) {
+      open.append(ChangeFormat.encode(change));
+    }
+    if (!changes.isEmpty()) {
+      open.sync();
+    }
+  }
+
+  /** Makes bodies durable, if space is left for a snapshot and for all outcomes. */
+  List<Place> writeBodies(List<byte[]> all) throws IOException {
+    usable();
+    try {
+      reserve.hold(3 * index.snapshotBytes(all.size()));
+      return bodies.write(all);
+    } catch (IOException e) {
+      bodies.close();
+      throw e;
+    }
+  }
+
+  Map<Place, byte[]> readBodies(List<Row> rows) throws IOException {
+    return bodies.read(rows.stream().map(Row::place).toList());
+  }
+
+  /** Frees some of the space of messages that have ended. */
+  void tidy() throws IOException {
+    Journal open = usable();
+    bodies.keepOnly(index.liveBytes().keySet());
+    if (open.logBytes() > Math.max(fileBytes, 2 * index.snapshotBytes(0))) {
+      open.checkpoint(index.snapshot());
+    }
+    Optional<Long> wasteful = bodies.wasteful(index.liveBytes());
+    if (wasteful.isPresent()) {
+      move(index.pendingIn(wasteful.get()));
+      bodies.keepOnly(index.liveBytes().keySet());
+    }
+  }
+
+  /** A damaged body gets no place, so that its message ends when it is due. */
+  private void move(List<Row> rows) throws IOException {
+    Map<Place, byte[]> read = readBodies(rows);
+    Iterator<Place> places =
+        writeBodies(rows.stream().map(Row::place).filter(read::containsKey).map(read::get).toList())
+            .iterator();
+    List<Row> moved = new ArrayList<>();
+    for (Row row : rows) {
+      Place place = read.containsKey(row.place()) ? places.next() : Place.NONE;
+      moved.add(new Row(row.letter(), State.PENDING, row.mayHaveArrived(), place));
+    }
+    write(moved);
+  }
+
+  /** Returns the cause of a failure, for users. */
+  String describe(IOException failure) {
+    return failure instanceof JournalException
+        ? String.valueOf(failure.getMessage())
+        : storage.path("") + ": " + failure.getMessage();
+  }
+
+  void close() throws IOException {
+    try {
+      bodies.close();
+    } finally {
+      if (journal != null) {
+        journal.close();
+      }
+    }
+  }
+}
