@@ -384,6 +384,10 @@ class MixPackageBeamTest {
         """
         {:starling, {:topic, "prices", ^jvm, %{"symbol" => "INIT", "cents" => 9}}} = next.()
         Starling.unsubscribe(prices)
+        {:ok, relayed} = Starling.subscribe(jvm, {:via, {:topic, "news"}})
+        {:ok, _} = Starling.Topic.publish(jvm, "news", 1)
+        {:starling, {:via, nil, {:topic, "news", ^jvm, 1}}} = next.()
+        Starling.unsubscribe(relayed)
         """);
     Await.until("the subscription ends", BUILD, () -> prices.subscribers().isEmpty());
   }

@@ -4,9 +4,10 @@ import dev.starling.core.api.DownReason;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.label.LabelExchange;
+import dev.starling.core.label.LabelSnapshot;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
-import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,14 +26,14 @@ final class AbsentSubscribers {
   private static final int MAX_FORGOTTEN = 1_024;
 
   private final LabelExchange labels;
-  private final MembershipView members;
+  private final Membership members;
   private final CommsManager comms;
   private final Map<String, LabelRecord> records = new HashMap<>();
 
   /** When the records of forgotten members end, in that order. */
   private final Map<String, Long> endNanos = new LinkedHashMap<>();
 
-  AbsentSubscribers(LabelExchange labels, MembershipView members, CommsManager comms) {
+  AbsentSubscribers(LabelExchange labels, Membership members, CommsManager comms) {
     this.labels = labels;
     this.members = members;
     this.comms = comms;
@@ -56,24 +57,45 @@ final class AbsentSubscribers {
 
   void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.NodeUp up) {
-      remove(up.node());
+      handleUp(up.node());
     } else if (event instanceof SwarmEvent.NodeDown down) {
-      remove(down.node());
-      // The snapshot changes only at the end of the input.
-      LabelRecord record = labels.snapshot().of(down.node());
-      if (down.reason() == DownReason.TIMEOUT
-          && record != null
-          && !record.of(LabelKind.TOPIC).isEmpty()) {
-        records.put(down.node(), record);
-      }
-    } else if (event instanceof SwarmEvent.NodeForgotten gone && contains(gone.node())) {
-      expire(now);
-      if (comms.waitsFor(gone.node()) && endNanos.size() < MAX_FORGOTTEN) {
-        endNanos.put(gone.node(), now.nanos() + comms.criticalDeadline().toNanos());
-      } else {
-        remove(gone.node());
-      }
+      handleDown(down.node(), down.reason());
+    } else if (event instanceof SwarmEvent.NodeForgotten gone) {
+      handleForgotten(now, gone.node());
     }
+  }
+
+  /** A forgotten process returns before its labels do, if these come through a relay. */
+  private void handleUp(String node) {
+    LabelRecord record = records.get(node);
+    if (record != null
+        && !(endNanos.containsKey(node) && members.hasProcess(node, record.creation()))) {
+      remove(node);
+    }
+  }
+
+  private void handleDown(String node, DownReason reason) {
+    // The snapshot changes only at the end of the input.
+    LabelRecord record = labels.snapshot().of(node);
+    if (reason != DownReason.TIMEOUT) {
+      remove(node);
+    } else if (record != null && !record.of(LabelKind.TOPIC).isEmpty()) {
+      records.put(node, record);
+    }
+  }
+
+  private void handleForgotten(Now now, String node) {
+    endNanos.remove(node);
+    expire(now);
+    if (contains(node) && comms.waitsFor(node) && endNanos.size() < MAX_FORGOTTEN) {
+      endNanos.put(node, now.nanos() + comms.criticalDeadline().toNanos());
+    } else {
+      remove(node);
+    }
+  }
+
+  void handleLabels(LabelSnapshot live) {
+    endNanos.keySet().stream().filter(node -> live.of(node) != null).toList().forEach(this::remove);
   }
 
   /** Returns whether the node was absent. */

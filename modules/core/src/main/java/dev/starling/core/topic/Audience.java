@@ -5,6 +5,7 @@ import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -90,9 +91,7 @@ final class Audience {
     List<Subscriber> all = cache.get(topic);
     if (all == null) {
       all = new ArrayList<>();
-      List<LabelRecord> records = new ArrayList<>(labels.includingDown());
-      records.addAll(absent.forgotten());
-      for (LabelRecord record : records) {
+      for (LabelRecord record : records()) {
         long id = id(record, topic);
         if (id != NONE) {
           all.add(new Subscriber(record.node(), id, reach(record.node())));
@@ -104,6 +103,17 @@ final class Audience {
       }
     }
     return all;
+  }
+
+  private Collection<LabelRecord> records() {
+    List<LabelRecord> forgotten = absent.forgotten();
+    if (forgotten.isEmpty()) {
+      return labels.includingDown();
+    }
+    Map<String, LabelRecord> byNode = new HashMap<>();
+    forgotten.forEach(record -> byNode.put(record.node(), record));
+    labels.includingDown().forEach(record -> byNode.put(record.node(), record));
+    return byNode.values();
   }
 
   private Reach reach(String node) {

@@ -143,6 +143,7 @@ public final class TopicManager implements Protocol {
     this.gaps = new Gaps(members, maySubscribe);
     this.joinGaps = new JoinGaps(audience);
     this.confirmations = new Confirmations(channel, labels, members, peers);
+    labels.listen(absent::handleLabels);
     labels.listen(snapshot -> handleAudienceChanged());
     channel.deliverTo(new FromOthers());
   }
