@@ -61,10 +61,14 @@ public final class Doctor {
     reportStrategies();
     List<NodeHealth> found = swarm.monitor().all();
     for (NodeHealth node : found) {
-      report(
-          node.connected(),
-          "found",
-          node.node() + (node.connected() ? "" : ", which is not connected"));
+      if (!node.connected() && swarm.monitor().isLeaf(node.node())) {
+        report(true, "found", node.node() + ", a leaf behind its base");
+      } else {
+        report(
+            node.connected(),
+            "found",
+            node.node() + (node.connected() ? "" : ", which is not connected"));
+      }
     }
     for (NodeHealth node : found) {
       if (node.connected() && checkVoters(node.node())) {

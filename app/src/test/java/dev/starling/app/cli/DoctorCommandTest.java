@@ -59,6 +59,21 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Tag("long")
+  void aLeafNeedsNoConnectionToTheDoctor() throws Exception {
+    int port = Ports.free();
+    try (Swarm leaf = Swarm.builder().name("truck@127.0.0.1").cookie("right").leaf(true).start();
+        Swarm ignored = start("base@127.0.0.1", Integer.toString(port))) {
+      leaf.connect("base@127.0.0.1").toCompletableFuture().join();
+      Run run = doctor(Integer.toString(port), "--cookie", "right");
+
+      assertTrue(
+          run.out().contains("ok     found       truck@127.0.0.1, a leaf behind its base"),
+          run.out());
+    }
+  }
+
+  @Test
   void nothingIsWrongWithTheSettingsOfANodeThatRuns() throws IOException {
     String ownGossipPort = Integer.toString(Ports.free());
     Run run;

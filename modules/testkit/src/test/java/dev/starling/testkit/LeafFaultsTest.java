@@ -9,10 +9,12 @@ import dev.starling.core.api.Quorum;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** After any faults, all nodes agree on the members, their tags and the commander. */
+@Tag("slow")
 class LeafFaultsTest {
   private static final List<String> NODES = List.of("a", "b", "c", "t1", "t2", "t3", "t4");
 

@@ -173,6 +173,18 @@ class LeavesTest {
   }
 
   @Test
+  void aBaseThatWasStartedAsALeafByMistakeIsFoundAgain() {
+    star.start("base", builder -> builder.leaf(true), "base");
+    star.leaf("t1", "base");
+    swarm.advance(ofMinutes(5));
+    swarm.kill("base");
+    star.start("base", builder -> builder.leaf(false), "base");
+
+    star.awaitAll();
+    star.assertExchange("base", "t1");
+  }
+
+  @Test
   void aFormerLeafJoinsTheMesh() {
     star.bases(Quorum.ONE, "base", "office");
     star.start("t1", builder -> builder.leaf(true), "base");

@@ -59,7 +59,7 @@ public final class ModelReader {
   private static MemberRow here(JsonNode node) {
     return new MemberRow(
         text(node, "name"),
-        text(node, "kind"),
+        kind(node),
         MemberRow.HERE,
         optional(node, "role"),
         null,
@@ -91,7 +91,7 @@ public final class ModelReader {
     JsonNode seen = node.path("lastSeenMs");
     return new MemberRow(
         name,
-        text(node, "kind"),
+        kind(node),
         text(node, "status"),
         role == null ? roles.get(name) : role,
         number(node, "lastRttMs"),
@@ -304,5 +304,9 @@ public final class ModelReader {
 
   private static @Nullable Double number(JsonNode node, String field) {
     return finite(node.path(field));
+  }
+
+  private static String kind(JsonNode node) {
+    return node.path("leaf").asBoolean(false) ? "leaf" : text(node, "kind");
   }
 }

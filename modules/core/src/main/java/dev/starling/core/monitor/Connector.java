@@ -145,7 +145,7 @@ public final class Connector implements Protocol {
    */
   public void handleDiscovered(
       Now now, String strategy, int maxOfStrategy, String node, Duration holds) {
-    if (left || peers.isLeaf(node) || node.equals(self)) {
+    if (left || (peers.isLeaf(node) && !peers.isLeaf()) || node.equals(self)) {
       return;
     }
     Candidate candidate = candidates.get(node);
@@ -261,7 +261,13 @@ public final class Connector implements Protocol {
   /** Stops dialing and counting a node if it has turned out to be a leaf. */
   public void dropIfLeaf(String node) {
     Candidate candidate = candidates.get(node);
-    if (candidate != null && peers.isLeaf(node) && !candidate.urgent) {
+    if (candidate == null || !peers.isLeaf(node) || candidate.urgent) {
+      return;
+    }
+    if (peers.isLeaf() && candidate.isNamed()) {
+      // It may be a base with a wrong setting, which would never dial this leaf afterwards.
+      noLongerFailing(node);
+    } else {
       enter(candidate, Candidate.State.IDLE);
       candidates.stopRemembering(candidate);
       candidates.drop(candidate);
@@ -488,7 +494,9 @@ public final class Connector implements Protocol {
     for (Candidate candidate = queue.due(now.nanos());
         candidate != null;
         candidate = queue.due(now.nanos())) {
-      if (!candidates.dropIfUnwanted(now, candidate)) {
+      if (peers.isLeaf(candidate.node) && !candidate.urgent && !selection.isAlone()) {
+        pause(now, candidate);
+      } else if (!candidates.dropIfUnwanted(now, candidate)) {
         enter(candidate, Candidate.State.DIALING);
         candidate.urgent = false;
         candidate.dialedNanos = now.nanos();
@@ -578,7 +586,10 @@ public final class Connector implements Protocol {
     int doublings = Math.min(candidate.attempts++, 16);
     long longestNanos =
         candidate.remembered ? LONGEST_PAUSE_OF_REMEMBERED_NANOS : LONGEST_PAUSE_NANOS;
-    if (peers.isLeaf() && selection.isAlone() && candidate.lastFailure != DialFailure.REJECTED) {
+    if (peers.isLeaf()
+        && selection.isAlone()
+        && !peers.isLeaf(candidate.node)
+        && candidate.lastFailure != DialFailure.REJECTED) {
       longestNanos = LONGEST_PAUSE_OF_LONE_LEAF_NANOS;
     }
     long pauseNanos = Math.min(FIRST_PAUSE_NANOS << doublings, longestNanos);

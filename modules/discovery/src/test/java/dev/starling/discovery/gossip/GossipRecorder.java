@@ -28,6 +28,8 @@ final class GossipRecorder implements DiscoveryContext {
   /** The names as they were reported. A test that holds its lock stops the strategy. */
   final List<String> order = new ArrayList<>();
 
+  boolean isLeaf;
+
   private Cookie cookie = COOKIE;
   private boolean throwing;
 
@@ -112,5 +114,10 @@ final class GossipRecorder implements DiscoveryContext {
       }
       LockSupport.parkNanos(2_000_000);
     }
+  }
+
+  @Override
+  public boolean isLeaf() {
+    return isLeaf;
   }
 }

@@ -73,6 +73,17 @@ class GossipTest {
   }
 
   @Test
+  void aLeafOnlyListens() throws Exception {
+    GossipRecorder leaf = new GossipRecorder("truck@127.0.0.1");
+    leaf.isLeaf = true;
+    RunningGossip listening = start(gossip(), leaf);
+    start(gossip(), new GossipRecorder("base@127.0.0.1"));
+    leaf.awaitFound("base@127.0.0.1");
+
+    assertEquals(0, listening.count(GossipCount.SENT));
+  }
+
+  @Test
   void sendsTheFirstHeartbeatImmediately() throws Exception {
     GossipRecorder early = new GossipRecorder("early@127.0.0.1");
     start(gossip(), early);
