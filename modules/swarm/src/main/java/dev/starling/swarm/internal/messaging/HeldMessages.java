@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A sender pauses when too many of its critical messages are unhandled, but starts afresh after
  * a restart. So beyond the bounds, those that are past the deadline are given up, as they are
- * without a handler. Of other messages, the oldest make room at once.
+ * without a handler. Of other messages, the oldest make room at once. Stored messages, those of
+ * outboxes, are bounded by the core, and stay until they are over.
  */
 final class HeldMessages implements ClientInbox {
   private static final long MAX_READ_BYTES = 4 << 20;
@@ -32,6 +34,7 @@ final class HeldMessages implements ClientInbox {
   private final String run = Long.toHexString(new SecureRandom().nextLong());
 
   private final Shelf critical = new Shelf();
+  private final Shelf stored = new Shelf();
   private final Shelf others = new Shelf();
   private final List<CompletableFuture<Void>> waiters = new ArrayList<>();
   private final long maxBytes;
@@ -40,20 +43,37 @@ final class HeldMessages implements ClientInbox {
   private final LongAdder unhandled;
   private final Consumer<Boolean> stalls;
   private long added;
+  private long lastStoredNumber = Long.MIN_VALUE;
   private boolean reportedStall;
 
   private static final class Held {
     final String id;
     final MessageReceived message;
+    final StoredMessages.@Nullable Delivery delivery;
     final long bytes;
     final long atNanos;
     boolean wasRead;
 
-    Held(String id, MessageReceived message, long atNanos) {
+    Held(
+        String id,
+        MessageReceived message,
+        StoredMessages.@Nullable Delivery delivery,
+        long atNanos) {
       this.id = id;
       this.message = message;
+      this.delivery = delivery;
       this.bytes = BufferMemory.bytes(message);
       this.atNanos = atNanos;
+    }
+
+    boolean isOver() {
+      return delivery != null && delivery.isOver();
+    }
+
+    /** Returns whether a client may act on it. From then on, a cancel cannot be confirmed. */
+    boolean read() {
+      wasRead = true;
+      return delivery == null || delivery.begin();
     }
   }
 
@@ -106,19 +126,35 @@ final class HeldMessages implements ClientInbox {
   }
 
   synchronized void add(MessageReceived message) {
-    added++;
-    Held held = new Held(run + "-" + added, message, nanoClock.getAsLong());
-    (message.priority() == Priority.CRITICAL ? critical : others).add(held);
+    put(message.priority() == Priority.CRITICAL ? critical : others, message, null);
     while (others.isOverfull()) {
       others.remove(others.oldest().id);
       unhandled.increment();
     }
+  }
+
+  /** Ignores a repetition: a message that arrives while this inbox opens is passed twice. */
+  synchronized void add(StoredMessages.Delivery delivery) {
+    if (delivery.message().number() > lastStoredNumber) {
+      lastStoredNumber = delivery.message().number();
+      put(stored, delivery.message(), delivery);
+    }
+  }
+
+  private void put(
+      Shelf shelf, MessageReceived message, StoredMessages.@Nullable Delivery delivery) {
+    added++;
+    shelf.add(new Held(run + "-" + added, message, delivery, nanoClock.getAsLong()));
     waiters.forEach(waiter -> waiter.complete(null));
     waiters.clear();
   }
 
   /** Keeps the bounds, and reports a stall. Call this periodically. */
   synchronized void expire(long deadlineNanos) {
+    stored.byId.values().stream()
+        .filter(Held::isOver)
+        .toList()
+        .forEach(over -> stored.remove(over.id));
     List<Long> expired = new ArrayList<>();
     while (critical.isOverfull() && critical.hasWaited(deadlineNanos)) {
       expired.add(critical.oldest().message.number());
@@ -128,33 +164,36 @@ final class HeldMessages implements ClientInbox {
       unhandled.add(expired.size());
       outcomes.expired(expired);
     }
-    if (critical.hasWaited(STALL.toNanos()) != reportedStall) {
-      reportedStall = !reportedStall;
-      stalls.accept(reportedStall);
+    boolean stalled = critical.hasWaited(STALL.toNanos()) || stored.hasWaited(STALL.toNanos());
+    if (stalled != reportedStall) {
+      reportedStall = stalled;
+      stalls.accept(stalled);
     }
   }
 
   @Override
   public List<Entry> read(int limit) {
-    return list(limit, held -> held.wasRead = true);
+    return list(limit, Held::read);
   }
 
   @Override
   public List<Entry> peek(int limit) {
-    return list(limit, held -> {});
+    return list(limit, held -> !held.isOver());
   }
 
-  private synchronized List<Entry> list(int limit, Consumer<Held> listed) {
+  private synchronized List<Entry> list(int limit, Predicate<Held> shown) {
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
-    for (Shelf shelf : List.of(critical, others)) {
+    for (Shelf shelf : List.of(critical, stored, others)) {
       for (Held held : shelf.byId.values()) {
         if (entries.size() >= limit || bytes >= MAX_READ_BYTES) {
           return entries;
         }
-        entries.add(new Entry(held.id, held.message, held.wasRead));
-        bytes += held.bytes;
-        listed.accept(held);
+        Entry entry = new Entry(held.id, held.message, held.wasRead);
+        if (shown.test(held)) {
+          entries.add(entry);
+          bytes += held.bytes;
+        }
       }
     }
     return entries;
@@ -174,10 +213,15 @@ final class HeldMessages implements ClientInbox {
   @Override
   public synchronized boolean delete(String id) {
     Held held = critical.remove(id);
-    if (held == null) {
-      return others.remove(id) != null;
+    if (held != null) {
+      outcomes.handled(List.of(held.message.number()));
+      return true;
     }
-    outcomes.handled(List.of(held.message.number()));
-    return true;
+    held = stored.remove(id);
+    if (held != null && held.delivery != null) {
+      held.delivery.handled();
+      return true;
+    }
+    return others.remove(id) != null;
   }
 }

@@ -145,6 +145,9 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
     }
     HeldMessages opened = new HeldMessages(maxHeldBytes, outcomes, nanoClock, unhandled, stalls);
     dropUrgentWhile(any -> true).forEach(waiting -> opened.add(waiting.message()));
+    if (stored != null) {
+      stored.all().forEach(opened::add);
+    }
     held = opened;
     warnOfIdleHandlers();
     return opened;
@@ -167,20 +170,24 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
       LongSupplier clock,
       Executor arrivals,
       BiConsumer<MessageReceived, StoredMessage.Verdict> verdicts) {
-    stored = new StoredMessages(clock, verdicts, next -> arrivals.execute(this::handleArrival));
+    stored =
+        new StoredMessages(clock, verdicts, next -> arrivals.execute(() -> handleArrival(next)));
     return stored;
   }
 
-  private void handleArrival() {
+  private void handleArrival(StoredMessages.Delivery delivery) {
     synchronized (this) {
       // A run that is ending has either seen the message, or has ended by now.
+      if (held != null) {
+        held.add(delivery);
+      }
     }
     wake();
   }
 
   @Override
   protected @Nullable Waiting waitingElsewhere() {
-    StoredMessages.Delivery next = stored == null ? null : stored.first();
+    StoredMessages.Delivery next = stored == null || held != null ? null : stored.first();
     return next == null ? null : new Waiting(next.message(), 0, 0, next);
   }
 

@@ -4,6 +4,7 @@ import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.message.StoredMessage.Verdict;
 import dev.starling.core.outbox.Handlers;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -130,6 +131,13 @@ public final class StoredMessages implements Handlers {
   @Nullable Delivery first() {
     synchronized (open) {
       return open.isEmpty() ? null : open.values().iterator().next();
+    }
+  }
+
+  /** Returns all messages without a verdict, the oldest first. */
+  List<Delivery> all() {
+    synchronized (open) {
+      return List.copyOf(open.values());
     }
   }
 }

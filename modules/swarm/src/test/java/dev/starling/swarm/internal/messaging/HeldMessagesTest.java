@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.core.outbox.Handlers;
 import dev.starling.swarm.internal.host.ClientInbox;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 class HeldMessagesTest {
@@ -112,5 +115,34 @@ class HeldMessagesTest {
     assertEquals(List.of(0L, 1L), expired);
     assertEquals(List.of(), handled);
     assertEquals(List.of(2L, 3L, 4L, 5L, 6L), numbers(held.read(100)));
+  }
+
+  @Test
+  void aStoredMessageIsNotShownAfterItsLifetimeOrWithdrawal() {
+    List<String> verdicts = new ArrayList<>();
+    Queue<Runnable> arrivals = new ArrayDeque<>();
+    Handlers core =
+        inbox.takeStored(
+            () -> nowNanos,
+            arrivals::add,
+            (message, verdict) -> verdicts.add(message.number() + " " + verdict));
+    for (int number = 1; number <= 4; number++) {
+      core.offer(message(number, Priority.CRITICAL, Value.NULL), number == 3 ? 5 : 6);
+    }
+    ClientInbox held = inbox.hold(stalls::add);
+    inbox.subscribe(message -> {});
+    arrivals.forEach(Runnable::run);
+    assertEquals(List.of(1L, 2L, 3L, 4L), numbers(held.peek(9)));
+    assertEquals(List.of(1L), numbers(held.read(1)));
+
+    core.withdraw(1);
+    core.withdraw(2);
+    nowNanos = 5;
+    held.read(9).forEach(entry -> held.delete(entry.id()));
+
+    assertEquals(List.of("1 UNSURE", "2 SKIPPED", "4 HANDLED"), verdicts);
+    assertFalse(held.filled().isDone());
+    pass(DEADLINE);
+    assertEquals(List.of(), stalls);
   }
 }

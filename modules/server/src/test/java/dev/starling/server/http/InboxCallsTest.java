@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** The inbox, and senders that wait for the final outcome. */
-class InboxTest {
+class InboxCallsTest {
   private static final String DELIVERED = "{\"outcome\":\"delivered\",\"reason\":null}";
 
   private final ServedNode node = new ServedNode(settings -> settings);

@@ -1,0 +1,81 @@
+package dev.starling.app.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.client.ApiClient;
+import dev.starling.server.SwarmServer;
+import dev.starling.swarm.EpmdMode;
+import dev.starling.swarm.Swarm;
+import dev.starling.testkit.support.Await;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OutboxCommandTest {
+  private SwarmServer server;
+
+  @BeforeEach
+  void start(@TempDir Path data) {
+    server =
+        SwarmServer.builder(
+                Swarm.builder()
+                        .name("t@127.0.0.1")
+                        .cookie("x")
+                        .epmd(EpmdMode.NONE)
+                        .leaveTimeout(Duration.ofSeconds(1))
+                        .dataDirectory(data)
+                    ::start)
+            .http("127.0.0.1:0")
+            .inbox()
+            .start();
+  }
+
+  private Run run(String line) {
+    return Run.of((line + " --url " + server.url()).split(" "));
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  @Test
+  void sendsListsShowsAndCancels() {
+    String id = run("outbox send off@127.0.0.3 [1] --lifetime 14d").out().strip();
+    assertEquals(0, run("outbox send off@127.0.0.3 2").exitCode());
+
+    assertEquals(3, run("outbox list").out().lines().count());
+    String first = run("outbox list --limit 1").out();
+    assertTrue(first.matches("ID .*\n" + id + " +off@127.0.0.3 .* 336h +pending *\n"), first);
+    assertEquals(first, run("outbox show " + id).out());
+    assertEquals(new Run(0, "canceled\n", ""), run("outbox cancel " + id));
+    assertTrue(run("outbox show --json " + id).out().contains("\"outcome\":\"canceled\""));
+  }
+
+  @Test
+  void aLateCancelIsNoSuccess() throws Exception {
+    ApiClient client = new ApiClient(server.url(), null).waiting(Duration.ofMinutes(1));
+    String handled = run("outbox send t@127.0.0.1 1").out().strip();
+    String id = client.get("/api/v1/inbox?wait=1m").get(0).get("id").asString();
+    client.send("DELETE", "/api/v1/inbox/" + id, new byte[0]);
+    Await.until("it is delivered", () -> server.swarm().outbox().pending().isEmpty());
+    assertEquals(new Run(1, "delivered\n", ""), run("outbox cancel " + handled));
+
+    String read = run("outbox send t@127.0.0.1 2").out().strip();
+    client.get("/api/v1/inbox?wait=1m");
+    assertEquals(new Run(5, "canceled, may have arrived\n", ""), run("outbox cancel " + read));
+  }
+
+  @Test
+  void mistakesStoreNothing() {
+    assertEquals(ExitCode.USAGE, run("outbox send off@127.0.0.3 {").exitCode());
+    assertEquals(ExitCode.USAGE, run("outbox send off@127.0.0.3 1 --lifetime 91d").exitCode());
+    assertTrue(run("outbox show none").err().contains("no such message"));
+    assertEquals(new Run(0, "no message is pending\n", ""), run("outbox list"));
+  }
+}

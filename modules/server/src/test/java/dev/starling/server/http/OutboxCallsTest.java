@@ -1,0 +1,116 @@
+package dev.starling.server.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.starling.core.api.OutboxMessage;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Value;
+import dev.starling.swarm.Outbox;
+import dev.starling.swarm.Swarm;
+import dev.starling.testkit.support.Await;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** The calls for the outbox, also together with the inbox. */
+class OutboxCallsTest {
+  private static final String ABSENT = "off@127.0.0.3";
+
+  @TempDir private Path data;
+
+  private ServedNode start() {
+    return new ServedNode(it -> it.dataDirectory(data));
+  }
+
+  private static String order(String to, int body) {
+    return "{\"to\":\"%s\",\"body\":%s,\"lifetimeMs\":3600000}".formatted(to, body);
+  }
+
+  private static String store(ServedNode node, String order) {
+    return node.call(201, "POST outbox", order).get("id").asString();
+  }
+
+  @Test
+  void listsCancelsAndRemembersAcrossARestart() {
+    List<String> ids;
+    try (ServedNode node = start()) {
+      ids = Stream.of(1, 2, 3).map(body -> store(node, order(ABSENT, body))).toList();
+      node.callWith(Api.READ_TOKEN, 403, "POST outbox", "");
+      node.callWith(Api.READ_TOKEN, 403, "DELETE outbox/" + ids.get(1), "");
+      node.callWith("wrong", 401, "GET outbox", "");
+      node.call(200, "DELETE outbox/" + ids.get(0), "");
+    }
+    try (ServedNode node = start()) {
+      assertEquals(ids.subList(1, 3), node.get("outbox").findValuesAsString("id"));
+      assertEquals(ids.subList(1, 2), node.get("outbox?limit=1").findValuesAsString("id"));
+      JsonNode canceled = node.get("outbox/" + ids.get(0));
+      assertEquals("canceled", canceled.get("outcome").asString());
+      assertFalse(canceled.get("mayHaveArrived").asBoolean());
+    }
+  }
+
+  @Test
+  void refusalsNameTheirCause() {
+    String order = order(ABSENT, 1);
+    try (ServedNode node = new ServedNode(it -> it)) {
+      node.assertRefused(409, "data", "POST outbox", order);
+      assertEquals("[]", node.get("outbox").toString());
+    }
+    try (ServedNode node = start()) {
+      for (String lifetime :
+          List.of("null", "0", "-1", "1.5", "7776000001", "1" + "0".repeat(30))) {
+        node.assertRefused(422, "90 days", "POST outbox", order.replace("3600000", lifetime));
+      }
+      node.assertRefused(422, "truck", "POST outbox", order("truck", 1));
+      node.assertRefused(422, "\"body\" is missing", "POST outbox", order.replace("body", "b"));
+      node.assertRefused(422, "Nothing was changed", "POST outbox?waitMs=5", order);
+      node.call(413, "POST outbox", order.replace(":1,", ":\"" + "x".repeat(1 << 20) + "\","));
+      node.call(404, "DELETE outbox/-", "");
+      assertEquals("[]", node.get("outbox").toString());
+    }
+  }
+
+  @Test
+  void aStoredMessageWaitsForTheClientAndCanBeCanceledUntilItIsRead() throws Exception {
+    try (ServedNode truck = new ServedNode(it -> it);
+        Swarm base = truck.startPeer(it -> it.dataDirectory(data))) {
+      Outbox outbox = base.outbox();
+      List<String> ids =
+          Stream.of("first", "canceled", "last")
+              .map(
+                  body ->
+                      outbox
+                          .send(ServedNode.NAME, Value.of(body), Duration.ofHours(1))
+                          .toCompletableFuture()
+                          .join())
+              .toList();
+      awaitInbox(truck, "first", "canceled", "last");
+      base.comms().send(ServedNode.NAME, Value.of("stop"), Priority.CRITICAL);
+      outbox.cancel(ids.get(1)).toCompletableFuture().join();
+      awaitInbox(truck, "stop", "first", "last");
+      assertEquals(2, outbox.pending().size());
+
+      truck.get("inbox").forEach(truck::delete);
+
+      Await.until("all have ended", () -> outbox.pending().isEmpty());
+      assertEquals(OutboxMessage.State.DELIVERED, outbox.outcome(ids.get(2)).orElseThrow().state());
+      Await.until(
+          "the cancel is confirmed",
+          () -> !outbox.outcome(ids.get(1)).orElseThrow().mayHaveArrived());
+    }
+  }
+
+  private static void awaitInbox(ServedNode node, String... bodies) throws Exception {
+    Await.until(
+        "the inbox has " + List.of(bodies),
+        () ->
+            node.callWith(Api.READ_TOKEN, 200, "GET inbox", "")
+                .findValuesAsString("body")
+                .equals(List.of(bodies)));
+  }
+}
