@@ -21,6 +21,7 @@ import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.RosterMessage;
+import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.ViewMessage;
 import dev.starling.core.message.Vote;
@@ -28,6 +29,7 @@ import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.outbox.OutboxManager;
+import dev.starling.core.monitor.Upkeep;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.MemoryWarning;
 import dev.starling.core.overlay.NodeMembers;
@@ -95,6 +97,7 @@ public final class SwarmCore implements Timed {
   private final Connector connector;
   private final SilentConnections silentConnections;
   private final NodeMonitor monitor;
+  private final Upkeep upkeep;
   private final Durability durability;
   private final TacticalOverlay overlay;
   private final CommsManager comms;
@@ -186,6 +189,7 @@ public final class SwarmCore implements Timed {
             problems,
             protocols,
             events);
+    this.upkeep = new Upkeep(monitor, connector, links, peers, punctuality, problems);
     this.silentConnections =
         new SilentConnections(monitor.unansweredAfterNanos(), punctuality, transport, problems);
     this.durability = new Durability(journal, this::image);
@@ -358,6 +362,7 @@ public final class SwarmCore implements Timed {
     protocols
         .add(sessions)
         .add(monitor)
+        .add(upkeep, SessionMessage.Crowd.class, upkeep::handleCrowd)
         .add(sampler)
         .add(view, ViewMessage.class, view::handleMessage)
         .add(rosters, RosterMessage.class, rosters::handleMessage)

@@ -84,6 +84,7 @@ class SwarmCoreTest {
                     "large_tables",
                     "labels",
                     "leaves",
+                    "pace",
                     "bundles",
                     "surveys"))),
         bench.sentTo(B));

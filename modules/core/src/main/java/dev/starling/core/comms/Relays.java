@@ -74,6 +74,7 @@ final class Relays {
   private final String self;
   private final CommsPeers peers;
   private final PeerView sessions;
+private final Links scheduler;
   private final Forwarding forwarding;
   private final MembershipView members;
   private final Monitoring monitoring;
@@ -137,6 +138,7 @@ final class Relays {
       ProtocolEffects effects) {
     this.members = members;
     this.monitoring = monitoring;
+this.scheduler = links;
     this.forwarding = new Forwarding(links);
     this.self = self;
     this.peers = peers;
@@ -383,7 +385,7 @@ final class Relays {
           && peer.gauge.isMeasured()
           && members.hasAnsweredRecently(now, peer.node)) {
         links.add(
-            new Neighbor(peer.node, peer.incarnation, peer.creation, peer.rttNanos / 1_000, null));
+            new Neighbor(peer.node, peer.incarnation, peer.creation, scheduler.steadyNanos(peer.node, peer.rttNanos) / 1_000, null));
       }
     }
     return links;

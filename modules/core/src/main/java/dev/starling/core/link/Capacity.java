@@ -20,6 +20,7 @@ final class Capacity {
 
   private final IntSupplier links;
   private boolean local;
+  private double lineBytesPerSecond = UNKNOWN_START_BYTES / START_SECONDS;
   private double bytesPerSecond = UNKNOWN_START_BYTES / START_SECONDS;
 
   /**
@@ -39,6 +40,16 @@ final class Capacity {
     bytesPerSecond = measured;
   }
 
+  /** Takes the result of a packet pair. */
+  void setLine(double measured) {
+    lineBytesPerSecond = measured;
+  }
+
+  /** Unlike {@link #bytesPerSecond}, this does not fall to the part that other links leave. */
+  double lineBytesPerSecond() {
+    return lineBytesPerSecond;
+  }
+
   /**
    * On a local link, the window grows within milliseconds. A large start would gain nothing there,
    * and block the radio of a vehicle that has just left its depot.
@@ -52,6 +63,7 @@ final class Capacity {
   }
 
   void raiseTo(double delivered) {
+    lineBytesPerSecond = Math.max(lineBytesPerSecond, delivered);
     bytesPerSecond = Math.max(bytesPerSecond, delivered);
   }
 

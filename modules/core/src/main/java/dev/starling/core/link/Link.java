@@ -1,5 +1,6 @@
 package dev.starling.core.link;
 
+import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
@@ -43,6 +44,9 @@ final class Link {
   private final Allowance highAllowance;
   private final List<Message> riders = new ArrayList<>(0);
 
+  /** Waits for the next ping or answer; null if none does. */
+  private CommsMessage.@Nullable LinksDigest digest;
+
   private long criticalBytes;
 
   /** What had been written when a lane last got room in the window. */
@@ -82,6 +86,21 @@ final class Link {
 
   /** Writes a message now if it may, and otherwise before anything that its lane pulls. */
   void send(Message message) {
+    if (message instanceof CommsMessage.LinksDigest newest) {
+      // Each causes a request and a list, and a jam changes the links all the time.
+      digest = path.isCrowded() ? newest : null;
+      if (digest != null) {
+        return;
+      }
+    } else if (digest != null
+        && (message instanceof SessionMessage.Ping || message instanceof SessionMessage.Pong)) {
+      write(digest);
+      digest = null;
+    }
+    write(message);
+  }
+
+  private void write(Message message) {
     lanes.add(message, partBytes(), !message.lane().isControl() && isIdle() && takeRoom());
   }
 

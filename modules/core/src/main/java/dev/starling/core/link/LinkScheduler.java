@@ -6,7 +6,6 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
-import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.LinkWriter.Format;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
@@ -125,9 +124,7 @@ public final class LinkScheduler implements Protocol, Links {
 
   @Override
   public void handlePinging(String node, PeerKind kind, long sequence) {
-    if (kind == PeerKind.STARLING) {
-      send(node, new SessionMessage.Ping(sequence));
-    } else {
+    if (kind == PeerKind.BEAM) {
       pingBeam(node, sequence);
     }
   }
@@ -255,6 +252,8 @@ public final class LinkScheduler implements Protocol, Links {
         : pingNanos;
   }
 
+@Override public long steadyNanos(String node, long pingNanos) { Link link = links.get(node); return link != null && link.path.delay.isMeasured() && link.path.isCrowded() ? Math.min(pingNanos, link.path.delay.leastBaseNanos()) : pingNanos; }
+
   /** Takes a typical round trip of recent pings, which shows when an idle link has changed. */
   public void handlePings(Now now, String node, long pingNanos) {
     Link link = links.get(node);
@@ -267,6 +266,35 @@ public final class LinkScheduler implements Protocol, Links {
   public long baseNanos(String node) {
     Link link = links.get(node);
     return link == null ? 0 : link.path.delay.baseNanos();
+  }
+
+  /** Returns about what the narrowest part of a link carries for all that share it. */
+  public double lineBytesPerSecond(String node) {
+    Link link = links.get(node);
+    return link == null ? Double.POSITIVE_INFINITY : link.path.capacity.lineBytesPerSecond();
+  }
+
+  /**
+   * Sets whether a link shares a crowded channel, so that its upkeep takes few packets of its own.
+   */
+  public void setCrowded(String node, boolean crowded) {
+    Link link = links.get(node);
+    if (link != null) {
+      link.path.setCrowded(crowded);
+    }
+  }
+
+  /** Measures the capacity of a link again. */
+  public void measureAgain(String node) {
+    Link link = links.get(node);
+    if (link != null) {
+      link.path.measureAgain();
+    }
+  }
+
+  /** Returns whether traffic of this node or of a neighbor may delay any link of this node. */
+  public boolean isLoaded(Now now) {
+    return pauses.isLoaded(now);
   }
 
   /** Returns the measurements of all links, sorted by node name. Immutable. */

@@ -84,6 +84,12 @@ final class PacketPair {
     if (!isDone() || usualNanos == 0 || nanos <= RISE * usualNanos + RISE_NANOS) {
       usualNanos = Math.max(nanos, isDone() ? usualNanos - usualNanos / FADING_PINGS : 0);
     } else if (wide && nowNanos - dueNanos >= AGAIN_NANOS) {
+      beginAgain();
+    }
+  }
+
+  void beginAgain() {
+    if (isDone()) {
       phase = Phase.WAITING;
       Arrays.fill(rates, 0);
       pairs = 0;

@@ -17,6 +17,9 @@ final class Path {
   /** No queue that the window allows, and no single lost packet, delays a mark by so much more. */
   private static final long INTERRUPTION_NANOS = 1_000_000_000;
 
+  /** In such a jam, TCP may put both marks of a pair into one packet. */
+  private static final long JAM_NANOS = 1_000_000_000;
+
   /** Compression pays off from this round trip on, up to that rate. */
   private static final long SLOW_NANOS = 10_000_000;
 
@@ -46,6 +49,8 @@ final class Path {
   private final Loads.Recent backlog = new Loads.Recent();
   private final Loads.Recent backlogOfPeer = new Loads.Recent();
   private long confirmedNanos;
+  private boolean crowded;
+  private boolean isPairSpoiled;
 
   Path(Now now, String node, Flight flight, Link.Shared shared) {
     this.node = node;
@@ -151,7 +156,8 @@ final class Path {
       pacer.holdUntil(now.nanos() + Math.max(Prober.MIN_PAUSE_NANOS, nanos));
     }
     boolean drained = (probes && held) || (idle && flight.oldest() == null);
-    boolean quiet = !pair.isDone() && drained && mayProbe();
+    boolean quiet =
+        !pair.isDone() && drained && mayProbe() && !(crowded && shared.pauses().isLoaded(now));
     return pair.advance(now.nanos(), quiet, flight.last().number() + 1) || probes;
   }
 
@@ -169,7 +175,7 @@ final class Path {
    */
   void letDrain(Now now, long ofFullLinksNanos) {
     long nanos = drainNanos(now);
-    if (nanos == 0 || !mayProbe()) {
+    if (nanos == 0 || !mayProbe() || (crowded && !isPartOfQueue(now))) {
       return;
     }
     if (!isPartOfQueue(now)) {
@@ -180,7 +186,24 @@ final class Path {
     }
   }
 
+  void setCrowded(boolean next) {
+    crowded = next;
+  }
+
+  boolean isCrowded() {
+    return crowded;
+  }
+
+  void measureAgain() {
+    pair.beginAgain();
+  }
+
+private boolean isCalm(long roundTripNanos) { return roundTripNanos - delay.leastBaseNanos() < JAM_NANOS / 10; }
+
   void handleIdleRoundTrip(Now now, long nanos) {
+    if (crowded && isPairSpoiled && isCalm(nanos)) {
+      pair.beginAgain();
+    }
     pair.handleRoundTrip(now.nanos(), nanos, capacity.isWide());
   }
 
@@ -269,6 +292,10 @@ final class Path {
     long arrivalNanos = now.nanos() + aheadMillis * 1_000_000;
     double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
     if (bytesPerSecond > 0) {
+      isPairSpoiled = roundTripNanos >= JAM_NANOS && !(crowded && isCalm(roundTripNanos));
+      if (!isPairSpoiled || bytesPerSecond < capacity.lineBytesPerSecond()) {
+        capacity.setLine(bytesPerSecond);
+      }
       window.handleCapacity(bytesPerSecond);
     }
     pacer.handleWindowChanged();

@@ -60,6 +60,8 @@ public enum Feature {
    * StoredMessage messages of an outbox}.
    */
   LEAVES,
+  /** Keeps to the pace of a leaf or of a crowded channel, and needs no ticks then. */
+  PACE,
   /** Reads bundles of messages, and confirms their bytes. */
   BUNDLES,
   /** Repeats the number of a {@linkplain OverlayMessage.StateRequest#survey survey}. */

@@ -28,6 +28,8 @@ public sealed interface SessionMessage extends Message {
 
     void handle(Pong pong);
 
+    void handle(Crowd crowd);
+
     void handle(Probe probe);
 
     void handle(Probed probed);
@@ -101,11 +103,21 @@ public sealed interface SessionMessage extends Message {
     }
   }
 
-  /** Asks for an immediate {@link Pong}. */
-  record Ping(long sequence) implements SessionMessage {
+  /**
+   * Asks for an immediate {@link Pong}.
+   *
+   * @param rttMicros the round trip of the last ping, which saves the receiver its own; 0 if not
+   *     told
+   */
+  record Ping(long sequence, long rttMicros) implements SessionMessage {
+    public Ping(long sequence) {
+      this(sequence, 0);
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.count("seq", sequence);
+      check.count("rtt", rttMicros);
     }
 
     @Override
@@ -124,6 +136,40 @@ public sealed interface SessionMessage extends Message {
     @Override
     public void check(MessageCheck check) {
       check.count("seq", sequence);
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * Offers to stretch the pings on this link, because it seems to share a crowded channel.
+   *
+   * @param links how many links the sender has there; 0 withdraws the offer
+   * @param share the millionths of the channel that the unstretched pings of one link take
+   */
+  record Crowd(long links, long share) implements SessionMessage {
+    public static final Crowd NONE = new Crowd(0, 0);
+    public static final int WHOLE = 1_000_000;
+    public static final int MAX_SHARE = 100 * WHOLE;
+    public static final int MAX_LINKS = 4_096;
+
+    @Override
+    public Feature feature() {
+      return Feature.PACE;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("links", links, 0, MAX_LINKS);
+      check.range("share", share, 0, MAX_SHARE);
     }
 
     @Override

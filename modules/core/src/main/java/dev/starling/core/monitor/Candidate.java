@@ -105,7 +105,9 @@ final class Candidate {
 
   /** Returns whether the last dial failed in a way that the end of an outage may cure. */
   boolean isOutOfReach() {
-    return lastFailure == DialFailure.TIMEOUT || lastFailure == DialFailure.UNREACHABLE;
+    return lastFailure == DialFailure.TIMEOUT
+        || lastFailure == DialFailure.STALLED
+        || lastFailure == DialFailure.UNREACHABLE;
   }
 
   /** Returns whether a strategy has found it, or the application has made it a base. */

@@ -79,6 +79,9 @@ public final class Connector implements Protocol {
   /** A node that is heard, but cannot be connected, has its pause ended at most this often. */
   static final long HEARD_INTERVAL_NANOS = 15_000_000_000L;
 
+  private static final String CROWDED_TEXT =
+      "no connection in time; it is out of reach, or the channel is too crowded for a handshake";
+
   private static final Duration FOREVER = Duration.ofDays(36_525);
 
   private final String self;
@@ -92,6 +95,7 @@ public final class Connector implements Protocol {
   private final EventSink events;
   private final DialQueue queue = new DialQueue();
   private final Departures departures = new Departures();
+  private final DialBackoff backoff;
   private final Candidates candidates;
   private final DialSelection selection;
 
@@ -121,6 +125,7 @@ public final class Connector implements Protocol {
       EventSink events) {
     this.self = self;
     this.random = random;
+    this.backoff = new DialBackoff(random);
     this.dial = dial;
     this.peers = peers;
     this.members = members;
@@ -130,6 +135,10 @@ public final class Connector implements Protocol {
     this.events = events;
     this.candidates = new Candidates(queue, this::noLongerFailing);
     this.selection = new DialSelection(candidates, this::noLongerFailing);
+  }
+
+  DialBackoff backoff() {
+    return backoff;
   }
 
   /** Returns the part through which a partial view selects the nodes to dial. */
@@ -244,6 +253,7 @@ public final class Connector implements Protocol {
       candidate = add(now, node);
     }
     if (candidate.state != Candidate.State.CONNECTED) {
+      backoff.allowOne(now);
       makeUrgent(now, candidate);
     }
     return true;
@@ -362,6 +372,7 @@ public final class Connector implements Protocol {
     enter(candidate, Candidate.State.IDLE);
     if (candidate.listed && !candidate.retriedAtOnce && !candidate.unneeded) {
       candidate.retriedAtOnce = true;
+      backoff.allowOne(now);
       makeUrgent(now, candidate);
     } else {
       pause(now, candidate);
@@ -385,6 +396,9 @@ public final class Connector implements Protocol {
       return;
     }
     long dialedNanos = selection.dialedNanos(now, node);
+    if (failure == DialFailure.STALLED && !slowness.isLagging()) {
+      backoff.handleStalled(now, node);
+    }
     retryLater(now, node, failure, detail);
     if (!peers.isConnected(node) && failure != DialFailure.SUPERSEDED) {
       listener.handleNotReached(now, node, failure, dialedNanos);
@@ -420,11 +434,16 @@ public final class Connector implements Protocol {
         && !candidate.unneeded
         && (!isStranger || candidate.attempts >= LASTING_FAILURES)) {
       Problem.Kind kind = isStranger ? Problem.Kind.CANDIDATE : Problem.Kind.PEER;
-      problems.report(now.epochMillis(), kind, node, detail);
+      problems.report(
+          now.epochMillis(),
+          kind,
+          node,
+          candidate.isOutOfReach() && Upkeep.isCrowded(problems) ? CROWDED_TEXT : detail);
     }
     // A leaf that has a base does not spend its data volume on finding a second one sooner.
     candidate.sentinel =
         (!peers.isLeaf() || selection.isAlone())
+&&         failure != DialFailure.STALLED
             && Outages.isSentinel(candidate, candidates, selection.isAlone());
     pause(now, candidate);
     if (candidate.urgent) {
@@ -483,7 +502,7 @@ public final class Connector implements Protocol {
 
   @Override
   public long untilNextNanos(Now now) {
-    return queue.untilDueNanos(now.nanos());
+    return Math.max(queue.untilDueNanos(now.nanos()), backoff.untilAllowedNanos(now));
   }
 
   /** Dials the candidates that are due, in the order of the {@link DialQueue}. */
@@ -492,7 +511,7 @@ public final class Connector implements Protocol {
     candidates.sweep(now);
     queue.setLagging(slowness.isLagging());
     for (Candidate candidate = queue.due(now.nanos());
-        candidate != null;
+        candidate != null && backoff.untilAllowedNanos(now) == 0;
         candidate = queue.due(now.nanos())) {
       if (peers.isLeaf(candidate.node) && !candidate.urgent && !selection.isAlone()) {
         pause(now, candidate);
@@ -501,6 +520,7 @@ public final class Connector implements Protocol {
         candidate.urgent = false;
         candidate.dialedNanos = now.nanos();
         startedDials++;
+        backoff.handleDial(now);
         dial.accept(candidate.node);
       }
     }

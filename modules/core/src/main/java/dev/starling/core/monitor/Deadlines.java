@@ -2,13 +2,19 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.port.Contact;
+import dev.starling.core.port.Pace;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes when something is due for a member. All results are in nanoseconds from now; zero or
  * less means that it is due.
  */
 final class Deadlines {
+  /** No interval is stretched beyond this. */
+  private static final double LONGEST_NANOS = 30e9;
+
   final long intervalNanos;
   final long suspectAfterNanos;
 
@@ -24,13 +30,62 @@ final class Deadlines {
   final long downAfterNanos;
   final long forgetAfterNanos;
 
+  /** Whether these are the times of one link, and not the settings of this node. */
+  final boolean paced;
+
   Deadlines(HealthConfig config) {
-    this.intervalNanos = config.pingInterval().toNanos();
-    this.suspectAfterNanos = config.suspectAfter().toNanos();
+    this(
+        config.pingInterval().toNanos(),
+        config.suspectAfter().toNanos(),
+        config.downAfter().toNanos(),
+        config.forgetAfter().toNanos(),
+        false);
+  }
+
+  private Deadlines(
+      long intervalNanos,
+      long suspectAfterNanos,
+      long downAfterNanos,
+      long forgetAfterNanos,
+      boolean paced) {
+    this.paced = paced;
+    this.intervalNanos = intervalNanos;
+    this.suspectAfterNanos = suspectAfterNanos;
     this.probeAfterNanos = suspectAfterNanos - intervalNanos;
     this.unansweredAfterNanos = Math.max(probeAfterNanos, suspectAfterNanos / 2);
-    this.downAfterNanos = config.downAfter().toNanos();
-    this.forgetAfterNanos = config.forgetAfter().toNanos();
+    this.downAfterNanos = downAfterNanos;
+    this.forgetAfterNanos = forgetAfterNanos;
+  }
+
+  /** Returns the times of a link to a leaf. */
+  Deadlines of(LeafPace leaf) {
+    return new Deadlines(
+        leaf.pingInterval().toNanos(),
+        leaf.suspectAfter().toNanos(),
+        leaf.downAfter().toNanos(),
+        forgetAfterNanos,
+        true);
+  }
+
+  /** Returns these times with a longer interval. A verdict then still takes three missed pings. */
+  Deadlines stretched(double factor) {
+    long addedNanos =
+        Math.max(0, (long) Math.min(factor * intervalNanos, LONGEST_NANOS) - intervalNanos);
+    return new Deadlines(
+        intervalNanos + addedNanos,
+        suspectAfterNanos + 3 * addedNanos,
+        downAfterNanos + 3 * addedNanos,
+        forgetAfterNanos,
+        true);
+  }
+
+  @Nullable Pace pace() {
+    return paced ? new Pace(intervalNanos, unansweredAfterNanos, downAfterNanos) : null;
+  }
+
+  /** Returns whether one end pings for both. The other needs the time for a ping of its own. */
+  boolean sharesPings() {
+    return paced && 2 * intervalNanos <= suspectAfterNanos;
   }
 
   /**

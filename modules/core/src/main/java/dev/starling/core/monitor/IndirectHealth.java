@@ -1,10 +1,12 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.DownReason;
+import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  * the last path is lost.
  */
 public final class IndirectHealth {
+  private static final Deadlines OF_A_BASE = new Deadlines(HealthConfig.DEFAULT);
+
   private final NodeMonitor monitor;
   private final MemberList members;
   private final WatchSchedule schedule;
   private final Deadlines deadlines;
+  private final PeerView peers;
   private final EndedIncarnations ended;
   private final ListedHealth listed;
 
@@ -28,7 +33,9 @@ public final class IndirectHealth {
       MemberList members,
       WatchSchedule schedule,
       Deadlines deadlines,
+      PeerView peers,
       EndedIncarnations ended) {
+    this.peers = peers;
     this.monitor = monitor;
     this.members = members;
     this.schedule = schedule;
@@ -57,7 +64,9 @@ public final class IndirectHealth {
     }
     // Usually a direct connection follows within a moment. Also, the failure of a pending dial may
     // refer to an earlier process.
-    boolean steady = now.nanos() - sinceNanos >= deadlines.suspectAfterNanos;
+    boolean steady =
+        now.nanos() - sinceNanos >= deadlines.suspectAfterNanos
+            || (isNeverDialed(node) && (member == null || !member.isConnected()));
     if (member != null && member.isConnected()) {
       // If the node has died, the relay notices that a moment later than this node.
       if (member.isUnanswered()
@@ -73,10 +82,10 @@ public final class IndirectHealth {
       }
       monitor.declareDown(now, member, DownReason.NEW_INCARNATION);
       ended.add(now, node, member.creation);
-      joinRelayed(now, node, creation, incarnation, relay);
+      joinRelayed(now, node, creation, incarnation, relay, true);
     } else if (member == null) {
       if (steady) {
-        joinRelayed(now, node, creation, incarnation, relay);
+        joinRelayed(now, node, creation, incarnation, relay, true);
       }
     } else if (!member.isDown() || mayReturn(now, member, sinceNanos)) {
       member.heardBy(relay);
@@ -84,11 +93,17 @@ public final class IndirectHealth {
     }
   }
 
+  private boolean isNeverDialed(String node) {
+    return peers.isLeaf() || peers.isLeaf(node);
+  }
+
   /** Returns whether a member that is down was reported for so long that it must be alive. */
   private boolean mayReturn(Now now, MonitoredNode member, long reportedSinceNanos) {
-    return now.nanos() - reportedSinceNanos >= deadlines.suspectAfterNanos
+    // The slow pace of a leaf does not delay the lists of its bases.
+    Deadlines times = peers.isLeaf() ? OF_A_BASE : deadlines;
+    return now.nanos() - reportedSinceNanos >= times.suspectAfterNanos
         && now.nanos() - member.downSinceNanos()
-            >= deadlines.suspectAfterNanos + 2 * deadlines.intervalNanos;
+            >= times.suspectAfterNanos + 2 * times.intervalNanos;
   }
 
   /**
@@ -104,7 +119,7 @@ public final class IndirectHealth {
     MonitoredNode member = members.get(record.node());
     if (isSuccessor(record, member) && !ended.contains(now, record.node(), record.creation())) {
       if (member == null || member.isDown()) {
-        joinRelayed(now, record.node(), record.creation(), record.incarnation(), firstHop);
+        joinRelayed(now, record.node(), record.creation(), record.incarnation(), firstHop, false);
         member = members.get(record.node());
       } else if (now.nanos() - sinceNanos >= deadlines.suspectAfterNanos) {
         monitor.declareDown(now, member, DownReason.NEW_INCARNATION);
@@ -146,7 +161,7 @@ public final class IndirectHealth {
     if (!member.hasPath()
         || (member.isConnected()
             && member.status() == NodeStatus.HEALTHY
-            && member.silence.nanos(now.nanos()) < deadlines.probeAfterNanos)) {
+            && member.silence.nanos(now.nanos()) < member.deadlines().probeAfterNanos)) {
       return;
     }
     member.heardBy(member.firstHop());
@@ -166,7 +181,10 @@ public final class IndirectHealth {
     }
     if (member.hasPath() && (member.via() != null || !schedule.isSilenceKnown(member))) {
       monitor.subtractOwnDelay(now);
-      member.silence.beginAt(member.silence.alert(now.nanos() - deadlines.probeAfterNanos));
+      member.silence.beginAt(member.silence.alert(now.nanos() - member.deadlines().probeAfterNanos));
+    }
+    if (member.hasPath()) {
+      member.address.handleHearsay(now, member.deadlines().suspectAfterNanos);
     }
     member.setFirstHop(null);
     monitor.changed(member);
@@ -191,8 +209,17 @@ public final class IndirectHealth {
     }
   }
 
-  void joinRelayed(Now now, String node, long creation, long incarnation, String relay) {
-    MonitoredNode member = new MonitoredNode(node, creation, PeerKind.STARLING, now);
+  /**
+   * Adds a member. One that a relay has reported could not be dialed; one on a path was not tried.
+   */
+  void joinRelayed(
+      Now now, String node, long creation, long incarnation, String relay, boolean isReported) {
+    MonitoredNode member = new MonitoredNode(node, creation, PeerKind.STARLING, deadlines, now);
+    if (isReported) {
+      member.address.distrust();
+    } else {
+      member.address.doubt();
+    }
     member.disconnected();
     member.heardBy(relay);
     if (monitor.add(now, member)) {

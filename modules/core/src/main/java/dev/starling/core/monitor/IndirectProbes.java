@@ -4,6 +4,7 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.SlownessView;
 import java.util.ArrayList;
@@ -21,19 +22,19 @@ final class IndirectProbes {
 
   private final MemberList members;
   private final WatchSchedule schedule;
-  private final Deadlines deadlines;
+  private final PeerView peers;
   private final RandomGenerator random;
   private final ProtocolEffects effects;
 
   IndirectProbes(
       MemberList members,
       WatchSchedule schedule,
-      Deadlines deadlines,
+      PeerView peers,
       RandomGenerator random,
       ProtocolEffects effects) {
     this.members = members;
     this.schedule = schedule;
-    this.deadlines = deadlines;
+    this.peers = peers;
     this.random = random;
     this.effects = effects;
   }
@@ -43,12 +44,16 @@ final class IndirectProbes {
    * node asks less often, and alerts nobody else.
    */
   void askIfDue(Now now, MonitoredNode silent, SlownessView slowness) {
-    if (deadlines.untilProbeNanos(silent, now.nanos()) <= 0) {
-      silent.silence.probeAgainAt(now.nanos() + deadlines.intervalNanos + slowness.patienceNanos());
+    if (silent.deadlines().untilProbeNanos(silent, now.nanos()) <= 0) {
+      silent.silence.probeAgainAt(
+          now.nanos() + silent.deadlines().intervalNanos + slowness.patienceNanos());
       boolean firstToNotice =
           silent.status() == NodeStatus.HEALTHY
               && !silent.silence.isAlerted()
               && !slowness.isSlow();
+      if (peers.isLeaf() && !silent.isConnected()) {
+        return; // Its bases report their links anyway.
+      }
       ask(
           silent,
           (schedule.isSparse() || silent.isAlwaysWatched()) && firstToNotice
@@ -61,6 +66,8 @@ final class IndirectProbes {
     List<String> helpers = new ArrayList<>();
     for (MonitoredNode other : members.connected()) {
       if (other != silent
+          && !other.pings.isJammed()
+          && !peers.isLeaf(other.node)
           && other.kind() == PeerKind.STARLING
           && other.status() == NodeStatus.HEALTHY) {
         helpers.add(other.node);
@@ -86,7 +93,7 @@ final class IndirectProbes {
       target.probers.add(asker);
     }
     alert(now, target);
-    return !target.pings.awaitsAnswer(now.nanos() - deadlines.intervalNanos / 2);
+    return !target.pings.awaitsAnswer(now.nanos() - target.deadlines().intervalNanos / 2);
   }
 
   /**
@@ -98,9 +105,9 @@ final class IndirectProbes {
     if (schedule.isSilenceKnown(member)) {
       return;
     }
-    long sinceNanos = now.nanos() - deadlines.probeAfterNanos;
+    long sinceNanos = now.nanos() - member.deadlines().probeAfterNanos;
     member.silence.beginNoLaterThan(member.silence.alert(sinceNanos));
-    member.pings.sendNextNoLaterThan(now.nanos() + deadlines.intervalNanos);
+    member.pings.sendNextNoLaterThan(now.nanos() + member.deadlines().intervalNanos);
     schedule.touch(member);
   }
 

@@ -3,6 +3,7 @@ package dev.starling.core.monitor;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Pace;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class Membership implements MembershipView {
   private final MemberList members;
   private final WatchSchedule schedule;
-  private final Deadlines deadlines;
 
-  Membership(MemberList members, WatchSchedule schedule, Deadlines deadlines) {
+  Membership(MemberList members, WatchSchedule schedule) {
     this.members = members;
     this.schedule = schedule;
-    this.deadlines = deadlines;
   }
 
   @Override
@@ -42,7 +41,15 @@ public final class Membership implements MembershipView {
     return member != null
         && isReachable(node)
         && (!schedule.isWatched(now.nanos(), member)
-            || member.pings.isProven(now.nanos(), deadlines.suspectAfterNanos));
+            || member.pings.isProven(now.nanos(), member.deadlines().suspectAfterNanos));
+  }
+
+  /**
+   * Returns the pace of the last link to a member; null if it keeps to the settings of this node.
+   */
+  public @Nullable Pace pace(String node) {
+    MonitoredNode member = members.get(node);
+    return member == null ? null : member.deadlines().pace();
   }
 
   /** Returns whether the pings on the connection to a member have had no answer for too long. */
@@ -61,12 +68,13 @@ public final class Membership implements MembershipView {
     if (member != null && patienceNanos > 0) {
       // The last answered ping has taken one round trip, and the next one takes another.
       return member.isConnected()
-          && member.pings.isProven(now.nanos(), deadlines.suspectAfterNanos + 2 * patienceNanos);
+          && member.pings.isProven(
+              now.nanos(), member.deadlines().suspectAfterNanos + 2 * patienceNanos);
     }
     return member != null
         && member.isReachable()
-        && member.silence.nanos(now.nanos()) < deadlines.probeAfterNanos
-        && member.pings.isProven(now.nanos(), deadlines.suspectAfterNanos);
+        && member.silence.nanos(now.nanos()) < member.deadlines().probeAfterNanos
+        && member.pings.isProven(now.nanos(), member.deadlines().suspectAfterNanos);
   }
 
   /** Returns whether the current process of a node became a member after that time. */

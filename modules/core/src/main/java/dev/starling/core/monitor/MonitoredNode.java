@@ -30,10 +30,12 @@ final class MonitoredNode {
 
   final Pings pings;
   final Silence silence;
+  final Address address = new Address();
   final DeadlineQueue.Place place = new DeadlineQueue.Place();
   final MemberList.Position position = new MemberList.Position();
 
   private PeerKind kind;
+  private Deadlines deadlines;
   private NodeStatus status = NodeStatus.HEALTHY;
   private Contact contact = Contact.ANSWERING;
 
@@ -58,7 +60,8 @@ final class MonitoredNode {
   private OptionalLong highestIncarnation = OptionalLong.empty();
   private @Nullable NodeHealth snapshot;
 
-  MonitoredNode(String node, long creation, PeerKind kind, Now now) {
+  MonitoredNode(String node, long creation, PeerKind kind, Deadlines deadlines, Now now) {
+    this.deadlines = deadlines;
     this.kind = kind;
     this.node = node;
     this.creation = creation;
@@ -74,6 +77,14 @@ final class MonitoredNode {
 
   void showsKind(PeerKind shown) {
     kind = shown;
+  }
+
+  Deadlines deadlines() {
+    return deadlines;
+  }
+
+  void setDeadlines(Deadlines next) {
+    deadlines = next;
   }
 
   NodeStatus status() {
@@ -117,6 +128,7 @@ final class MonitoredNode {
   }
 
   void connected() {
+    address.handleReached();
     contact = isConnected() ? contact : Contact.ANSWERING;
   }
 
@@ -134,6 +146,9 @@ final class MonitoredNode {
   /** It has answered that member, or with null this node. */
   void heardBy(@Nullable String member) {
     via = member;
+    if (member == null) {
+      address.handleReached();
+    }
   }
 
   @Nullable String firstHop() {

@@ -5,6 +5,7 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Contact;
 import dev.starling.core.port.DialFailure;
@@ -17,6 +18,8 @@ import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.SlownessView;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -62,6 +65,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeMonitor implements Protocol {
 
+  private final String self;
+  private final RandomGenerator random;
   private final HealthConfig config;
   private final ProtocolEffects effects;
   private final PeerView peers;
@@ -100,13 +105,15 @@ public final class NodeMonitor implements Protocol {
     this.hasPartialView = hasPartialView;
     this.listener = listener;
     this.config = config;
+    this.self = self;
+    this.random = random;
     this.effects = effects;
     this.deadlines = new Deadlines(config);
     this.schedule = new WatchSchedule(self, deadlines);
-    this.membership = new Membership(members, schedule, deadlines);
-    this.probes = new IndirectProbes(members, schedule, deadlines, random, effects);
+    this.membership = new Membership(members, schedule);
+    this.probes = new IndirectProbes(members, schedule, peers, random, effects);
     this.ended = new EndedIncarnations(deadlines.downAfterNanos);
-    this.indirect = new IndirectHealth(this, members, schedule, deadlines, ended);
+    this.indirect = new IndirectHealth(this, members, schedule, deadlines, peers, ended);
   }
 
   /** Returns the current members, for reading. */
@@ -159,7 +166,7 @@ public final class NodeMonitor implements Protocol {
       ping(now, known);
       return true;
     }
-    MonitoredNode member = new MonitoredNode(peer.node(), peer.creation(), kind, now);
+    MonitoredNode member = new MonitoredNode(peer.node(), peer.creation(), kind, deadlines, now);
     member.silence.beginAt(silentSinceNanos);
     boolean added = add(now, member);
     if (added) {
@@ -244,11 +251,22 @@ public final class NodeMonitor implements Protocol {
     }
   }
 
-  /** The process of a node has certainly ended. Ignored if the node is connected. */
+  /** The address of a node has refused a dial. Ignored if the node is connected. */
   public void handleConfirmedDown(Now now, String node, DownReason reason) {
     MonitoredNode member = members.get(node);
-    if (member != null && !member.isConnected()) {
+    if (member == null || member.isConnected()) {
+      return;
+    }
+    if (!peers.wasAtItsAddress(node)) {
+      member.address.distrust();
+    }
+    boolean isProof = member.address.handleRefusal(now, reason);
+    boolean isHeard =
+        member.hasPath() || member.silence.nanos(now.nanos()) < member.deadlines().probeAfterNanos;
+    if (isProof || (member.address.refusal() != null && !isHeard)) {
       declareDown(now, member, reason);
+    } else {
+      handleUnreachable(now, node);
     }
   }
 
@@ -292,18 +310,81 @@ public final class NodeMonitor implements Protocol {
     }
   }
 
-  /** This node answers a ping of a member. Its own ping goes along if that is nearly due. */
-  public void handlePinged(Now now, String node) {
+  /**
+   * This node answers a ping of a member. Its own ping goes along if that is nearly due.
+   *
+   * @param rttMicros what the member has measured with the last answer of this node, or 0. That
+   *     shows a link that works in both directions, and stands in for a ping of this node
+   * @return the number of the ping that thereby counts as answered
+   */
+  public OptionalLong handlePinged(Now now, String node, long rttMicros) {
     MonitoredNode member = members.get(node);
     if (member == null || !member.isConnected()) {
-      return;
+      return OptionalLong.empty();
     }
-    member.pings.received();
-    if (schedule.isPingNearlyDue(now, member)
-        && !schedule.skipsPing(now, member, this::votesWith)) {
+    long waitNanos = member.deadlines().intervalNanos / 2 * 3;
+    boolean isFresh = member.pings.received(now.nanos()) <= waitNanos;
+    if (rttMicros > 0 && isFresh && member.deadlines().sharesPings() && member.isReachable()) {
+      member.pings.sent(
+          ++lastSequence, now.nanos() - 1_000 * Math.min(rttMicros, waitNanos / 1_000));
+      member.pings.sendNextAt(now.nanos() + waitNanos);
+      return OptionalLong.of(lastSequence);
+    }
+    if (schedule.isPingNearlyDue(now, member)) {
       subtractOwnDelay(now);
       ping(now, member);
     }
+    return OptionalLong.empty();
+  }
+
+  /**
+   * Sets the times of the link to a connected member. Shorter ones are only taken at the moment of
+   * an answer, or a silence that was in order would count against it.
+   */
+  void setPace(Now now, String node, Deadlines next) {
+    MonitoredNode member = members.get(node);
+    if (member == null || Objects.equals(next.pace(), member.deadlines().pace())) {
+      return;
+    }
+    long addedNanos = next.intervalNanos - member.deadlines().intervalNanos;
+    if (addedNanos < 0 && member.pings.isMeasured() && !member.pings.hasJustAnswered(now.nanos())) {
+      return;
+    }
+    member.setDeadlines(next);
+    if (addedNanos < 0) {
+      member.silence.beginAt(now.nanos());
+      member.pings.sendNextNoLaterThan(now.nanos() + random.nextLong(next.intervalNanos));
+    } else if (addedNanos > 0 && member.pings.isMeasured()) {
+      // Otherwise the pings of all links would stay as close together as they were.
+      member.pings.sendNextAt(
+          now.nanos() + member.pings.untilNextNanos(now.nanos()) + random.nextLong(addedNanos));
+    } else if (!member.pings.isMeasured()) {
+      member.pings.sendNextNoLaterThan(schedule.nextPingNanos(now.nanos(), member, members));
+    }
+    schedule.memberChanged(member);
+    schedule.touch(member);
+    listener.handlePace(node, next.pace());
+  }
+
+  /** A new connection begins with the pace of the last one. */
+  void announcePace(String node) {
+    listener.handlePace(node, membership.pace(node));
+  }
+
+  /** Returns the times of the settings of this node. */
+  Deadlines deadlines() {
+    return deadlines;
+  }
+
+  List<MonitoredNode> connected() {
+    return members.connected();
+  }
+
+  /** Returns how many members share a link with partial views; 1 without them. */
+  double membersForEachLink() {
+    return hasPartialView.getAsBoolean()
+        ? members.size() / Math.max(1.0, members.connected().size())
+        : 1;
   }
 
   /** A helper got an answer from a node that this node had asked it to ping. */
@@ -369,8 +450,7 @@ public final class NodeMonitor implements Protocol {
       if (!member.isConnected() || !schedule.isPingDue(now, member)) {
         continue;
       }
-      if ((member.pings.awaitedSinceNanos() != null && sparesPings())
-          || schedule.skipsPing(now, member, this::votesWith)) {
+      if (member.pings.awaitedSinceNanos() != null && (member.pings.isJammed() || sparesPings())) {
         member.pings.sendNextAt(schedule.nextPingNanos(now.nanos(), member, members));
         schedule.touch(member);
       } else {
@@ -385,7 +465,7 @@ public final class NodeMonitor implements Protocol {
   }
 
   /** Returns whether both this node and that one may be voters. */
-  private boolean votesWith(String node) {
+  boolean votesWith(String node) {
     List<String> voters = election.get().voterNames();
     return election.get().votes() && (voters.isEmpty() || voters.contains(node));
   }
@@ -409,20 +489,26 @@ public final class NodeMonitor implements Protocol {
     indirect.relyOnPath(now, member);
     long silentNanos = member.silence.nanos(now.nanos());
     if (member.isDown()) {
-      if (member.isConnected() && silentNanos >= deadlines.suspectAfterNanos) {
+      if (member.isConnected() && silentNanos >= member.deadlines().suspectAfterNanos) {
         disconnectUnlessHeard(now, member);
       }
       if (!member.isConnected()
-          && now.nanos() - member.downSinceNanos() >= deadlines.forgetAfterNanos) {
+          && now.nanos() - member.downSinceNanos() >= member.deadlines().forgetAfterNanos) {
         forget(now, member);
       }
       return;
     }
-    if (silentNanos >= deadlines.downAfterNanos) {
+    DownReason refusal = member.address.refusal();
+    if (refusal != null && silentNanos >= member.deadlines().suspectAfterNanos) {
+      declareDown(now, member, refusal);
+      return;
+    }
+    if (silentNanos >= member.deadlines().downAfterNanos) {
       declareDown(now, member, DownReason.TIMEOUT);
       return;
     }
-    if (silentNanos >= deadlines.suspectAfterNanos && member.status() == NodeStatus.HEALTHY) {
+    if (silentNanos >= member.deadlines().suspectAfterNanos
+        && member.status() == NodeStatus.HEALTHY) {
       setStatus(now, member, NodeStatus.SUSPECT);
     }
     checkContact(now, member);
@@ -436,9 +522,9 @@ public final class NodeMonitor implements Protocol {
   private void disconnectUnlessHeard(Now now, MonitoredNode member) {
     long silentNanos = peers.silentNanos(member.node);
     Long awaitedSince = member.pings.awaitedSinceNanos();
-    if (silentNanos < deadlines.suspectAfterNanos
+    if (silentNanos < member.deadlines().suspectAfterNanos
         && awaitedSince != null
-        && now.nanos() - awaitedSince < deadlines.downAfterNanos) {
+        && now.nanos() - awaitedSince < member.deadlines().downAfterNanos) {
       member.silence.beginAt(now.nanos() - silentNanos);
       schedule.touch(member);
     } else {
@@ -449,10 +535,10 @@ public final class NodeMonitor implements Protocol {
 
   private void checkContact(Now now, MonitoredNode member) {
     if (member.contact() == Contact.SILENT
-        || deadlines.untilUnansweredNanos(member, now.nanos()) > 0) {
+        || member.deadlines().untilUnansweredNanos(member, now.nanos()) > 0) {
       return;
     }
-    boolean silent = peers.silentNanos(member.node) >= deadlines.unansweredAfterNanos;
+    boolean silent = peers.silentNanos(member.node) >= member.deadlines().unansweredAfterNanos;
     Contact contact = silent ? Contact.SILENT : Contact.UNANSWERED;
     if (member.changeContact(contact)) {
       changed(member);
@@ -465,7 +551,7 @@ public final class NodeMonitor implements Protocol {
       return;
     }
     Silence.Traffic traffic =
-        member.silence.takeTraffic(now, peers.silentNanos(member.node), deadlines);
+        member.silence.takeTraffic(now, peers.silentNanos(member.node), member.deadlines());
     if (traffic != Silence.Traffic.NONE) {
       changed(member);
     }
@@ -476,14 +562,27 @@ public final class NodeMonitor implements Protocol {
 
   private void ping(Now now, MonitoredNode member) {
     long sequence = ++lastSequence;
+    boolean leads =
+        peers.isLeaf() || (!peers.isLeaf(member.node) && self.compareTo(member.node) < 0);
+    boolean vouches =
+        member.deadlines().sharesPings() && leads && member.pings.awaitedSinceNanos() == null;
     member.pings.sendNextAt(schedule.nextPingNanos(now.nanos(), member, members));
     member.pings.sent(sequence, now.nanos());
     changed(member);
     listener.handlePinging(member.node, member.kind(), sequence);
+    if (member.kind() == PeerKind.STARLING) {
+      effects.send(
+          member.node,
+          new SessionMessage.Ping(sequence, vouches ? member.pings.lastRttNanos() / 1_000 : 0));
+    }
   }
 
   void alive(Now now, MonitoredNode member) {
     subtractOwnDelay(now);
+    if (member.via() != null) {
+      member.address.doubt();
+      member.address.handleHearsay(now, member.deadlines().suspectAfterNanos);
+    }
     // A connected member that only others have heard still owes this node an answer.
     boolean isHearsay = member.isConnected() && member.via() != null;
     // Reset the silence first, because the schedule uses it to choose the time of the next ping.
@@ -491,8 +590,11 @@ public final class NodeMonitor implements Protocol {
     schedule.answered(now, member, members);
     long untilPing =
         member.isConnected() ? Math.max(member.pings.untilNextNanos(now.nanos()), 0) : 0;
-    untilPing = isHearsay ? Math.min(untilPing, deadlines.intervalNanos) : untilPing;
-    long lastWait = Math.min(untilPing, deadlines.intervalNanos);
+    untilPing =
+        isHearsay || member.deadlines().paced
+            ? Math.min(untilPing, member.deadlines().intervalNanos)
+            : untilPing;
+    long lastWait = Math.min(untilPing, member.deadlines().intervalNanos);
     member.silence.beginAt(now.nanos() + untilPing - lastWait + lastWait / 2);
     if (member.status() == NodeStatus.HEALTHY) {
       changed(member);

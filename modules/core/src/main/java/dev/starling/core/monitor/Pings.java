@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The pings to one member: when the next is due, and what the answers have shown. */
 final class Pings {
+private static final int FEW = 8;
+
   /**
    * A starting JVM answers slowly on any link. For this time after a member joins, slow round-trip
    * times are therefore ignored, unless a fast one was already measured.
@@ -24,7 +26,11 @@ final class Pings {
   /** When its last answer arrived; valid if {@link #proven}. */
   private long answeredNanos;
 
-  private long pingedNanos;
+  private long lastRttNanos;
+  private boolean jammed;
+
+  /** When it last pinged this node on this connection; null if it has not. */
+  private @Nullable Long receivedNanos;
 
   private long leastRttNanos = Long.MAX_VALUE;
 
@@ -65,13 +71,35 @@ final class Pings {
     extraPings = count;
   }
 
+  /** Sets whether answers are more likely late than lost. */
+  void setJammed(boolean next) {
+    jammed = next;
+  }
+
+  boolean isJammed() {
+    return jammed;
+  }
+
+  /** Returns the last round trip, or before the first answer what it will be at least. */
+  long currentRttNanos(long nowNanos) {
+    return proven || awaitedSinceNanos == null ? lastRttNanos : nowNanos - awaitedSinceNanos;
+  }
+
   boolean hasExtra() {
     return extraPings > 0;
   }
 
-  /** The member has pinged this node. */
-  void received() {
+  /** The member has pinged this node. Returns the time since it last did. */
+  long received(long nowNanos) {
+    long gapNanos = receivedNanos == null ? Long.MAX_VALUE : nowNanos - receivedNanos;
+    receivedNanos = nowNanos;
     hasPinged = true;
+    return gapNanos;
+  }
+
+  /** Returns 0 before the first answer. */
+  long lastRttNanos() {
+    return lastRttNanos;
   }
 
   boolean hasPinged() {
@@ -91,6 +119,7 @@ final class Pings {
 
   /** The connection has ended. */
   void abandon() {
+    receivedNanos = null;
     awaitedSinceNanos = null;
     log.abandon();
   }
@@ -98,7 +127,6 @@ final class Pings {
   void sent(long sequence, long nowNanos) {
     extraPings = Math.max(0, extraPings - 1);
     log.sent(sequence, nowNanos);
-    pingedNanos = nowNanos;
     hasPinged = false;
     if (awaitedSinceNanos == null) {
       awaitedSinceNanos = nowNanos;
@@ -114,6 +142,7 @@ final class Pings {
     // Answers that a stall has held back arrive much closer together than their pings were sent.
     boolean inBurst = proven && nowNanos - answeredNanos < (nowNanos - rtt - provenNanos) / 4;
     answeredNanos = nowNanos;
+    lastRttNanos = rtt;
     leastRttNanos = Math.min(leastRttNanos, rtt);
     if (!proven || nowNanos - rtt - provenNanos > 0) {
       provenNanos = nowNanos - rtt;
@@ -153,10 +182,6 @@ final class Pings {
     return leastRttNanos;
   }
 
-  long sincePingNanos(long nowNanos) {
-    return nowNanos - pingedNanos;
-  }
-
   double loss(long nowNanos) {
     return log.lossOfLink(nowNanos);
   }
@@ -173,4 +198,11 @@ final class Pings {
   Rtt rtt() {
     return rtts.snapshot();
   }
+
+  boolean hasJustAnswered(long nowNanos) {
+    return proven && answeredNanos == nowNanos;
+  }
+
+/** Returns whether there are too few answers to know the round trip of the empty path. */
+boolean isNew() { return rtts.size() < FEW; }
 }

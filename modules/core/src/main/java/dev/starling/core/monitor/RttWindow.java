@@ -65,4 +65,6 @@ final class RttWindow {
     System.arraycopy(ring, 0, history, size - next, next);
     return Rtt.of(history);
   }
+
+int size() { return size; }
 }

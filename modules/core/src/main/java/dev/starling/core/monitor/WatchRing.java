@@ -45,7 +45,7 @@ final class WatchRing {
     if (old != null) {
       ring.remove(old);
     }
-    if (member.isConnected() && !member.isDown()) {
+    if (member.isConnected() && !member.isDown() && !member.deadlines().paced) {
       Place place = place(member.node, member.kind() == PeerKind.STARLING);
       places.put(member.node, place);
       ring.add(place);

@@ -5,7 +5,6 @@ import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Decides which members are watched, which means pinged in every interval, and when each member has
@@ -29,11 +28,8 @@ final class WatchSchedule {
   /** From this round-trip time on, a link may be slow enough for the packets of pings to count. */
   private static final long FAR_NANOS = 10_000_000;
 
-  /** A link that has ever answered faster has room for pings, whoever fills its queue. */
-  private static final long NARROW_NANOS = 300_000_000;
-
-  /** From this round-trip time on, the packets on such a link wait for each other. */
-  private static final long JAM_NANOS = 800_000_000;
+  /** A link is no path for others until it is measured, however slow its pace is. */
+  private static final long MEASURING_NANOS = 3_000_000_000L;
 
   private final String self;
   private final Deadlines deadlines;
@@ -101,6 +97,7 @@ final class WatchSchedule {
    */
   boolean isSilenceKnown(MonitoredNode member) {
     return ring.watches(member.node)
+        || member.deadlines().paced
         || member.silence.isAlerted()
         || member.isAlwaysWatched()
         || member.status() != NodeStatus.HEALTHY
@@ -133,6 +130,10 @@ final class WatchSchedule {
    * together, a few times per interval, because waking for one takes longer than sending it.
    */
   long nextPingNanos(long nowNanos, MonitoredNode member, MemberList members) {
+    if (member.deadlines().paced) {
+      long nanos = member.deadlines().intervalNanos;
+      return nowNanos + (member.pings.isMeasured() ? nanos : Math.min(nanos, MEASURING_NANOS));
+    }
     long pace = isPingedOften(nowNanos, member) ? 1 : ring.unwatchedPace();
     long nextNanos = nowNanos + pace * deadlines.intervalNanos;
     if (pace == 1 && follows(member)) {
@@ -149,6 +150,7 @@ final class WatchSchedule {
    */
   private boolean follows(MonitoredNode member) {
     return member.pings.hasPinged()
+        && !member.deadlines().paced
         && member.contact() == Contact.ANSWERING
         && self.compareTo(member.node) > 0
         && member.pings.medianNanos(1) >= FAR_NANOS;
@@ -160,31 +162,21 @@ final class WatchSchedule {
         && follows(member);
   }
 
-  /**
-   * Returns whether to leave out this ping, as every second one on a narrow link that is jammed. In
-   * a queue, each ping, answer and acknowledgement takes its own packet, and on a half-duplex radio
-   * these alone keep the queue from draining.
-   */
-  boolean skipsPing(Now now, MonitoredNode member, Predicate<String> votesWith) {
-    long intervalNanos = deadlines.intervalNanos;
-    return member.pings.leastRttNanos() >= NARROW_NANOS
-        && member.pings.medianNanos(1) >= Math.max(JAM_NANOS, intervalNanos / 2)
-        && member.pings.sincePingNanos(now.nanos()) < 3 * intervalNanos / 2
-        && 4 * intervalNanos <= deadlines.suspectAfterNanos // The gap must not look like silence.
-        && !votesWith.test(member.node);
-  }
-
   boolean isPingDue(Now now, MonitoredNode member) {
     long untilPing = member.pings.untilNextNanos(now.nanos());
-    return untilPing <= 0
-        || (untilPing > deadlines.intervalNanos + slackNanos && isPingedOften(now.nanos(), member));
+    return untilPing <= 0 || (isPingFar(now.nanos(), member) && isPingedOften(now.nanos(), member));
+  }
+
+  /** Returns whether its next ping is that of a member that is not watched. */
+  private boolean isPingFar(long nowNanos, MonitoredNode member) {
+    return !member.deadlines().paced
+        && member.pings.untilNextNanos(nowNanos) > deadlines.intervalNanos + slackNanos;
   }
 
   /** Returns when a member has to be checked at the latest. */
   private long dueNanos(MonitoredNode member) {
-    long wait = deadlines.untilAnyNanos(member, asOfNanos);
-    if (member.isConnected()
-        && member.pings.untilNextNanos(asOfNanos) > deadlines.intervalNanos + slackNanos) {
+    long wait = member.deadlines().untilAnyNanos(member, asOfNanos);
+    if (member.isConnected() && isPingFar(asOfNanos, member)) {
       // A member that is silent for more than an interval is watched from then on.
       long untilWatched = deadlines.intervalNanos + 1 - member.silence.nanos(asOfNanos);
       wait = Math.min(wait, isPingedOften(asOfNanos, member) ? 0 : untilWatched);

@@ -13,7 +13,9 @@ public enum DialFailure {
   /** It rejected the handshake, for example because of the cookie or the flags. */
   REJECTED(false),
   /** The other side is connecting to this node, or has done so. */
-  SUPERSEDED(false);
+  SUPERSEDED(false),
+  /** Its host has answered, but the handshake did not end in time. */
+  STALLED(false);
 
   private final boolean confirmsDeath;
 

@@ -1,10 +1,11 @@
 package dev.starling.core.port;
 
 import dev.starling.core.api.PeerKind;
+import org.jspecify.annotations.Nullable;
 
 /** What each {@link Protocol} is told of pings and dials, at the moment at which it happens. */
 public interface HealthListener {
-  /** The monitor pings a member. The links are told last, and send the ping. */
+  /** The monitor pings a member. For a plain BEAM node, the links send that ping. */
   default void handlePinging(String node, PeerKind kind, long sequence) {}
 
   /**
@@ -16,6 +17,9 @@ public interface HealthListener {
 
   /** A connection has stopped answering, has fallen silent, or answers again. */
   default void handleContact(Now now, String node, Contact contact) {}
+
+  /** The pace of a connection has changed; null if it keeps to the settings of this node again. */
+  default void handlePace(String node, @Nullable Pace pace) {}
 
   /** A member may have changed between answering this node and answering only others. */
   default void handleReachabilityChanged(Now now, String node) {}

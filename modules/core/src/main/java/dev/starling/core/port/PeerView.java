@@ -21,6 +21,16 @@ public interface PeerView {
   /** See {@link Transport#silentNanos}. */
   long silentNanos(String node);
 
+  /** Same as {@link #silentNanos}, less the time that the slow {@link Pace} of a link explains. */
+  default long overdueNanos(String node) {
+    return silentNanos(node);
+  }
+
+  /** See {@link Transport#wasAtItsAddress}. */
+  default boolean wasAtItsAddress(String node) {
+    return true;
+  }
+
   /** Returns whether a connected node has not become a member yet. */
   boolean isAnyoneJoining();
 

@@ -1,5 +1,7 @@
 package dev.starling.core.port;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Connections to other nodes. Calls return immediately. Their results are later inputs to the core,
  * never made within the call.
@@ -41,4 +43,15 @@ public interface Transport {
 
   /** Pings a plain BEAM node, as {@code net_adm:ping} does. */
   void pingBeam(String node, long sequence);
+
+  /** A connection with a pace sends no ticks, and may be silent until its node is down. */
+  default void setPace(String node, @Nullable Pace pace) {}
+
+  /**
+   * Returns false if a node had dialed in for its last connection, and its name does not seem to
+   * lead to it, as behind NAT.
+   */
+  default boolean wasAtItsAddress(String node) {
+    return true;
+  }
 }

@@ -12,7 +12,8 @@ import java.util.Set;
 
 /**
  * Passes the round-trip times and losses of the {@link NodeMonitor} to the {@link CommsManager}:
- * after the first answer of a node, and then after each ping.
+ * after the first answer of a node, and then after each ping. A link with a pace is sampled at each
+ * answer, since only one of its ends may ping.
  */
 public final class LinkSampler implements Protocol {
   /** Number of round-trip times from which the quality of a link is computed. */
@@ -33,12 +34,15 @@ public final class LinkSampler implements Protocol {
 
   @Override
   public void handlePinging(String node, PeerKind kind, long sequence) {
-    pinged.add(node);
+    if (members.pace(node) == null) {
+      pinged.add(node);
+    }
   }
 
   @Override
   public void handleAnswered(Now now, String node, PeerKind kind, long sequence) {
-    if (sequence != SessionManager.FIRST_PING && !comms.isMeasured(node)) {
+    if (sequence != SessionManager.FIRST_PING
+        && (!comms.isMeasured(node) || members.pace(node) != null)) {
       sample(now, node);
     }
   }

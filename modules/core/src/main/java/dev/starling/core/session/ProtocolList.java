@@ -11,10 +11,12 @@ import dev.starling.core.port.Ending;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.HealthListener;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Pace;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.Timed;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Passes each call to all protocols of a node, and each message to the one that reads it. */
 public final class ProtocolList implements Protocol {
@@ -175,6 +177,11 @@ public final class ProtocolList implements Protocol {
   @Override
   public void handleForgotten(String node) {
     listeners.forEach(each -> each.handleForgotten(node));
+  }
+
+  @Override
+  public void handlePace(String node, @Nullable Pace pace) {
+    listeners.forEach(each -> each.handlePace(node, pace));
   }
 
   @Override

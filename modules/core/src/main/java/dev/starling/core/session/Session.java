@@ -39,6 +39,9 @@ public final class Session implements LinkPeer {
 
   boolean member;
 
+  /** By how much its pace makes it more silent than other peers. */
+  long quietNanos;
+
   Session(ConnectedPeer peer, Rights all, long joinNanos, long handshakeStartNanos) {
     this.peer = peer;
     this.rights = all.of(peer.node());

@@ -16,6 +16,7 @@ import dev.starling.core.port.Ending;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.HealthListener;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Pace;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
@@ -227,7 +228,14 @@ public final class SessionManager implements Timed, HealthListener {
     @Override
     public void handle(SessionMessage.Ping ping) {
       links.send(from, new SessionMessage.Pong(ping.sequence()));
-      monitor.handlePinged(now, from);
+      monitor
+          .handlePinged(now, from, ping.rttMicros())
+          .ifPresent(sequence -> handleAnswer(now, from, PeerKind.STARLING, sequence));
+    }
+
+    @Override
+    public void handle(SessionMessage.Crowd crowd) {
+      protocols.handleMessage(now, from, crowd);
     }
 
     @Override
@@ -377,6 +385,11 @@ public final class SessionManager implements Timed, HealthListener {
       problems.occurred(now, Problem.Kind.PEER, "members", 1, text);
       close(now, session.node());
     }
+  }
+
+  @Override
+  public void handlePace(String node, @Nullable Pace pace) {
+    sessions.setPace(node, pace);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.leaf.KnownLeaves;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
+import dev.starling.core.port.Pace;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Transport;
 import java.util.Collection;
@@ -93,6 +94,25 @@ public final class Sessions implements PeerView {
   @Override
   public long silentNanos(String node) {
     return transport.silentNanos(node);
+  }
+
+  @Override
+  public long overdueNanos(String node) {
+    Session session = sessions.get(node);
+    return Math.max(0, silentNanos(node) - (session == null ? 0 : session.quietNanos));
+  }
+
+  void setPace(String node, @Nullable Pace pace) {
+    Session session = sessions.get(node);
+    if (session != null) {
+      session.quietNanos = pace == null ? 0 : pace.intervalNanos();
+      transport.setPace(node, pace);
+    }
+  }
+
+  @Override
+  public boolean wasAtItsAddress(String node) {
+    return transport.wasAtItsAddress(node);
   }
 
   @Override

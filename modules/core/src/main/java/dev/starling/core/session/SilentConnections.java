@@ -1,9 +1,11 @@
 package dev.starling.core.session;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.monitor.Upkeep;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Pace;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.SlownessView;
 import dev.starling.core.port.Transport;
@@ -13,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dials again beside each connection that does not answer, until it answers or ends. TCP doubles
@@ -44,6 +47,7 @@ public final class SilentConnections implements Protocol {
   /** When each connection was established, unless it has been unanswered since. */
   private final Map<String, Long> connectedNanos = new HashMap<>();
 
+  private final Map<String, Pace> paces = new HashMap<>();
   private final Set<String> unanswered = new HashSet<>();
   private final Set<String> dialing = new HashSet<>();
 
@@ -73,8 +77,14 @@ public final class SilentConnections implements Protocol {
 
   @Override
   public void handleDisconnected(Now now, String node) {
+    paces.remove(node);
     connectedNanos.remove(node);
     handleAnswering(node);
+  }
+
+  @Override
+  public void handlePace(String node, @Nullable Pace pace) {
+    paces.compute(node, (any, before) -> pace);
   }
 
   @Override
@@ -93,7 +103,7 @@ public final class SilentConnections implements Protocol {
     }
     Long sinceNanos = connectedNanos.remove(node);
     if (sinceNanos != null && !slowness.isSlow() && now.nanos() - sinceNanos < 5 * quietNanos / 2) {
-      problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
+      reportStall(now, node);
     }
   }
 
@@ -109,8 +119,14 @@ public final class SilentConnections implements Protocol {
     if (dialing.remove(node) && unanswered.contains(node)) {
       dueNanos.put(node, now.nanos() + PAUSE_NANOS + slowness.patienceNanos());
       if (succeeded && !resumed.add(node)) {
-        problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
+        reportStall(now, node);
       }
+    }
+  }
+
+  private void reportStall(Now now, String node) {
+    if (!Upkeep.isCrowded(problems)) {
+      problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
     }
   }
 
@@ -120,7 +136,8 @@ public final class SilentConnections implements Protocol {
       String node = dueNanos.keySet().iterator().next();
       dueNanos.remove(node);
       dialing.add(node);
-      transport.redial(node, quietNanos);
+      Pace pace = paces.get(node);
+      transport.redial(node, pace == null ? quietNanos : pace.unansweredAfterNanos());
     }
   }
 

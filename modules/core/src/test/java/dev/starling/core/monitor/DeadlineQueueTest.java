@@ -2,6 +2,7 @@ package dev.starling.core.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
@@ -51,7 +52,13 @@ class DeadlineQueueTest {
   private void add(long nowNanos) {
     String node = "n" + born++ % 50;
     members.stream().filter(m -> m.node.equals(node)).toList().forEach(this::forget);
-    MonitoredNode member = new MonitoredNode(node, born, PeerKind.STARLING, new Now(nowNanos, 0));
+    MonitoredNode member =
+        new MonitoredNode(
+            node,
+            born,
+            PeerKind.STARLING,
+            new Deadlines(HealthConfig.DEFAULT),
+            new Now(nowNanos, 0));
     members.add(member);
     dueNanos.put(member, nowNanos);
     schedule.touch(member);

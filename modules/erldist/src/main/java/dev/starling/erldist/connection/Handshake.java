@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.StalledHandshakes;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +123,7 @@ abstract sealed class Handshake permits Initiator, Acceptor {
   final List<HandshakeEffect> timedOut() {
     List<HandshakeEffect> effects = new ArrayList<>(1);
     if (!over) {
-      fail(effects, ConnectFailure.TIMEOUT, expectedMessage() + " did not come in time");
+      fail(effects, ConnectFailure.TIMEOUT, expectedMessage() + StalledHandshakes.MESSAGE);
     }
     return effects;
   }

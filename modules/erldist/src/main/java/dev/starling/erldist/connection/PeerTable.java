@@ -304,17 +304,19 @@ final class PeerTable implements TcpConnection.Table {
 
   /** On a narrow link, a dozen packets for EPMD would jam the first messages of a connection. */
   private void lookUp(String node, Channel channel) {
+    TcpConnection connection = connections.get(node);
+    if (connection == null) {
+      return;
+    }
+    Runnable lookup = new AddressCheck(connection, settings.resolver());
     long roundTripNanos = SocketTransport.of(settings.eventLoop()).roundTripNanos(channel);
     if (roundTripNanos < FAR_NANOS) {
-      settings.resolver().resolve(node);
+      lookup.run();
     } else {
       Future<?> later =
           settings
               .eventLoop()
-              .schedule(
-                  () -> settings.resolver().resolve(node),
-                  FAR_LOOKUP_ROUND_TRIPS * roundTripNanos,
-                  TimeUnit.NANOSECONDS);
+              .schedule(lookup, FAR_LOOKUP_ROUND_TRIPS * roundTripNanos, TimeUnit.NANOSECONDS);
       channel.closeFuture().addListener(ended -> later.cancel(false));
     }
   }

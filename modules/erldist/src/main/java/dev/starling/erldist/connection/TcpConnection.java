@@ -13,6 +13,8 @@ import io.netty.channel.Channel;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,8 @@ final class TcpConnection implements Connection, PacedConnection {
 
   private long lastReceivedNanos = System.nanoTime();
 
+  private final AtomicBoolean atItsAddress = new AtomicBoolean(true);
+  private long allowedSilenceNanos;
   private boolean overflowed;
   private boolean ended;
 
@@ -141,7 +145,9 @@ final class TcpConnection implements Connection, PacedConnection {
 
   /** Handshakes do not count as input, or a path that carries nothing else would never fail. */
   private long untilTooLateNanos() {
-    return overflowed ? 0 : settings.resumeWithin().toNanos() - silentNanos();
+    return overflowed
+        ? 0
+        : Math.max(settings.resumeWithin().toNanos(), allowedSilenceNanos) - silentNanos();
   }
 
   /** Goes on with another socket. Returns false if the agreement does not fit this connection. */
@@ -301,6 +307,20 @@ final class TcpConnection implements Connection, PacedConnection {
     end(CloseReason.LOCAL);
   }
 
+  @Override
+  public void allowSilence(Duration silence) {
+    allowedSilenceNanos = silence.toNanos();
+  }
+
+  @Override
+  public BooleanSupplier isAtItsAddress() {
+    return atItsAddress::get;
+  }
+
+  void setAtItsAddress(boolean there) {
+    atItsAddress.set(there);
+  }
+
   /** Handles one tick of the endpoint's ticker. */
   void tick() {
     if (ended) {
@@ -313,7 +333,9 @@ final class TcpConnection implements Connection, PacedConnection {
     // A peer that keeps accepting a large message is alive, even if it is too busy to send ticks.
     boolean accepting = pending && wrote;
     TickCounter.Action action =
-        ticks.tick(peer.visible(), receivedSinceTick || accepting, wrote, pending);
+        silentNanos() < allowedSilenceNanos
+            ? ticks.skip()
+            : ticks.tick(peer.visible(), receivedSinceTick || accepting, wrote, pending);
     receivedSinceTick = false;
     switch (action) {
       case NOTHING -> {}

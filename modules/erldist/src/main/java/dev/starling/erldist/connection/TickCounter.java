@@ -33,4 +33,10 @@ final class TickCounter {
     boolean due = (!wrote && !pending) || (!visible && !received);
     return due ? Action.SEND_TICK : Action.NOTHING;
   }
+
+  /** Passes a tick of a connection that is watched by other means. */
+  Action skip() {
+    silentTicks = 0;
+    return Action.NOTHING;
+  }
 }

@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.StalledHandshakes;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.nio.channels.ClosedChannelException;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Explains why a TLS handshake failed, and on which side. */
 final class TlsFailures {
   static final String NO_ANSWER =
-      "the peer does not answer the TLS handshake; does it use TLS?"
+      StalledHandshakes.TLS
+          + "; does it use TLS?"
           + " If so, the path may drop large packets: lower the MTU";
 
   private static final String ALERT = "Received fatal alert: ";

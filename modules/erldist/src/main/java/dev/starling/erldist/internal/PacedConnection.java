@@ -1,6 +1,8 @@
 package dev.starling.erldist.internal;
 
 import dev.starling.erldist.term.Pid;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -9,6 +11,7 @@ import java.util.function.Predicate;
  * as fast as the kernel takes them, and fill every buffer on the path. Used on the event loop.
  */
 public interface PacedConnection {
+
   /** Returns the number of bytes that are sent, or that nothing can overtake any more. */
   long streamBytes();
 
@@ -27,4 +30,15 @@ public interface PacedConnection {
    * @return false if none of them has anything waiting
    */
   boolean release(Predicate<Pid> senders, int fragmentBytes);
+
+  /**
+   * Both ends watch the connection by other means. It then sends no ticks, and outlasts that much
+   * silence. Zero restores the settings of the endpoint.
+   */
+  void allowSilence(Duration silence);
+
+  /**
+   * Tells whether the name of the peer seems to lead to it, also after the connection has ended.
+   */
+  BooleanSupplier isAtItsAddress();
 }

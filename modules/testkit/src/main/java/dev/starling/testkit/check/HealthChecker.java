@@ -7,6 +7,7 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
+import dev.starling.core.port.Pace;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
@@ -234,7 +235,7 @@ public final class HealthChecker implements Observer {
       boolean hasTraffic =
           input.kind() == CoreInput.Kind.TIMER
               && self.awakeNanos() - peers.get(node).latestSignNanos
-                  < CONFIG.suspectAfter().toNanos();
+                  < CONFIG.suspectAfter().toNanos() + stretchNanos(node);
       check(
           input.isAnswerOf(node)
               || input.isReportAbout(node)
@@ -322,6 +323,14 @@ public final class HealthChecker implements Observer {
     peer.latestSignNanos = self.awakeNanos();
   }
 
+  /** Returns by how much the pace of a link delays the verdicts on a node at most. */
+  private long stretchNanos(String node) {
+    Pace pace = self.core().monitor().members().pace(node);
+    return pace == null
+        ? 0
+        : pace.downAfterNanos() - CONFIG.downAfter().toNanos() + pace.intervalNanos();
+  }
+
   private void checkSuspect(SwarmEvent.StatusChange change) {
     boolean unreachable =
         input.kind() == CoreInput.Kind.DIAL_FAILED && change.node().equals(input.about());
@@ -345,7 +354,7 @@ public final class HealthChecker implements Observer {
               input);
       case REFUSED, NAME_GONE ->
           check(
-              input.kind() == CoreInput.Kind.DIAL_FAILED
+              (input.kind() == CoreInput.Kind.DIAL_FAILED || input.kind() == CoreInput.Kind.TIMER)
                   && !world.isAlive(peers.get(node).creation),
               "%s is down on %s, but it runs",
               node,
@@ -392,7 +401,8 @@ public final class HealthChecker implements Observer {
         recordRelayReport(peer, awake);
       }
       check(
-          peer.status == NodeStatus.DOWN || peer.latestSignNanos >= earliestNanos,
+          peer.status == NodeStatus.DOWN
+              || peer.latestSignNanos >= earliestNanos - stretchNanos(peer.node),
           "%s is %s, but has sent nothing recently",
           peer.node,
           peer.status);

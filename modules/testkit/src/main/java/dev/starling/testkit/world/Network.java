@@ -89,10 +89,12 @@ final class Network {
             TICK_TIMEOUT_NANOS,
             () -> {
               SimulatedProcess listener = world.process(to);
+              VirtualConnection open = connection(to, from);
               if (wire.isCut()
                   && wire.cuts() == cut
                   && listener != null
-                  && connection(to, from) != null) {
+                  && open != null
+                  && open.needsTicks(listener)) {
                 connectionFailed(listener, world.nodeOn(from));
               }
             });
@@ -230,7 +232,11 @@ final class Network {
     Wire out = wire(dialer.host, dial.targetHost);
     // With packets, the socket and the handshake each have their timeout.
     long timeoutNanos = DIAL_TIMEOUT_NANOS * (out.isShaped() ? 2 : 1);
-    world.eventQueue().after(timeoutNanos, () -> settle(dial, DialFailure.TIMEOUT));
+    world
+        .eventQueue()
+        .after(
+            timeoutNanos,
+            () -> settle(dial, dial.answered ? DialFailure.STALLED : DialFailure.TIMEOUT));
     world
         .eventQueue()
         .after(
@@ -436,7 +442,7 @@ final class Network {
             return;
           }
           settleQuietly(dial);
-          if (failure == DialFailure.TIMEOUT) {
+          if (failure == DialFailure.TIMEOUT || failure == DialFailure.STALLED) {
             dial.dialer.outOfReach.add(dial.target);
           } else if (failure.confirmsDeath()) {
             dial.dialer.outOfReach.remove(dial.target);

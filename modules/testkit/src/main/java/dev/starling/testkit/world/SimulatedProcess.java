@@ -10,6 +10,7 @@ import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Pace;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.swarm.discovery.DiscoveryContext;
@@ -558,6 +559,19 @@ public final class SimulatedProcess implements Transport {
     inputs.run();
     gathering = false;
     flush();
+  }
+
+  @Override
+  public void setPace(String to, @Nullable Pace pace) {
+    VirtualConnection connection = connections.get(to);
+    if (connection != null) {
+      connection.allowSilence(this, pace == null ? 0 : pace.downAfterNanos());
+    }
+  }
+
+  @Override
+  public boolean wasAtItsAddress(String other) {
+    return world.network().routers.judge(host, other) == Routers.Verdict.PASSES;
   }
 
   @Override

@@ -23,6 +23,7 @@ final class VirtualConnection {
     Phase phase = Phase.CLOSED;
     VirtualSocket socket;
     long socketSinceNanos;
+    long allowedSilenceNanos;
 
     /** When the process last handled a frame, or a part of one arrived. */
     long lastReceivedNanos;
@@ -121,7 +122,16 @@ final class VirtualConnection {
   long untilTooLateNanos(SimulatedProcess end) {
     return reset || !isOpenAt(end)
         ? 0
-        : end.config().health().downAfter().toNanos() - silentNanos(end);
+        : Math.max(end.config().health().downAfter().toNanos(), at(end).allowedSilenceNanos)
+            - silentNanos(end);
+  }
+
+  void allowSilence(SimulatedProcess end, long nanos) {
+    at(end).allowedSilenceNanos = nanos;
+  }
+
+  boolean needsTicks(SimulatedProcess end) {
+    return silentNanos(end) >= at(end).allowedSilenceNanos;
   }
 
   void interruptAt(SimulatedProcess end) {

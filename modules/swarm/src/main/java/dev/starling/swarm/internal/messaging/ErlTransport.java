@@ -2,12 +2,15 @@ package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.LinkWriter;
+import dev.starling.core.port.Pace;
 import dev.starling.core.port.Transport;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.PacedConnection;
+import dev.starling.erldist.internal.StalledHandshakes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Atom;
 import java.time.Duration;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,7 @@ public final class ErlTransport implements Transport {
   static final Atom SWARM_MSG = Atom.of("swarm_msg");
   private static final long PARTED_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_PARTED = 1_024;
+  private static final int MAX_ADDRESSES = 4_096;
 
   private final ErlNode node;
   private final Outcomes outcomes;
@@ -38,6 +43,9 @@ public final class ErlTransport implements Transport {
 
   /** Nodes that disconnected this one on purpose, and until when that is respected. */
   private final Map<String, Long> partedUntilNanos = new BoundedMap<>(MAX_PARTED, false);
+
+  /** What the last connection of each node has shown. */
+  private final Map<String, BooleanSupplier> atItsAddress = new BoundedMap<>(MAX_ADDRESSES, true);
 
   /** Receives the results of asynchronous calls. */
   public interface Outcomes {
@@ -136,9 +144,24 @@ public final class ErlTransport implements Transport {
 
   @Override
   public LinkWriter writer(String to, LinkWriter.Format format) {
+    if (node.connection(to) instanceof PacedConnection paced) {
+      atItsAddress.put(to, paced.isAtItsAddress());
+    }
     return format == LinkWriter.Format.BUNDLES
         ? bundles.begin(to, senders)
         : new TermWriter(senders, to, format == LinkWriter.Format.BEAM);
+  }
+
+  @Override
+  public boolean wasAtItsAddress(String other) {
+    return atItsAddress.getOrDefault(other, () -> true).getAsBoolean();
+  }
+
+  @Override
+  public void setPace(String to, @Nullable Pace pace) {
+    if (node.connection(to) instanceof PacedConnection paced) {
+      paced.allowSilence(Duration.ofNanos(pace == null ? 0 : pace.downAfterNanos()));
+    }
   }
 
   @Override
@@ -160,7 +183,9 @@ public final class ErlTransport implements Transport {
 
   private static DialFailure failure(Throwable error) {
     return cause(error) instanceof ConnectException failed
-        ? failure(failed.failure())
+        ? StalledHandshakes.includes(failed.reason())
+            ? DialFailure.STALLED
+            : failure(failed.failure())
         : DialFailure.UNREACHABLE;
   }
 

@@ -29,8 +29,16 @@ final class SessionCodec {
           MessageType.of(
               Ping.class,
               "ping",
-              (ping, out) -> out.put("seq", ping.sequence()),
-              in -> new Ping(in.integer("seq"))),
+              SessionCodec::encodePing,
+              in -> new Ping(in.integer("seq"), in.get("rtt") == null ? 0 : in.integer("rtt"))),
+          MessageType.of(
+              SessionMessage.Crowd.class,
+              "crowd",
+              (crowd, out) -> {
+                out.put("links", crowd.links());
+                out.put("share", crowd.share());
+              },
+              in -> new SessionMessage.Crowd(in.integer("links"), in.integer("share"))),
           MessageType.of(
               Pong.class,
               "pong",
@@ -64,6 +72,13 @@ final class SessionCodec {
           MessageType.of(Leave.class, "leave", (leave, out) -> {}, in -> new Leave()));
 
   private SessionCodec() {}
+
+  private static void encodePing(Ping ping, FieldWriter out) {
+    if (ping.rttMicros() > 0) {
+      out.put("rtt", ping.rttMicros());
+    }
+    out.put("seq", ping.sequence());
+  }
 
   private static void encodeHello(Hello hello, FieldWriter out) {
     out.put("incarnation", hello.incarnation());

@@ -1,0 +1,87 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.port.Now;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Spaces all dials of a node while its channel is jammed. A handshake with its greetings takes a
+ * radio for about a second, and one that times out has taken that in vain. So the dials of a fleet
+ * can keep up a jam for ever. As in Ethernet, each node doubles a random gap until the jam ends.
+ */
+final class DialBackoff {
+  private static final double FIRST_GAP_NANOS = 4e9;
+  private static final double LONGEST_GAP_NANOS = 120e9;
+  private static final double LEAST_GAP_NANOS = 1e9;
+
+  /** Signs of a jam within this time count as one. */
+  private static final long SIGN_NANOS = 5_000_000_000L;
+
+  /** Without further signs, the gap halves in this time. */
+  private static final double HALF_LIFE_NANOS = 30e9;
+
+  private final RandomGenerator random;
+
+  /** The mean gap at the last sign; 0 if there is no jam. */
+  private double gapNanos;
+
+  private long signNanos;
+  private long allowedNanos;
+
+  private @Nullable String lastStalled;
+
+  DialBackoff(RandomGenerator random) {
+    this.random = random;
+  }
+
+  /** A handshake has timed out. If it is always with the same node, that one may be suspended. */
+  void handleStalled(Now now, String node) {
+    if (lastStalled != null && !lastStalled.equals(node)) {
+      handleJam(now);
+    }
+    lastStalled = node;
+  }
+
+  /** Lets the next dial begin at once. */
+  void allowOne(Now now) {
+    allowedNanos = now.nanos();
+  }
+
+  /** Handshakes or pings take seconds, although the other hosts answer. */
+  void handleJam(Now now) {
+    if (gapNanos == 0 || now.nanos() - signNanos >= SIGN_NANOS) {
+      gapNanos = Math.min(Math.max(2 * gapNanos(now), FIRST_GAP_NANOS), LONGEST_GAP_NANOS);
+      signNanos = now.nanos();
+      handleDial(now);
+    }
+  }
+
+  /** Other links have room, so a slow handshake was due to its peer. */
+  void handleRoom() {
+    lastStalled = null;
+    gapNanos = 0;
+  }
+
+  void handleDial(Now now) {
+    if (!isBackingOff(now)) {
+      gapNanos = 0;
+    } else {
+      allowedNanos = now.nanos() + (long) random.nextDouble(2 * gapNanos(now));
+    }
+  }
+
+  private double gapNanos(Now now) {
+    return gapNanos == 0
+        ? 0
+        : gapNanos * StrictMath.pow(0.5, (now.nanos() - signNanos) / HALF_LIFE_NANOS);
+  }
+
+  /** Returns 0 if a dial may begin. */
+  long untilAllowedNanos(Now now) {
+    return gapNanos == 0 ? 0 : Math.max(0, allowedNanos - now.nanos());
+  }
+
+  boolean isBackingOff(Now now) {
+    return gapNanos(now) >= LEAST_GAP_NANOS;
+  }
+}

@@ -1,0 +1,41 @@
+package dev.starling.erldist.connection;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+
+/** Looks up a node that has dialed in, and so finds out whether its name leads to it. */
+final class AddressCheck implements Runnable {
+  private final TcpConnection connection;
+  private final NodeResolver resolver;
+
+  /** Whether it has come from the IP address in its name. */
+  private final boolean isProven;
+
+  /** Until the check has run, a host name is believed, and another IP address is not. */
+  AddressCheck(TcpConnection connection, NodeResolver resolver) {
+    this.connection = connection;
+    this.resolver = resolver;
+    PeerInfo peer = connection.peer();
+    InetAddress named =
+        NetUtil.createInetAddressFromIpAddressString(
+            peer.node().substring(peer.node().indexOf('@') + 1));
+    this.isProven = peer.dialed() || peer.address().getAddress().equals(named);
+    connection.setAtItsAddress(isProven || named == null);
+  }
+
+  @Override
+  public void run() {
+    resolver
+        .resolve(connection.peer().node())
+        .whenComplete(
+            (found, error) -> {
+              boolean isUnknownThere =
+                  error instanceof ConnectException failed
+                      && (failed.failure() == ConnectFailure.NOT_IN_EPMD
+                          || failed.failure() == ConnectFailure.EPMD_UNREACHABLE);
+              if (!isProven && (error == null || isUnknownThere)) {
+                connection.setAtItsAddress(error == null);
+              }
+            });
+  }
+}
