@@ -74,7 +74,7 @@ final class Relays {
   private final String self;
   private final CommsPeers peers;
   private final PeerView sessions;
-private final Links scheduler;
+  private final Links scheduler;
   private final Forwarding forwarding;
   private final MembershipView members;
   private final Monitoring monitoring;
@@ -138,7 +138,7 @@ private final Links scheduler;
       ProtocolEffects effects) {
     this.members = members;
     this.monitoring = monitoring;
-this.scheduler = links;
+    this.scheduler = links;
     this.forwarding = new Forwarding(links);
     this.self = self;
     this.peers = peers;
@@ -385,7 +385,12 @@ this.scheduler = links;
           && peer.gauge.isMeasured()
           && members.hasAnsweredRecently(now, peer.node)) {
         links.add(
-            new Neighbor(peer.node, peer.incarnation, peer.creation, scheduler.steadyNanos(peer.node, peer.rttNanos) / 1_000, null));
+            new Neighbor(
+                peer.node,
+                peer.incarnation,
+                peer.creation,
+                scheduler.steadyNanos(peer.node, peer.rttNanos) / 1_000,
+                null));
       }
     }
     return links;

@@ -14,6 +14,7 @@ final class Allowance {
   private boolean usedUp;
   private long sinceNanos;
   private long waitedNanos;
+  private long forgivenUntilNanos;
 
   Allowance(long nowNanos) {
     waitedNanos = nowNanos - RESTORED_NANOS;
@@ -22,15 +23,23 @@ final class Allowance {
   /**
    * Returns whether a message may leave for which the window has no room.
    *
+   * @param stalled whether receipts have stopped, as after a lost packet. A steady stream that
+   *     meets its limit then only waits
    * @param allowedBytes what may be under way, by the nanoseconds since the first such message
    */
-  boolean permits(long nowNanos, long underWayBytes, LongToIntFunction allowedBytes) {
+  boolean permits(
+      long nowNanos, long underWayBytes, boolean stalled, LongToIntFunction allowedBytes) {
     if (nowNanos - waitedNanos >= RESTORED_NANOS) {
       usedUp = false;
       sinceNanos = nowNanos;
+      forgivenUntilNanos = nowNanos;
     }
-    usedUp = usedUp || underWayBytes >= allowedBytes.applyAsInt(nowNanos - sinceNanos);
+    boolean exceeds = underWayBytes >= allowedBytes.applyAsInt(nowNanos - sinceNanos);
+    if (exceeds && stalled && nowNanos - forgivenUntilNanos >= RESTORED_NANOS) {
+      forgivenUntilNanos = nowNanos + RESTORED_NANOS;
+    }
+    usedUp |= exceeds && nowNanos - forgivenUntilNanos >= 0;
     waitedNanos = nowNanos;
-    return !usedUp;
+    return !usedUp && !exceeds;
   }
 }

@@ -158,7 +158,9 @@ final class Link {
     long bytes = underWayBytes() - path.pacer.pieceBytes() - criticalUnderWayBytes();
     boolean high =
         shared.pacing() && lanes.turns.contains(Lane.HIGH) && !lanes.turns.contains(Lane.CRITICAL);
-    return high && highAllowance.permits(now.nanos(), bytes, nanos -> path.highBytes(now, nanos))
+    return high
+            && highAllowance.permits(
+                now.nanos(), bytes, path.isStalled(now), nanos -> path.highBytes(now, nanos))
         ? Lane.HIGH
         : null;
   }
@@ -171,7 +173,8 @@ final class Link {
     long bytes = criticalUnderWayBytes();
     return bytes < path.pacer.pieceBytes()
         || (bytes < path.capacity.startBytes() && lanes.turns.next() == Lane.CRITICAL)
-        || criticalAllowance.permits(now.nanos(), bytes, nanos -> path.urgentBytes(now, nanos));
+        || criticalAllowance.permits(
+            now.nanos(), bytes, path.isStalled(now), nanos -> path.urgentBytes(now, nanos));
   }
 
   private long criticalUnderWayBytes() {

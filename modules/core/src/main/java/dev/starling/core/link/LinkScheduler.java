@@ -252,7 +252,13 @@ public final class LinkScheduler implements Protocol, Links {
         : pingNanos;
   }
 
-@Override public long steadyNanos(String node, long pingNanos) { Link link = links.get(node); return link != null && link.path.delay.isMeasured() && link.path.isCrowded() ? Math.min(pingNanos, link.path.delay.leastBaseNanos()) : pingNanos; }
+  @Override
+  public long steadyNanos(String node, long pingNanos) {
+    Link link = links.get(node);
+    return link != null && link.path.delay.isMeasured() && link.path.isCrowded()
+        ? Math.min(pingNanos, link.path.delay.leastBaseNanos())
+        : pingNanos;
+  }
 
   /** Takes a typical round trip of recent pings, which shows when an idle link has changed. */
   public void handlePings(Now now, String node, long pingNanos) {

@@ -30,6 +30,11 @@ public interface Links {
   /** Returns whether nothing waits for a link. */
   boolean isIdle(String node);
 
-/** Returns the round trip to announce. On a crowded channel that is the shortest one, or each queue would change the lists of links, which cause the next queue. */
-default long steadyNanos(String node, long pingNanos) { return pingNanos; }
+  /**
+   * Returns the round trip to announce. On a crowded channel that is the shortest one, or each
+   * queue would change the lists of links, which cause the next queue.
+   */
+  default long steadyNanos(String node, long pingNanos) {
+    return pingNanos;
+  }
 }

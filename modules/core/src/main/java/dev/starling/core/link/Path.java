@@ -130,6 +130,12 @@ final class Path {
         : urgentBytes(now, passingNanos);
   }
 
+  /** Returns whether no receipt has come for most of a round trip. */
+  boolean isStalled(Now now) {
+    return now.nanos() - confirmedNanos > delay.smoothedNanos() / 2
+        && delay.baseNanos() + overdueNanos(now) > delay.smoothedNanos();
+  }
+
   /** Returns how long marks take at present, for whatever reason. */
   private double roundTripSeconds(Now now) {
     return Math.max(delay.smoothedNanos(), delay.baseNanos() + overdueNanos(now)) / 1e9;
@@ -198,7 +204,9 @@ final class Path {
     pair.beginAgain();
   }
 
-private boolean isCalm(long roundTripNanos) { return roundTripNanos - delay.leastBaseNanos() < JAM_NANOS / 10; }
+  private boolean isCalm(long roundTripNanos) {
+    return roundTripNanos - delay.leastBaseNanos() < JAM_NANOS / 10;
+  }
 
   void handleIdleRoundTrip(Now now, long nanos) {
     if (crowded && isPairSpoiled && isCalm(nanos)) {

@@ -443,7 +443,7 @@ public final class Connector implements Protocol {
     // A leaf that has a base does not spend its data volume on finding a second one sooner.
     candidate.sentinel =
         (!peers.isLeaf() || selection.isAlone())
-&&         failure != DialFailure.STALLED
+            && failure != DialFailure.STALLED
             && Outages.isSentinel(candidate, candidates, selection.isAlone());
     pause(now, candidate);
     if (candidate.urgent) {

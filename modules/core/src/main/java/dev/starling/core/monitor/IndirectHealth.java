@@ -181,7 +181,8 @@ public final class IndirectHealth {
     }
     if (member.hasPath() && (member.via() != null || !schedule.isSilenceKnown(member))) {
       monitor.subtractOwnDelay(now);
-      member.silence.beginAt(member.silence.alert(now.nanos() - member.deadlines().probeAfterNanos));
+      member.silence.beginAt(
+          member.silence.alert(now.nanos() - member.deadlines().probeAfterNanos));
     }
     if (member.hasPath()) {
       member.address.handleHearsay(now, member.deadlines().suspectAfterNanos);

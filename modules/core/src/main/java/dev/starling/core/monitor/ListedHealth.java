@@ -55,7 +55,9 @@ public final class ListedHealth {
       return;
     }
     monitor.handleIncarnation(now, entry.node(), entry.creation());
-    monitor.indirect().joinRelayed(now, entry.node(), entry.creation(), entry.incarnation(), via, true);
+    monitor
+        .indirect()
+        .joinRelayed(now, entry.node(), entry.creation(), entry.incarnation(), via, true);
   }
 
   /** A process with a lower incarnation is the later one if its clock was set back. */

@@ -224,7 +224,7 @@ public final class NodeMonitor implements Protocol {
     if (failure.confirmsDeath()) {
       DownReason reason =
           failure == DialFailure.NAME_GONE ? DownReason.NAME_GONE : DownReason.REFUSED;
-      handleConfirmedDown(now, node, reason);
+      handleRefusal(now, node, reason);
     } else {
       handleUnreachable(now, node);
     }
@@ -251,8 +251,16 @@ public final class NodeMonitor implements Protocol {
     }
   }
 
-  /** The address of a node has refused a dial. Ignored if the node is connected. */
+  /** The process of a node has certainly ended. Ignored if the node is connected. */
   public void handleConfirmedDown(Now now, String node, DownReason reason) {
+    MonitoredNode member = members.get(node);
+    if (member != null && !member.isConnected()) {
+      declareDown(now, member, reason);
+    }
+  }
+
+  /** The address of a node has refused a dial. Ignored if the node is connected. */
+  private void handleRefusal(Now now, String node, DownReason reason) {
     MonitoredNode member = members.get(node);
     if (member == null || member.isConnected()) {
       return;
@@ -324,10 +332,15 @@ public final class NodeMonitor implements Protocol {
     }
     long waitNanos = member.deadlines().intervalNanos / 2 * 3;
     boolean isFresh = member.pings.received(now.nanos()) <= waitNanos;
-    if (rttMicros > 0 && isFresh && member.deadlines().sharesPings() && member.isReachable()) {
+    if (rttMicros > 0
+        && isFresh
+        && member.deadlines().sharesPings()
+        && member.isReachable()
+        && member.pings.isMeasured()) {
       member.pings.sent(
           ++lastSequence, now.nanos() - 1_000 * Math.min(rttMicros, waitNanos / 1_000));
       member.pings.sendNextAt(now.nanos() + waitNanos);
+      listener.handlePinging(node, PeerKind.STARLING, lastSequence);
       return OptionalLong.of(lastSequence);
     }
     if (schedule.isPingNearlyDue(now, member)) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The pings to one member: when the next is due, and what the answers have shown. */
 final class Pings {
-private static final int FEW = 8;
+  private static final int FEW = 8;
 
   /**
    * A starting JVM answers slowly on any link. For this time after a member joins, slow round-trip
@@ -203,6 +203,8 @@ private static final int FEW = 8;
     return proven && answeredNanos == nowNanos;
   }
 
-/** Returns whether there are too few answers to know the round trip of the empty path. */
-boolean isNew() { return rtts.size() < FEW; }
+  /** Returns whether there are too few answers to know the round trip of the empty path. */
+  boolean isNew() {
+    return rtts.size() < FEW;
+  }
 }

@@ -66,5 +66,7 @@ final class RttWindow {
     return Rtt.of(history);
   }
 
-int size() { return size; }
+  int size() {
+    return size;
+  }
 }

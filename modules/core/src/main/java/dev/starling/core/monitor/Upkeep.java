@@ -39,6 +39,7 @@ public final class Upkeep implements Protocol {
   private static final double PAIR_BYTES = 430;
 
   private static final double SHARED_BYTES = 310;
+  private static final double ROUND_TRIP_BYTES = 220;
 
   /** So short a round trip shows a link on which pings do not count. */
   private static final long LOCAL_NANOS = 8_000_000;
@@ -177,7 +178,10 @@ public final class Upkeep implements Protocol {
   }
 
   private double capacity(MonitoredNode member) {
-    return links.lineBytesPerSecond(member.node);
+    // Jitter can spoil a measurement, but a ping and its answer have passed in a round trip.
+    return Math.max(
+        links.lineBytesPerSecond(member.node),
+        1e9 * ROUND_TRIP_BYTES / Math.max(1, member.pings.leastRttNanos()));
   }
 
   /** Tells the members on a channel of it, if pings can take more than {@code leastShare} of it. */
@@ -194,7 +198,9 @@ public final class Upkeep implements Protocol {
       Agreement agreement = agreements.get(member.node);
       // The center of a star knows of more links than its ends.
       Crowd other =
-          new Crowd(Math.max(crowd.links(), agreement == null ? 0 : agreement.heard.links()), 0);
+          new Crowd(
+              Math.max(crowd.links(), agreement == null ? 0 : agreement.heard.links()),
+              crowd.share());
       boolean mayStretch = !monitor.votesWith(member.node);
       offer(
           now,
@@ -204,13 +210,18 @@ public final class Upkeep implements Protocol {
     }
   }
 
-private boolean isAgreed(MonitoredNode member) { Agreement agreement = agreements.get(member.node); return agreement != null && share(agreement.told, agreement.heard) > 0; }
+  private boolean isAgreed(MonitoredNode member) {
+    Agreement agreement = agreements.get(member.node);
+    return agreement != null && share(agreement.told, agreement.heard) > 0;
+  }
 
   private boolean mostWait(Now now, List<MonitoredNode> members, long queueNanos) {
     int waiting = 0;
     for (MonitoredNode member : members) {
       long nanos = member.pings.currentRttNanos(now.nanos());
-      boolean waits = (nanos >= JAM_NANOS && member.pings.isNew()) || nanos - member.pings.leastRttNanos() >= queueNanos;
+      boolean waits =
+          (nanos >= JAM_NANOS && member.pings.isNew())
+              || nanos - member.pings.leastRttNanos() >= queueNanos;
       waiting += waits && slowness.busyNanos(member.node) == 0 ? 1 : 0;
     }
     return 2 * waiting > members.size();
@@ -241,7 +252,7 @@ private boolean isAgreed(MonitoredNode member) { Agreement agreement = agreement
   static double share(Crowd one, Crowd other) {
     long fewer = Math.min(one.links(), other.links());
     double pairs = Math.max(one.links(), other.links()) + fewer * (fewer - 1) / 2.0;
-    return fewer == 0 ? 0 : pairs * Math.max(one.share(), other.share()) / Crowd.WHOLE;
+    return fewer == 0 ? 0 : pairs * Math.min(one.share(), other.share()) / Crowd.WHOLE;
   }
 
   private void offer(Now now, MonitoredNode member, Crowd crowd, boolean jammed) {

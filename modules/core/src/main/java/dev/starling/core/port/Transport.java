@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface Transport {
   /**
    * Connects to a node. The result is exactly one call of {@code SessionManager.handleConnected} or
-   * {@code handleDialFailed}.
+   * {@code Connector.handleDialFailed}.
    */
   void dial(String node);
 

@@ -12,8 +12,7 @@ import java.util.Set;
 
 /**
  * Passes the round-trip times and losses of the {@link NodeMonitor} to the {@link CommsManager}:
- * after the first answer of a node, and then after each ping. A link with a pace is sampled at each
- * answer, since only one of its ends may ping.
+ * after the first answer of a node, and then after each ping.
  */
 public final class LinkSampler implements Protocol {
   /** Number of round-trip times from which the quality of a link is computed. */
@@ -34,15 +33,12 @@ public final class LinkSampler implements Protocol {
 
   @Override
   public void handlePinging(String node, PeerKind kind, long sequence) {
-    if (members.pace(node) == null) {
-      pinged.add(node);
-    }
+    pinged.add(node);
   }
 
   @Override
   public void handleAnswered(Now now, String node, PeerKind kind, long sequence) {
-    if (sequence != SessionManager.FIRST_PING
-        && (!comms.isMeasured(node) || members.pace(node) != null)) {
+    if (sequence != SessionManager.FIRST_PING && !comms.isMeasured(node)) {
       sample(now, node);
     }
   }

@@ -66,6 +66,9 @@ public final class CommsChecker implements Observer {
   /** The round-trip times to {@link #firstPong} before it answered. */
   private long[] rttsBeforePong = {};
 
+  /** The node whose ping may stand in for one of this node, and the round-trip times before it. */
+  private Map.@Nullable Entry<String, long[]> vouching;
+
   private boolean timer;
 
   /**
@@ -214,6 +217,9 @@ public final class CommsChecker implements Observer {
 
   @Override
   public void messageReceived(String from, Message message) {
+    if (message instanceof SessionMessage.Ping ping && ping.rttMicros() > 0) {
+      vouching = Map.entry(from, rtts(from));
+    }
     Gauge gauge = gauges.get(from);
     if (gauge != null && message instanceof SessionMessage.Hello) {
       gauge.saidHello = true;
@@ -241,6 +247,10 @@ public final class CommsChecker implements Observer {
   /** Samples the links after the core has updated them. */
   @Override
   public void afterInput() {
+    if (vouching != null && !Arrays.equals(vouching.getValue(), rtts(vouching.getKey()))) {
+      pinged.add(vouching.getKey());
+    }
+    vouching = null;
     if (firstPong != null) {
       // The answer to a ping on an earlier connection is ignored.
       if (!Arrays.equals(rttsBeforePong, rtts(firstPong))) {

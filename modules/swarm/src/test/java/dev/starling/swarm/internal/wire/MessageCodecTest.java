@@ -52,8 +52,9 @@ class MessageCodecTest {
           new SessionMessage.Leave(),
           "started",
           new SessionMessage.Started(1795358138000000L),
-"crowd", new SessionMessage.Crowd(7, 50_000),
-"forget",
+          "crowd",
+          new SessionMessage.Crowd(7, 50_000),
+          "forget",
           new SessionMessage.Forget("c@127.0.0.1"),
           "twin",
           new SessionMessage.Twin());

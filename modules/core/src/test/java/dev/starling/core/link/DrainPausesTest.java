@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.starling.core.port.Now;
 import org.junit.jupiter.api.Test;
 
-class TidesTest {
+class DrainPausesTest {
   @Test
   void theClockOfMarksIgnoresStepsOfTheWallClock() {
     DrainPauses pauses = new DrainPauses(() -> 0);
