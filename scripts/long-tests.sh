@@ -19,7 +19,7 @@ first_seed=${STARLING_FIRST_SEED:-$(date +%s)}
 # These take hours, so they are parts of their own.
 election_tests=DeploymentFaultsTest,TopologyFaultsTest
 lock_tests=LockFaultsTest,GrantFaultsTest,ShardFaultsTest,UpdateFaultsTest
-link_tests=LinkFaultsTest,ShapedFaultsTest
+link_tests=FleetFaultsTest,LinkFaultsTest,ShapedFaultsTest
 
 # run_simulator CLASSES: one method runs up to 10,000 histories.
 run_simulator() {
@@ -78,6 +78,15 @@ part_benchmarks() {
     ./benchmarks/run --quick || status=1
   else
     skipped+=("the benchmarks, because Erlang creates their samples")
+  fi
+}
+
+# Six real processes with TLS on one radio channel. The row fails on a lost order, and on a node that is reported down.
+part_channel() {
+  if [ "$beam" = true ] && unshare --net chrt --rr 1 ip tuntap add mode tun 2>/dev/null; then
+    benchmarks/links/run --contenders starling --rows channel --samples 1 || status=1
+  else
+    missing "the radio channel, because it needs root, Erlang, real-time scheduling and /dev/net/tun"
   fi
 }
 

@@ -93,6 +93,26 @@ class ConfiguredNodesTest {
   }
 
   @Test
+  void anIdleLinkCarriesTheQueriesThatCompleteTheMesh() {
+    long queries = idleBytesOfAMinute(Mesh.FULL) - idleBytesOfAMinute(Mesh.PARTIAL);
+
+    // Each end asks six times, and real nodes spend 640 to 690 bytes on each.
+    assertEquals(8_000, (double) queries, 2_000);
+  }
+
+  private static long idleBytesOfAMinute(Mesh mesh) {
+    VirtualSwarm pair = new VirtualSwarm(1);
+    pair.add("base@10.0.0.1", "truck@10.0.0.2");
+    pair.nodes().forEach(node -> pair.configure(node, builder -> builder.mesh(mesh)));
+    VirtualLink link = pair.link("base@10.0.0.1");
+    pair.nodes().forEach(pair::start);
+    pair.advance(MINUTE);
+    long before = link.bytes();
+    pair.advance(MINUTE.multipliedBy(5));
+    return (link.bytes() - before) / 5;
+  }
+
+  @Test
   void aNodeWithSeedsTakesNoPartInGossip() {
     swarm.add("base");
     seed("truck", "absent");

@@ -423,6 +423,9 @@ final class Network {
       end.core.handle(end.now(), (core, now) -> core.sessions().handleDisconnected(now, other));
     }
     end.outOfReach.remove(other);
+    if (end.isConfigured() || connection.other(end).isConfigured()) {
+      wire(end.host, connection.other(end).host).simulateInDetail(end.node);
+    }
     connection.setOpenAt(end, true);
     end.connections.put(other, connection);
     connection.handleReceived(end);

@@ -91,12 +91,16 @@ record NodeSetup(SwarmSettings settings, List<String> seeds, boolean gossips) {
     return gossips || !seeds.isEmpty();
   }
 
+  boolean completesMesh() {
+    return settings.mesh() != Mesh.PARTIAL && !settings.hidden() && !settings.leaf();
+  }
+
   /** Tells a core what a real node tells it at its start. */
   void begin(SwarmCore core, Now now) {
     if (!settings.deployment().grantsCarryData()) {
       core.locks().carryNoData(now);
     }
-    if (settings.mesh() != Mesh.PARTIAL && !settings.hidden()) {
+    if (completesMesh()) {
       core.connector().completeMesh();
     }
   }

@@ -160,6 +160,10 @@ public final class SimulatedProcess implements Transport {
         : setup.settings().deployment().leaveTimeout();
   }
 
+  boolean isConfigured() {
+    return setup != null;
+  }
+
   boolean hearsGossip() {
     return setup == null || setup.gossips() || !setup.hasStrategy();
   }

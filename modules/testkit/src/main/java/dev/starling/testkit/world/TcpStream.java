@@ -25,7 +25,7 @@ final class TcpStream {
   /** What the kernel accepts beyond what it has sent. */
   private static final long UNSENT_BYTES = 16_384;
 
-  private static final long ACK_DELAY_NANOS = 40_000_000;
+  static final long ACK_DELAY_NANOS = 40_000_000;
   private static final long FIRST_TIMEOUT_NANOS = 1_000_000_000;
   private static final long LEAST_MARGIN_NANOS = 200_000_000;
   private static final long LONGEST_TIMEOUT_NANOS = 120_000_000_000L;
@@ -79,6 +79,7 @@ final class TcpStream {
 
   // The state of the receiver.
   private final Queue<Segment> undelivered = new ArrayDeque<>();
+  private final QuickAcks quickAcks = new QuickAcks();
   private long latestArrived;
   private long latestReported;
   private int unreportedBytes;
@@ -171,6 +172,9 @@ final class TcpStream {
     }
     TcpStream opposite = lane.oppositeStream();
     long report = opposite == null ? 0 : opposite.takeReport();
+    if (opposite != null) {
+      opposite.quickAcks.handleSending(lastSentNanos);
+    }
     wire.carry(
         HEADER_BYTES + segment.bytes,
         () -> {
@@ -192,7 +196,9 @@ final class TcpStream {
     latestArrived = Math.max(latestArrived, packet.number());
     unreportedBytes += segment.bytes;
     deliver();
-    if (!inOrder || unreportedBytes > SEGMENT_BYTES) {
+    boolean isQuick =
+        wire.isDetailed() && quickAcks.handleArrival(eventQueue.nowNanos(), timeoutNanos());
+    if (isQuick || !inOrder || unreportedBytes > SEGMENT_BYTES) {
       report();
     } else if (!waits) {
       long reported = latestReported;
@@ -200,6 +206,7 @@ final class TcpStream {
           ACK_DELAY_NANOS,
           () -> {
             if (latestReported == reported) {
+              quickAcks.handleNoAnswer();
               report();
             }
           });

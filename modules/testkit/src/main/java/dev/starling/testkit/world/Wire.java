@@ -20,6 +20,9 @@ final class Wire {
   /** The length, control message and addressee that the distribution puts before a message. */
   private static final int FRAME_HEADER_BYTES = 55;
 
+  /** The same without the name of the sender. */
+  private static final int NAMELESS_HEADER_BYTES = 43;
+
   private final EventQueue eventQueue;
   private final Supplier<Wire> back;
   private final Turns receiver;
@@ -33,6 +36,8 @@ final class Wire {
   private long spreadNanos = SPREAD_NANOS;
   private List<Bottleneck> path;
   private long lastPacketNanos;
+  private int headerBytes = FRAME_HEADER_BYTES;
+  private boolean detailed;
   private boolean cut;
   private boolean rejects;
   private long cuts;
@@ -62,6 +67,19 @@ final class Wire {
   /** Returns whether traffic travels in packets. */
   boolean isShaped() {
     return !path.isEmpty();
+  }
+
+  /**
+   * Also counts the sender's name in each frame, and {@link QuickAcks}. Only wires of configured
+   * nodes do, so that tests written for the coarser model keep their outcome.
+   */
+  void simulateInDetail(String sender) {
+    detailed = true;
+    headerBytes = NAMELESS_HEADER_BYTES + sender.length();
+  }
+
+  boolean isDetailed() {
+    return detailed;
   }
 
   boolean isCut() {
@@ -290,7 +308,7 @@ final class Wire {
           stream.close();
         }
       }
-      stream.write(FRAME_HEADER_BYTES + bytes, arrival);
+      stream.write(headerBytes + bytes, arrival);
     }
 
     /** Hands a frame to the receiving process, after all earlier ones. */

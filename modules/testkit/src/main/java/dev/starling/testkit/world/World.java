@@ -417,6 +417,9 @@ public final class World {
     Leaf leaf = leaves.get(name);
     if (setup != null) {
       process.input(CoreInput.of(CoreInput.Kind.WRITE, name), setup::begin);
+      if (setup.completesMesh()) {
+        new MeshQueries(process, random.split()).start();
+      }
     }
     if (setup != null && setup.hasStrategy()) {
       setup.seeds().forEach(process::discoverStatic);

@@ -8,6 +8,7 @@ import dev.starling.core.api.TopologyConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,27 @@ class WireTest {
       lane.send(() -> arrived[0] += 1_000, 945);
     }
     return arrived;
+  }
+
+  /** Between real nodes with these names, Linux sent packets of 117, 52, 126, 117 and 52 bytes. */
+  @Test
+  void anExchangeOfPingsCostsWhatItDoesOnLinux() {
+    Bottleneck channel = world.bottlenecks().channel(Set.of("a", "b"));
+    channel.setDelay(Duration.ofMillis(40));
+    world.network().wire("a", "b").simulateInDetail("base@127.0.0.1");
+    world.network().wire("b", "a").simulateInDetail("truck@127.0.0.1");
+    Wire.Lane there = lane("a", "b");
+    Wire.Lane back = lane("b", "a");
+    there.pairWith(back);
+
+    for (int second = 0; second < 30; second++) {
+      long before = channel.carriedBytes();
+      there.send(() -> back.send(() -> there.send(() -> {}, 8), 16), 8);
+      world.advance(Duration.ofSeconds(1));
+      if (second > 0) {
+        assertEquals(464, channel.carriedBytes() - before);
+      }
+    }
   }
 
   /** The last column is what a socket of Linux with CUBIC carried in 90 s, in bytes per second. */

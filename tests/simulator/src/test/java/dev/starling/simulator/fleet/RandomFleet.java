@@ -26,7 +26,8 @@ final class RandomFleet {
   private int second;
 
   RandomFleet(long seed, boolean printed) {
-    shape = FleetPlan.Shape.values()[Math.floorMod(seed, FleetPlan.Shape.values().length)];
+    List<FleetPlan.Shape> shapes = List.of(FleetPlan.Shape.values());
+    shape = shapes.get(Math.floorMod(seed, shapes.size()));
     random = new SplittableRandom(seed).split();
     fleet = new Fleet(seed, printed);
     checker = new FleetChecker(fleet);
