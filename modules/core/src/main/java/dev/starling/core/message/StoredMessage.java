@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.logging.Handler;
 import org.jspecify.annotations.Nullable;
 
 /** The messages between an outbox and one of its receivers. */
