@@ -138,6 +138,16 @@ class AbsentReceiversTest {
     assertEquals(SendOutcome.DELIVERED, outcome.join());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aQuickRefusalIsALossOnlyWhereMessagesShouldWait(boolean waits) {
+    configure(false, node -> node.waitForAbsent(waits));
+    start("base");
+
+    assertEquals(UNKNOWN, send("base", "truck").join());
+    assertLost(waits ? 1 : 0);
+  }
+
   @Test
   void aLongDeadlineOutlastsTheListOfMembers() {
     configure(false, node -> node.waitForAbsent(true).criticalDeadline(ofHours(24)));

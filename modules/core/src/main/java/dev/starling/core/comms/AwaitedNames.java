@@ -31,6 +31,11 @@ final class AwaitedNames {
     return met.contains(node) || (waitsForAll() && isKnown.test(node));
   }
 
+  /** Returns whether messages wait for any absent node. */
+  boolean isInUse() {
+    return waitsForAll() || !met.isEmpty();
+  }
+
   private boolean waitsForAll() {
     return setting == WaitForAbsent.ALWAYS
         || (setting == WaitForAbsent.WITH_LEAVES && peers.isLeaf());

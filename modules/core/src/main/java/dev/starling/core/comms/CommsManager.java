@@ -83,7 +83,7 @@ public final class CommsManager implements Protocol {
         new Outbound(
             incarnation, peers, links, relays, node -> connected.supports(node, Feature.BATCHES));
     this.awaited = new AwaitedNames(connected);
-    this.ledger = new CriticalLedger(problems);
+    this.ledger = new CriticalLedger(awaited, problems);
     this.admission =
         new SendAdmission(
             self, config, peers, members, awaited, inbound, relays, outbound, monitoring);

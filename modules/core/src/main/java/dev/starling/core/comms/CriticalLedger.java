@@ -22,6 +22,7 @@ public final class CriticalLedger {
   private static final int MAX_NAME_CHARACTERS = 255;
 
   private final Problems problems;
+  private final AwaitedNames awaited;
 
   /** By receiver. The queues bound it. */
   private final Map<String, Integer> unconfirmed = new HashMap<>();
@@ -31,7 +32,8 @@ public final class CriticalLedger {
 
   private long lost;
 
-  CriticalLedger(Problems problems) {
+  CriticalLedger(AwaitedNames awaited, Problems problems) {
+    this.awaited = awaited;
     this.problems = problems;
   }
 
@@ -48,6 +50,9 @@ public final class CriticalLedger {
   /** Critical messages, or copies of critical publications, have their final outcome. */
   public void handleOutcome(String node, int count, SendOutcome outcome) {
     Reason reason = outcome.reason();
+    if (reason == Reason.UNKNOWN_NODE && !awaited.isInUse()) {
+      return; // Such a program may rely on the quick refusal, to try again or elsewhere.
+    }
     String text = reason == null ? null : describe(reason);
     if (text != null) {
       lost += count;
