@@ -168,6 +168,22 @@ public final class Journal implements AutoCloseable {
     }
   }
 
+  /**
+   * Passes all appended records to the operating system, without waiting for the disk. They then
+   * survive the death of the process, but not a power failure or a later failure of this journal.
+   *
+   * @throws JournalException as {@link #sync} does
+   */
+  public void flush() throws JournalException {
+    RecordWriter target = usable();
+    try {
+      target.flush();
+      target.checkName(storage);
+    } catch (IOException e) {
+      throw fail(target, e);
+    }
+  }
+
   private RecordWriter usable() throws JournalException {
     if (closed) {
       throw new IllegalStateException("the journal is closed");

@@ -80,7 +80,7 @@ final class CatchUp {
     errand = errand == null ? new Errand(link, ids.getAsLong(), null) : errand;
     errand.ask(now, commander);
     VersionVector found = errand.result();
-    return found != null && copies.has(found);
+    return found != null && survey.obtain(commander.node(), found);
   }
 
   private boolean isProven(Now now, Completeness own) {

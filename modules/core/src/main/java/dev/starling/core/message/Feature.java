@@ -57,7 +57,8 @@ public enum Feature {
   LABELS,
   /**
    * Knows leaves, exchanges {@linkplain RosterMessage rosters}, and receives the {@linkplain
-   * StoredMessage messages of an outbox}.
+   * StoredMessage messages of an outbox}. Also says when it begins to rely on casual changes that
+   * were confirmed, so these may be synced to the disk later.
    */
   LEAVES,
   /** Keeps to the pace of a leaf or of a crowded channel, and needs no ticks then. */

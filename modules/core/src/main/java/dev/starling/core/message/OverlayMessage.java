@@ -58,6 +58,8 @@ public sealed interface OverlayMessage extends Message {
     default void handle(Checksums checksums) {}
 
     default void handle(Follow follow) {}
+
+    default void handle(Supplier supplier) {}
   }
 
   /**
@@ -529,6 +531,30 @@ public sealed interface OverlayMessage extends Message {
       start.forEach(replica -> check.incarnation("incarnation", replica.incarnation()));
       stop.forEach(replica -> check.incarnation("incarnation", replica.incarnation()));
     }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * Between a leaf and a base: names the node from which the sender expects changes. A leaf means
+   * all changes, and a base those of that leaf.
+   */
+  record Supplier(String node) implements OverlayMessage {
+    @Override
+    public Feature feature() {
+      return Feature.LEAVES;
+    }
+
+    @Override
+    public void check(MessageCheck check) {}
 
     @Override
     public @Nullable Right right() {

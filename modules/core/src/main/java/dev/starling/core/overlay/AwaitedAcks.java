@@ -11,6 +11,7 @@ import dev.starling.crdt.Dot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,9 @@ final class AwaitedAcks {
 
   /** A write that has no majority after this time is hurried to all members. */
   static final long QUICK_NANOS = 5_000_000;
+
+  /** So many leaves are asked at a time if only leaves can confirm a write. */
+  private static final int ASKED_LEAVES = 3;
 
   private static final Duration LONGEST = Duration.ofDays(365);
 
@@ -124,11 +128,16 @@ final class AwaitedAcks {
     }
     List<Waiter> done = new ArrayList<>();
     for (Set<Waiter> waiters : byAck.values()) {
+      Waiter latest = null;
       for (Waiter waiter : waiters) {
         if (!isAcknowledged(now, waiter)) {
           break;
         }
         done.add(waiter);
+        latest = waiter;
+      }
+      if (latest != null && latest.ack != Ack.LOCAL) {
+        synchronizer.askToSync(now, confirmers(latest), latest.changes);
       }
     }
     Waiter last = null;
@@ -143,8 +152,13 @@ final class AwaitedAcks {
     done.forEach(waiter -> waiter.callback.acknowledged());
   }
 
+  /** Returns the connected members whose confirmation counts. */
+  private List<String> counting(Ack ack) {
+    return ack == Ack.ONE ? new ArrayList<>(peers.names()) : peers.keepers();
+  }
+
   private List<String> confirmers(Waiter waiter) {
-    List<String> found = new ArrayList<>(peers.names());
+    List<String> found = counting(waiter.ack);
     found.removeIf(node -> !peers.hasConfirmed(node, waiter.changes));
     return found;
   }
@@ -155,11 +169,32 @@ final class AwaitedAcks {
     }
     if (needsManyMembers()) {
       boolean all = quickest.isEmpty() || isAwaited(Ack.ALL);
-      synchronizer.hurryOwnWrites(now, all ? peers.names() : quickest);
+      synchronizer.hurryOwnWrites(now, all ? peers.keepers() : quickest);
     }
     if (isAwaited(Ack.ONE)) {
       synchronizer.hurryOwnWrites(now, synchronizer.directTargets());
+      if (synchronizer.directTargets().stream().noneMatch(this::canKeep)) {
+        synchronizer.hurryOwnWrites(now, members.isLeaf() ? peers.keepers() : lastHeardLeaves());
+      }
     }
+  }
+
+  private boolean canKeep(String node) {
+    return members.isReachable(node) && members.mayWrite(node);
+  }
+
+  private List<String> lastHeardLeaves() {
+    Map<String, Long> silences = new LinkedHashMap<>();
+    for (String node : peers.names()) {
+      if (members.isLeaf(node) && canKeep(node)) {
+        silences.put(node, members.silentNanos(node));
+      }
+    }
+    return silences.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .limit(ASKED_LEAVES)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private long untilSlowNanos(Now now) {
@@ -226,11 +261,14 @@ final class AwaitedAcks {
     }
     return confirmers(late).size()
         + " of "
-        + peers.names().size()
+        + counting(late.ack).size()
         + " connected members confirmed the write"
         + time
         + ", too few for "
-        + late.ack;
+        + late.ack
+        + (members.isLeaf() && late.ack != Ack.ONE
+            ? "; only its bases confirm the writes of a leaf, so give it all nodes that must confirm them as bases"
+            : "");
   }
 
   private void fail(Waiter waiter, String why) {

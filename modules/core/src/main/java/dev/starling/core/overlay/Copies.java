@@ -51,9 +51,15 @@ public final class Copies {
     return peers.names();
   }
 
-  /** Returns whether a member is connected, and can be asked for changes and pass them on. */
+  /**
+   * Returns whether a member is connected, and can be asked for changes and pass them on. Nobody
+   * counts on a leaf for that.
+   */
   public boolean isSource(String member) {
-    return members().contains(member) && members.mayWrite(member) && members.readsSummaries(member);
+    return members().contains(member)
+        && !members.isLeaf(member)
+        && members.mayWrite(member)
+        && members.readsSummaries(member);
   }
 
   /** Returns whether this node and the members that {@code has} accepts are a majority. */
@@ -94,7 +100,7 @@ public final class Copies {
 
   /** Sends the writes of this node without a pause, and has them acknowledged at once. */
   public void hurryOwnWrites(Now now) {
-    synchronizer.hurryOwnWrites(now, members());
+    synchronizer.hurryOwnWrites(now, peers.keepers());
   }
 
   /** The same for changes of any node, to the members that have not confirmed them. */
@@ -141,6 +147,7 @@ public final class Copies {
 
   public void endSurvey(Survey survey) {
     surveys.remove(survey);
+    replica.sync();
   }
 
   void handleState(String from, OverlayMessage.State state) {

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * stored: until then the write is not acknowledged, visible or sent. Without a journal there is no
  * delay.
  *
+ * <p>Changes of other nodes for which nobody waits are written at once, but synced together: each
+ * sync writes at least one page, which wears out flash memory.
+ *
  * <p>If the journal fails, all pending and new local writes are refused until a complete image is
  * stored, which is retried with increasing pauses. Changes from other nodes are still applied
  * meanwhile, and are part of that image.
@@ -26,6 +29,12 @@ public final class Durability implements Disk, Timed {
 
   /** New writes are refused if the oldest pending one has waited for longer than this. */
   static final long SLOW_NANOS = 5_000_000_000L;
+
+  /** Unsynced changes wait no longer than this. */
+  static final long MAX_UNSYNCED_NANOS = 5_000_000_000L;
+
+  /** More unsynced changes would delay the next entry for which somebody waits, such as a vote. */
+  static final long MAX_UNSYNCED_BYTES = 64 << 10;
 
   /** Callback for the result of one entry. Exactly one of its methods is called. */
   public interface Callback {
@@ -58,6 +67,11 @@ public final class Durability implements Disk, Timed {
   private long nextTryNanos;
   private long pauseNanos = FIRST_PAUSE_NANOS;
   private long failures;
+
+  /** The size of the changes since the last call that makes the journal sync. */
+  private long unsyncedBytes;
+
+  private long syncDueNanos;
 
   /**
    * Starts without pending entries.
@@ -100,7 +114,7 @@ public final class Durability implements Disk, Timed {
       waiter.refused(now, why);
       return;
     }
-    waiting.add(new Waiting(++number, now.nanos(), waiter));
+    waiting.add(new Waiting(nextSynced(), now.nanos(), waiter));
     target.add(number, entry);
   }
 
@@ -108,7 +122,34 @@ public final class Durability implements Disk, Timed {
   @Override
   public void store(StateJournal.Entry entry) {
     if (journal != null && acceptsEntries()) {
-      journal.add(++number, entry);
+      journal.add(nextSynced(), entry);
+    }
+  }
+
+  /** Returns the number for a call that syncs all earlier entries, too. */
+  private long nextSynced() {
+    unsyncedBytes = 0;
+    return ++number;
+  }
+
+  @Override
+  public void storeUnsynced(Now now, StateJournal.Changes changes, long bytes) {
+    if (unsyncedBytes + bytes > MAX_UNSYNCED_BYTES) {
+      store(changes);
+    } else if (journal != null && acceptsEntries()) {
+      if (unsyncedBytes == 0) {
+        syncDueNanos = now.nanos() + MAX_UNSYNCED_NANOS;
+      }
+      unsyncedBytes += bytes;
+      journal.addUnsynced(++number, changes);
+    }
+  }
+
+  @Override
+  public void sync() {
+    if (journal != null && unsyncedBytes > 0) {
+      unsyncedBytes = 0;
+      journal.sync(number);
     }
   }
 
@@ -119,13 +160,14 @@ public final class Durability implements Disk, Timed {
       return;
     }
     if (acceptsEntries()) {
-      journal.add(++number, writes);
+      journal.add(nextSynced(), writes);
     }
     aside.add(new Aside(number, writes));
   }
 
   /** Calls {@code waiter} once all entries that are pending now are stored. */
   public void afterAll(Now now, Callback waiter) {
+    sync();
     if (waiting.isEmpty()) {
       waiter.stored(now);
     } else {
@@ -137,7 +179,7 @@ public final class Durability implements Disk, Timed {
   @Override
   public void storeEverything() {
     if (journal != null && acceptsEntries()) {
-      journal.replace(++number, everything.get());
+      journal.replace(nextSynced(), everything.get());
     }
   }
 
@@ -171,6 +213,7 @@ public final class Durability implements Disk, Timed {
    */
   public boolean handleFailed(Now now, String why) {
     failures++;
+    unsyncedBytes = 0;
     failure = why;
     recovery = 0;
     nextTryNanos = now.nanos() + pauseNanos;
@@ -181,11 +224,14 @@ public final class Durability implements Disk, Timed {
     return !refused.isEmpty();
   }
 
-  /** Tries to store a complete image again if that is due. */
+  /** Syncs, or tries to store a complete image again, if that is due. */
   @Override
   public void advance(Now now) {
-    if (untilNextNanos(now) <= 0 && journal != null) {
-      recovery = ++number;
+    if (untilSyncNanos(now) <= 0) {
+      sync();
+    }
+    if (untilRetryNanos(now) <= 0 && journal != null) {
+      recovery = nextSynced();
       journal.replace(number, everything.get());
       List<Aside> again = List.copyOf(aside);
       aside.clear();
@@ -195,6 +241,14 @@ public final class Durability implements Disk, Timed {
 
   @Override
   public long untilNextNanos(Now now) {
+    return Math.min(untilSyncNanos(now), untilRetryNanos(now));
+  }
+
+  private long untilSyncNanos(Now now) {
+    return unsyncedBytes == 0 ? Long.MAX_VALUE : syncDueNanos - now.nanos();
+  }
+
+  private long untilRetryNanos(Now now) {
     return failure != null && recovery == 0 ? nextTryNanos - now.nanos() : Long.MAX_VALUE;
   }
 

@@ -5,6 +5,7 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.port.Now;
@@ -40,7 +41,9 @@ public final class NodeMembers implements OverlayMembers {
 
   @Override
   public boolean areMembersComplete(Now now) {
-    return peers.twinRefusal() == null
+    // A leaf does not know all members.
+    return !isLeaf()
+        && peers.twinRefusal() == null
         && members.snapshot(now).stream()
             .allMatch(
                 member ->
@@ -67,7 +70,7 @@ public final class NodeMembers implements OverlayMembers {
 
   @Override
   public long silentNanos(String node) {
-    return peers.silentNanos(node);
+    return peers.overdueNanos(node);
   }
 
   @Override
@@ -94,7 +97,10 @@ public final class NodeMembers implements OverlayMembers {
 
   @Override
   public boolean mayInherit(String node) {
-    return peers.supports(node, Feature.WILLS) && mayWrite(node) && members.isReachable(node);
+    return peers.supports(node, Feature.WILLS)
+        && !isLeaf(node)
+        && mayWrite(node)
+        && members.isReachable(node);
   }
 
   @Override
@@ -110,5 +116,20 @@ public final class NodeMembers implements OverlayMembers {
   @Override
   public Completeness completeness(Now now) {
     return ownCopy.apply(now);
+  }
+
+  @Override
+  public boolean isLeaf() {
+    return peers.isLeaf();
+  }
+
+  @Override
+  public boolean isLeaf(String node) {
+    return peers.isLeaf(node);
+  }
+
+  @Override
+  public @Nullable LeafPace leafPace(String node) {
+    return peers.leafPace(node);
   }
 }

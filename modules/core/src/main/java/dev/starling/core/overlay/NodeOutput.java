@@ -55,4 +55,9 @@ public final class NodeOutput implements OverlayOutput {
   public void higherIncarnationSeen(Now now, long seen) {
     raiseIncarnation.accept(now, seen);
   }
+
+  @Override
+  public boolean pings() {
+    return true;
+  }
 }

@@ -6,6 +6,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.store.OverlayReplica;
+import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class Survey {
   private final Set<String> asked = new HashSet<>();
   private final Map<String, OverlayMessage.State> answers = new HashMap<>();
   private final Set<String> caughtUp = new HashSet<>();
+  private final Set<String> hurried = new HashSet<>();
 
   Survey(long number, OverlayReplica replica, OverlayOutput output, OverlayMembers members) {
     this.number = number;
@@ -38,6 +40,18 @@ public final class Survey {
     if (asked.add(member) || again) {
       output.send(member, new OverlayMessage.StateRequest(number));
     }
+  }
+
+  /**
+   * Returns whether this node has changes that a member has found for it. If not, a leaf asks for
+   * them, since it would get them only in its next turn.
+   */
+  public boolean obtain(String member, VersionVector found) {
+    boolean has = replica.vector().covers(found);
+    if (!has && members.isLeaf() && hurried.add(member)) {
+      output.send(member, new OverlayMessage.StateRequest());
+    }
+    return has;
   }
 
   /** Returns how much the answer of a member proves; null if there is none. */
@@ -75,6 +89,7 @@ public final class Survey {
   /** What only that process had may be gone, so the next one under its name is asked again. */
   void handleDisconnected(String node) {
     asked.remove(node);
+    hurried.remove(node);
     answers.remove(node);
     caughtUp.remove(node);
   }

@@ -12,7 +12,9 @@ import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.peer.SyncPeers;
 import dev.starling.core.overlay.repair.FollowedWriters;
 import dev.starling.core.overlay.repair.MissingChanges;
+import dev.starling.core.overlay.repair.OverdueChanges;
 import dev.starling.core.overlay.repair.ReceivedSummaries;
+import dev.starling.core.overlay.repair.Suppliers;
 import dev.starling.core.overlay.repair.VectorSender;
 import dev.starling.core.overlay.retirement.Incarnations;
 import dev.starling.core.overlay.sending.AckSender;
@@ -50,6 +52,8 @@ final class Synchronizer {
   private final SnapshotTransfer transfer;
   private final FollowedWriters followed;
   private final MissingChanges missing;
+  private final OverdueChanges overdue;
+  private final Suppliers suppliers;
   private final Incarnations incarnations;
 
   private long nacks;
@@ -81,6 +85,8 @@ final class Synchronizer {
     this.transfer = new SnapshotTransfer(replica, random, output, members, vectors::send);
     this.followed = new FollowedWriters(replica, fanout, transfer, output, members);
     this.missing = new MissingChanges(replica, fanout, vectors, followed, transfer);
+    this.overdue = new OverdueChanges(replica, vectors, transfer, output);
+    this.suppliers = new Suppliers(replica.node(), peers, deltas, vectors, output, members);
     this.incarnations =
         new Incarnations(config.replicaRetention(), replica, peers, vectors, output, members);
   }
@@ -88,18 +94,25 @@ final class Synchronizer {
   void handleConnected(Now now, String node) {
     SyncPeer peer = peers.add(node, syncNanos);
     feed.handleConnected(peer);
-    fanout.add(node);
+    replica.sync();
+    if (peer.isBase()) {
+      replica.expiry().setLag(peer.syncNanos());
+    } else if (!peer.isLeaf()) {
+      fanout.add(node);
+    }
     replica.expiry().setMembers(peers.size());
     List<OverlayMessage.RemainingLife> lives = replica.expiry().firstLives(now);
     if (!lives.isEmpty()) {
       output.send(node, new OverlayMessage.RemainingLives(lives));
     }
     vectors.handleConnected(now, node);
+    suppliers.review(now);
   }
 
   void handleDisconnected(Now now, String node) {
     SyncPeer peer = peers.remove(node);
     if (peer != null) {
+      replica.sync();
       fanout.remove(node);
       feed.handleDisconnected(peer);
       snapshots.handleDisconnected(node);
@@ -108,17 +121,34 @@ final class Synchronizer {
       vectors.handleDisconnected(node);
       summaries.discard(peer);
       missing.handleDisconnected(peer);
+      overdue.handleDisconnected(peer);
+      suppliers.handleDisconnected(peer);
       replica.expiry().setMembers(peers.size());
       transfer.handleDisconnected(now, node);
+      suppliers.review(now);
     }
   }
 
+  void handleMemberChanged(Now now) {
+    suppliers.review(now);
+  }
+
+  void handlePinging(String node) {
+    vectors.handlePinging(node);
+  }
+
+  void settle(Now now) {
+    vectors.settle(now);
+  }
+
   void advance(Now now) {
+    suppliers.review(now);
     feed.advance(now);
     acks.advance(now);
     snapshots.advance(now);
     handleDueSummaries(now);
     missing.advance(now);
+    overdue.advance(now);
     transfer.advance(now);
     incarnations.advance(now);
     vectors.advance(now);
@@ -130,6 +160,7 @@ final class Synchronizer {
     until = Math.min(until, Math.min(missing.untilNextNanos(now), acks.untilNextNanos(now)));
     until = Math.min(until, incarnations.untilNextNanos(now));
     until = Math.min(until, summaries.untilNextNanos(now));
+    until = Math.min(until, overdue.untilNextNanos(now));
     return Math.min(until, transfer.untilNextNanos(now));
   }
 
@@ -183,7 +214,18 @@ final class Synchronizer {
 
     @Override
     public void handle(OverlayMessage.StateRequest request) {
+      if (request.survey() != 0) {
+        replica.sync();
+      }
       vectors.answer(now, peer.node(), request);
+      if (peer.isLeafLink()) {
+        deltas.repair(now, peer);
+      }
+    }
+
+    @Override
+    public void handle(OverlayMessage.Supplier supplier) {
+      suppliers.handleSupplier(now, peer, supplier.node());
     }
 
     @Override
@@ -288,11 +330,18 @@ final class Synchronizer {
 
   /** See {@link DeltaSender#hurryAll}. */
   void hurryAll(Now now, VersionVector wanted) {
+    replica.sync();
     deltas.hurryAll(now, wanted);
+  }
+
+  /** See {@link DeltaSender#askToSync}. */
+  void askToSync(Now now, Collection<String> nodes, List<Dot> changes) {
+    deltas.askToSync(now, nodes, changes);
   }
 
   /** Sends all remaining changes to all members, since this node leaves. */
   void handleLeave(Now now) {
+    replica.sync();
     peers.all().forEach(peer -> feed.handleLeave(now, peer));
   }
 
@@ -315,7 +364,9 @@ final class Synchronizer {
     VersionVector before = replica.vector();
     peer.expect(delta, before);
     peer.confirm(delta.spans());
-    if (!replica.receive(now, delta)) {
+    // What this node has missed while it was away may have been awaited.
+    boolean casual = changes.casual() && peers.allAskToSync() && peers.hasDataOf(peer.node());
+    if (!replica.receive(now, delta, casual)) {
       nacks++;
       output.send(peer.node(), new OverlayMessage.Nack(changes.number(), replica.vector()));
       return;
@@ -375,6 +426,9 @@ final class Synchronizer {
     deltas.handleState(now, peer, isFirst, snapshots.isRunning(peer));
     if (mayWrite) {
       missing.handleState(now, peer);
+      if (peer.isLeafLink()) {
+        overdue.handleState(now, peer);
+      }
     }
   }
 
@@ -402,6 +456,7 @@ final class Synchronizer {
   /** This node has merged a store that did not come from a member. */
   void handleMerged(Now now) {
     deltas.hurryAll(now, replica.vector());
+    deltas.handleMerged(now);
     changed(now);
   }
 

@@ -6,7 +6,9 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
@@ -302,11 +304,12 @@ public final class TacticalOverlay implements Protocol {
 
   /**
    * Returns whether a connected member has confirmed everything up to the {@linkplain
-   * #markForHandover mark}, or everything that this node has. False for a member without the right
-   * to write, from which no other node would accept the data.
+   * #markForHandover mark}, or everything that this node has. False for a leaf, and for a member
+   * without the right to write, from which no other node would accept the data.
    */
   public boolean isDataHeldBy(String member) {
     return members.mayWrite(member)
+        && !members.isLeaf(member)
         && ((handover != null && peers.hasConfirmed(member, handover))
             || peers.hasConfirmed(member, replica.staged().vector()));
   }
@@ -315,6 +318,7 @@ public final class TacticalOverlay implements Protocol {
   @Override
   public void settle(Now now) {
     acks.settle(now);
+    synchronizer.settle(now);
     if (handover != null) {
       if (counters.bequeath(now, false)) {
         handover = handover.with(replica.self(), replica.staged().vector().get(replica.self()));
@@ -471,6 +475,16 @@ public final class TacticalOverlay implements Protocol {
   public void handleConnected(Now now, String node) {
     majority.memberConnected(now, node);
     synchronizer.handleConnected(now, node);
+  }
+
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
+    synchronizer.handleMemberChanged(now);
+  }
+
+  @Override
+  public void handlePinging(String node, PeerKind kind, long sequence) {
+    synchronizer.handlePinging(node);
   }
 
   /** A connection ended. */

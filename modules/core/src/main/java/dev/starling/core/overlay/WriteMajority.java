@@ -35,7 +35,7 @@ public final class WriteMajority implements Protocol, Majority {
   private final Supplier<ElectionView> election;
   private final Predicate<Now> holdsLease;
 
-  /** The healthy Starling members that have the right to write. */
+  /** The healthy Starling members that have the right to write, and are no leaves. */
   private final Set<String> healthy = new HashSet<>();
 
   /** The same, including those that are suspect or down. */
@@ -88,7 +88,9 @@ public final class WriteMajority implements Protocol, Majority {
     if (member == null) {
       return;
     }
-    if (member.kind() != PeerKind.STARLING || !peers.rights().allows(node, Right.WRITE)) {
+    if (member.kind() != PeerKind.STARLING
+        || peers.isLeaf(node)
+        || !peers.rights().allows(node, Right.WRITE)) {
       listed.remove(node);
       return;
     }
@@ -110,6 +112,11 @@ public final class WriteMajority implements Protocol, Majority {
   public boolean isMajority(Now now, Predicate<String> has) {
     ElectionView elected = election.get();
     List<String> voters = elected.voterNames();
+    if (voters.isEmpty() && peers.isLeaf()) {
+      // No holder asks a leaf for its data, and a leaf is never a swarm by itself.
+      int least = holdsLease.test(now) ? others / 2 + 1 : 1;
+      return count(listed, has) >= least && isReached(voters, has);
+    }
     Voters states = elected.voters();
     return isReached(voters, has)
         && (isReached(voters, node -> has.test(node) && !isMissing(states, node))
@@ -123,6 +130,7 @@ public final class WriteMajority implements Protocol, Majority {
             member ->
                 member.kind() != PeerKind.STARLING
                     || member.status() == NodeStatus.DOWN
+                    || peers.isLeaf(member.node())
                     || has.test(member.node()));
   }
 

@@ -89,6 +89,21 @@ public interface StateJournal {
   void add(long number, Entry entry);
 
   /**
+   * Same as {@link #add}, but the entry only has to reach the operating system. It is synced to the
+   * disk with the next call of another method, and may have no result before.
+   */
+  default void addUnsynced(long number, Entry entry) {
+    add(number, entry);
+  }
+
+  /**
+   * Syncs the entries of {@link #addUnsynced}.
+   *
+   * @param upTo the number of the last one
+   */
+  default void sync(long upTo) {}
+
+  /**
    * Replaces all earlier entries by an image.
    *
    * @param number identifies the call; numbers ascend

@@ -1,5 +1,6 @@
 package dev.starling.testkit.scenario;
 
+import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.OverlayMemory;
@@ -60,6 +61,12 @@ public final class OverlayScenario {
    * @param length virtual time during which faults occur
    */
   public OverlayScenario(long seed, int nodes, Set<Fault> kinds, Duration length, boolean printed) {
+    this(seed, nodes, 0, kinds, length, printed);
+  }
+
+  /** The same, in which the last nodes are leaves, each with some of the others as its bases. */
+  public OverlayScenario(
+      long seed, int nodes, int leaves, Set<Fault> kinds, Duration length, boolean printed) {
     this.random = new SplittableRandom(seed);
     this.length = length;
     this.config =
@@ -79,14 +86,18 @@ public final class OverlayScenario {
                 printed,
                 config,
                 kinds.contains(Fault.STORAGE),
-                List.of(HealthChecker::new, writeLog::observe)));
+                leaves == 0
+                    ? List.of(HealthChecker::new, writeLog::observe)
+                    : List.of(writeLog::observe)));
     world.disks().onLoss(writeLog::diskLost);
     if (nodes >= MANY_NODES) {
       world.collectInputs(TURN_OF_MANY);
     }
     for (int i = 0; i < nodes; i++) {
       world.add("n" + i);
-      if (random.nextInt(10) == 0) {
+      if (i >= nodes - leaves) {
+        makeLeaf("n" + i, nodes - leaves);
+      } else if (random.nextInt(10) == 0) {
         world.hide("n" + i);
       }
     }
@@ -97,6 +108,20 @@ public final class OverlayScenario {
     int ids = (large ? 8 : 2) + random.nextInt(2 + nodes / 10);
     this.workload =
         new Workload(world, writeLog, random.split(), ids, large ? LARGE_BYTES : 100, gapNanos);
+  }
+
+  private void makeLeaf(String node, int bases) {
+    Duration sync = Duration.ofMillis(random.nextInt(100, 4_000));
+    world.nat(node);
+    world.setLeaf(
+        node,
+        HealthConfig.DEFAULT,
+        config.withIntervals(sync, config.antiEntropyInterval()),
+        random
+            .ints(bases, 0, bases)
+            .distinct()
+            .mapToObj(base -> "n" + base)
+            .toArray(String[]::new));
   }
 
   public World world() {

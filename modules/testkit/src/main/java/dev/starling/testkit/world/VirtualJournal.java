@@ -23,7 +23,7 @@ final class VirtualJournal implements ProcessJournal {
   /** Small, so that checkpoints are frequent. */
   private static final long LONG_LOG_BYTES = 8_192;
 
-  private record Item(long number, @Nullable Entry entry, @Nullable Image image) {}
+  private record Item(long number, @Nullable Entry entry, @Nullable Image image, boolean syncs) {}
 
   private final World world;
   private final DataDirectory directory;
@@ -82,12 +82,22 @@ final class VirtualJournal implements ProcessJournal {
 
   @Override
   public void add(long number, Entry entry) {
-    enqueue(new Item(number, entry, null));
+    enqueue(new Item(number, entry, null, true));
+  }
+
+  @Override
+  public void addUnsynced(long number, Entry entry) {
+    enqueue(new Item(number, entry, null, false));
+  }
+
+  @Override
+  public void sync(long upTo) {
+    enqueue(new Item(upTo, null, null, true));
   }
 
   @Override
   public void replace(long number, Image image) {
-    enqueue(new Item(number, null, image));
+    enqueue(new Item(number, null, image, true));
   }
 
   private void enqueue(Item item) {
@@ -124,15 +134,21 @@ final class VirtualJournal implements ProcessJournal {
           }
         }
       }
+      if (batch.stream().noneMatch(Item::syncs)) {
+        files.flush();
+        busy = false;
+        writeNextBatch();
+        return;
+      }
     } catch (JournalException e) {
       failed(e);
       return;
     }
     long last = batch.get(batch.size() - 1).number();
-    world.eventQueue().after(directory.latencyNanos() / 2, () -> sync(last));
+    world.eventQueue().after(directory.latencyNanos() / 2, () -> force(last));
   }
 
-  private void sync(long last) {
+  private void force(long last) {
     if (isOver()) {
       return;
     }

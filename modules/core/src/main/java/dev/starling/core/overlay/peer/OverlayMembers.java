@@ -2,6 +2,7 @@ package dev.starling.core.overlay.peer;
 
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.port.Now;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,10 @@ public interface OverlayMembers {
     return true;
   }
 
-  /** Returns the time since a byte has last arrived from a connected member. */
+  /**
+   * Returns the time since a byte has last arrived from a connected member, less what the slow pace
+   * of its link explains.
+   */
   default long silentNanos(String node) {
     return 0;
   }
@@ -83,5 +87,20 @@ public interface OverlayMembers {
   /** Returns how much the answer of this node to a survey proves. */
   default Completeness completeness(Now now) {
     return Completeness.PARTIAL;
+  }
+
+  /** Returns whether this node is a leaf. */
+  default boolean isLeaf() {
+    return false;
+  }
+
+  /** Returns whether a member is a leaf. */
+  default boolean isLeaf(String node) {
+    return false;
+  }
+
+  /** Returns the intervals of the link to a connected member; null if neither end is a leaf. */
+  default @Nullable LeafPace leafPace(String node) {
+    return null;
   }
 }

@@ -23,6 +23,11 @@ public interface OverlayOutput extends ProtocolEffects {
     send(node, message);
   }
 
+  /** Returns whether the overlay is told of pings, with which its regular states can travel. */
+  default boolean pings() {
+    return false;
+  }
+
   /** Returns the round trip to a connected member without queues; 0 if it is not known. */
   default long roundTripNanos(String node) {
     return 0;

@@ -7,6 +7,16 @@ import java.util.List;
 
 /** A member on one connection, and the changes that it is known to have. */
 public final class SyncPeer {
+  /** What the member is to this node. */
+  public enum Relation {
+    /** Neither of the others. Also a base of a release without the feature {@code LEAVES}. */
+    EQUAL,
+    /** It is a leaf, and this node one of its bases. */
+    LEAF,
+    /** It is a base, and this node a leaf. */
+    BASE
+  }
+
   private enum Phase {
     /** It has not sent its state, so nobody knows what it lacks. */
     CONNECTED,
@@ -17,6 +27,7 @@ public final class SyncPeer {
   }
 
   private final String node;
+  private final Relation relation;
   private final boolean fetches;
   private final boolean follows;
   private final long syncNanos;
@@ -28,8 +39,10 @@ public final class SyncPeer {
   private VersionVector expectedVector = VersionVector.EMPTY;
   private VersionVector confirmedVector = VersionVector.EMPTY;
 
-  public SyncPeer(String node, boolean fetches, boolean follows, long syncNanos) {
+  public SyncPeer(
+      String node, Relation relation, boolean fetches, boolean follows, long syncNanos) {
     this.node = node;
+    this.relation = relation;
     this.fetches = fetches;
     this.follows = follows;
     this.syncNanos = syncNanos;
@@ -37,6 +50,19 @@ public final class SyncPeer {
 
   public String node() {
     return node;
+  }
+
+  public boolean isLeaf() {
+    return relation == Relation.LEAF;
+  }
+
+  public boolean isBase() {
+    return relation == Relation.BASE;
+  }
+
+  /** Returns whether the connection is between a leaf and its base. */
+  public boolean isLeafLink() {
+    return relation != Relation.EQUAL;
   }
 
   /** Returns whether it has the feature {@code CHECKSUMS}. */

@@ -1,10 +1,13 @@
 package dev.starling.core.overlay.peer;
 
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,9 @@ public final class SyncPeers {
   private final OverlayMembers members;
   private final Map<String, SyncPeer> peers = new LinkedHashMap<>();
 
+  /** The members that may rely on a confirmed change without saying so. */
+  private final Set<String> tacit = new HashSet<>();
+
   public SyncPeers(OverlayReplica replica, OverlayMembers members) {
     this.replica = replica;
     this.members = members;
@@ -24,17 +30,40 @@ public final class SyncPeers {
 
   /** Adds a member that has connected. */
   public SyncPeer add(String node, long syncNanos) {
+    LeafPace pace = members.leafPace(node);
     SyncPeer peer =
         new SyncPeer(
             node,
+            relationTo(node),
             members.supports(node, Feature.CHECKSUMS),
             members.supports(node, Feature.FOLLOWS),
-            syncNanos);
+            pace == null ? syncNanos : pace.syncInterval().toNanos());
     peers.put(node, peer);
+    if (!members.supports(node, Feature.LEAVES)) {
+      tacit.add(node);
+    }
     return peer;
   }
 
+  private SyncPeer.Relation relationTo(String node) {
+    if (members.isLeaf() == members.isLeaf(node) || !members.supports(node, Feature.LEAVES)) {
+      return SyncPeer.Relation.EQUAL;
+    }
+    return members.isLeaf() ? SyncPeer.Relation.BASE : SyncPeer.Relation.LEAF;
+  }
+
+  /** Returns whether each member says when it begins to rely on changes that this node has. */
+  public boolean allAskToSync() {
+    return tacit.isEmpty();
+  }
+
+  /** Returns whether a member syncs casual changes late, and takes a request to do it now. */
+  public boolean canAskToSync(SyncPeer peer) {
+    return !tacit.contains(peer.node()) && members.mayWriteItself();
+  }
+
   public @Nullable SyncPeer remove(String node) {
+    tacit.remove(node);
     return peers.remove(node);
   }
 
@@ -50,6 +79,13 @@ public final class SyncPeers {
   /** Returns their names, in the same order. */
   public Set<String> names() {
     return peers.keySet();
+  }
+
+  /** Returns the names of those on which this node may count: all but leaves. */
+  public List<String> keepers() {
+    List<String> keepers = new ArrayList<>(peers.keySet());
+    keepers.removeIf(members::isLeaf);
+    return keepers;
   }
 
   public int size() {

@@ -118,7 +118,8 @@ public final class FollowedWriters {
   }
 
   private boolean deliversItself(Replica writer) {
-    return members.mayWrite(writer.node())
+    return !members.isLeaf(writer.node())
+        && members.mayWrite(writer.node())
         && members.isReachable(writer.node())
         && members.incarnationOf(writer.node()).equals(OptionalLong.of(writer.incarnation()));
   }

@@ -58,9 +58,16 @@ public final class MissingChanges {
 
   /** A member that may write has sent its state. */
   public void handleState(Now now, SyncPeer peer) {
-    if (!replica.vector().covers(peer.theirVector())) {
+    if (lacksChangesOf(peer)) {
       requests.putIfAbsent(peer, new Request(Need.CHANGES, now.nanos() + ASK_AFTER_NANOS));
     }
+  }
+
+  /** Between a leaf and a base, {@link OverdueChanges} asks for all that deltas can bring. */
+  private boolean lacksChangesOf(SyncPeer peer) {
+    return peer.isLeafLink()
+        ? !replica.vector().coversRetired(peer.theirVector())
+        : !replica.vector().covers(peer.theirVector());
   }
 
   /** Pulls the store of a member soon, or later if that was done recently. */
@@ -87,8 +94,7 @@ public final class MissingChanges {
   public void advance(Now now) {
     for (SyncPeer peer : List.copyOf(requests.keySet())) {
       Request request = requests.get(peer);
-      if (request == null
-          || (request.need() == Need.CHANGES && replica.vector().covers(peer.theirVector()))) {
+      if (request == null || (request.need() == Need.CHANGES && !lacksChangesOf(peer))) {
         requests.remove(peer);
       } else if (now.nanos() - request.dueNanos() >= 0) {
         ask(now, peer, request.need());

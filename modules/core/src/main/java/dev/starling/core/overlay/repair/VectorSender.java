@@ -2,6 +2,7 @@ package dev.starling.core.overlay.repair;
 
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.message.Completeness;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
@@ -13,17 +14,20 @@ import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends this node's version vector to members that may not know it: to a few of them in each sync
- * interval after a change, and to all of them from time to time.
+ * interval after a change, and to all of them from time to time. That regular state waits for a
+ * ping, so that it needs no packet of its own. Leaves and their bases get only the regular one.
  */
 public final class VectorSender {
   /** Number of members that receive the version vector per sync interval. */
@@ -34,6 +38,9 @@ public final class VectorSender {
 
   /** A member that follows hears of the changes of one writer once in so many sync intervals. */
   static final int QUIET_INTERVALS = 8;
+
+  /** The regular states of a leaf's link are at least so many of its sync intervals apart. */
+  private static final int LEAF_INTERVALS = 10;
 
   /** What one member was told, and is still to be told. */
   private static final class Told {
@@ -52,12 +59,16 @@ public final class VectorSender {
     /** Whether it has to be informed about incarnations that were retired here. */
     private boolean newsDue;
 
+    /** Whether the regular state is due, and leaves with the next ping. */
+    private boolean awaitsPing;
+
     boolean isOwed() {
       return stateDue || newsDue;
     }
   }
 
   private final Map<String, Told> toldByNode = new HashMap<>();
+  private final Queue<SyncPeer> pinged = new ArrayDeque<>();
   private final OverlayReplica replica;
   private final DeltaSender deltas;
   private final Fanout fanout;
@@ -74,6 +85,7 @@ public final class VectorSender {
   private long intervals;
   private boolean started;
   private long nextAntiEntropyNanos;
+  private long rounds;
 
   /** Members that receive changes along the forwarding tree. */
   private Set<String> inTree = Set.of();
@@ -139,12 +151,52 @@ public final class VectorSender {
   public void advance(Now now) {
     if (started && now.nanos() - nextAntiEntropyNanos >= 0) {
       nextAntiEntropyNanos = now.nanos() + antiEntropyNanos;
-      toldByNode.values().forEach(told -> told.stateDue = true);
+      rounds++;
+      peers.all().forEach(this::beginRound);
       statesDue = true;
       nextStatesNanos = now.nanos();
     }
     if (statesDue && now.nanos() - nextStatesNanos >= 0) {
       sendToSome(now);
+    }
+  }
+
+  private void beginRound(SyncPeer peer) {
+    Told told = toldTo(peer);
+    long period = Math.max(0, leastGapNanos(peer) - 1) / antiEntropyNanos + 1;
+    // The links of leaves take turns, and so do the two ends of each.
+    long turn = peer.node().hashCode() - (long) replica.node().hashCode();
+    if ((rounds + turn) % period == 0) {
+      // If a whole round has passed without a ping, the state goes alone.
+      told.stateDue |= told.awaitsPing || !output.pings();
+      told.awaitsPing = true;
+    }
+  }
+
+  private long leastGapNanos(SyncPeer peer) {
+    LeafPace pace = members.leafPace(peer.node());
+    return pace == null
+        ? 0
+        : Math.max(LEAF_INTERVALS * peer.syncNanos(), 2 * pace.pingInterval().toNanos());
+  }
+
+  /** A ping leaves for a member in this input. */
+  public void handlePinging(String node) {
+    SyncPeer peer = peers.get(node);
+    if (peer != null && toldTo(peer).awaitsPing) {
+      pinged.add(peer);
+    }
+  }
+
+  /** Adds the regular states to the pings of this input. Built earlier, they would be outdated. */
+  public void settle(Now now) {
+    for (SyncPeer peer = pinged.poll(); peer != null; peer = pinged.poll()) {
+      if (peers.get(peer.node()) == peer) {
+        Told told = toldTo(peer);
+        told.awaitsPing = false;
+        told.stateDue = true;
+        announce(now, peer);
+      }
     }
   }
 
@@ -187,6 +239,12 @@ public final class VectorSender {
    */
   private void announce(Now now, SyncPeer peer) {
     Told told = toldTo(peer);
+    if (peer.isLeafLink()) {
+      // A summary would rarely match, since a leaf lags. Without changes, the news are as short.
+      told.stateDue = false;
+      send(now, peer.node(), false);
+      return;
+    }
     VersionVector vector = replica.vector();
     if (fanout.isChoosy(peer)) {
       vector.forEachNewerThan(
@@ -210,6 +268,7 @@ public final class VectorSender {
   private boolean mayLack(SyncPeer peer) {
     VersionVector vector = replica.vector();
     return peer.isKnown()
+        && !peer.isLeafLink()
         && !toldTo(peer).announcedVector.equals(vector)
         && !peer.expectedVector().covers(vector);
   }

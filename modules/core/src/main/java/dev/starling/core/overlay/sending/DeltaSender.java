@@ -47,6 +47,11 @@ public final class DeltaSender {
   /** Members that have asked this node to forward changes. */
   private final Set<Recipient> followers = new LinkedHashSet<>();
 
+  /** The leaves that get all changes from this node, or the bases that get those of this leaf. */
+  private final Set<Recipient> supplied = new LinkedHashSet<>();
+
+  private final LeafTurns turns = new LeafTurns();
+
   DeltaSender(
       OverlayReplica replica,
       SyncPeers peers,
@@ -63,6 +68,9 @@ public final class DeltaSender {
 
   void handleConnected(SyncPeer peer) {
     recipients.put(peer.node(), new Recipient(peer));
+    if (peer.isLeaf()) {
+      turns.add(peer);
+    }
   }
 
   /** A connection may end within a call that sends to it. What is noted afterwards is dropped. */
@@ -75,6 +83,25 @@ public final class DeltaSender {
     recipients.remove(to.peer.node());
     pending.remove(to);
     followers.remove(to);
+    supplied.remove(to);
+    turns.remove(to.peer);
+  }
+
+  /** Begins or ends to send changes to a leaf or a base without being asked for each. */
+  public void setSupplied(Now now, SyncPeer peer, boolean supplies) {
+    Recipient to = recipient(peer);
+    if (!supplies) {
+      supplied.remove(to);
+    } else if (supplied.add(to)) {
+      sendTo(now, to);
+    }
+  }
+
+  /** A leaf or a base has asked for all that it lacks. */
+  public void repair(Now now, SyncPeer peer) {
+    Recipient to = recipient(peer);
+    to.repair();
+    sendTo(now, to);
   }
 
   /** Returns whether the member may lack changes that were not sent yet. */
@@ -118,7 +145,11 @@ public final class DeltaSender {
       to.offerSnapshot();
       output.send(peer.node(), new OverlayMessage.Offer());
     } else if (!peer.expectedVector().covers(replica.vector())) {
-      if (isFirst || (!fanout.isChoosy(peer) && (waited || isStalled(to, expectedBefore)))) {
+      boolean stuck =
+          peer.isLeafLink()
+              ? waited
+              : !fanout.isChoosy(peer) && (waited || isStalled(to, expectedBefore));
+      if (isFirst || stuck) {
         to.repair();
       }
       sendTo(now, to);
@@ -180,8 +211,16 @@ public final class DeltaSender {
 
   /** Sends missing changes to a member, once the pause is over and its link has room. */
   private void sendTo(Now now, Recipient to) {
-    pending.add(to);
+    addPending(now, to);
     pump(now, to);
+  }
+
+  private boolean addPending(Now now, Recipient to) {
+    boolean added = pending.add(to);
+    if (added && to.peer.isLeaf()) {
+      to.history.awaitTurn(turns.nextNanos(now, to.peer));
+    }
+    return added;
   }
 
   /**
@@ -193,6 +232,11 @@ public final class DeltaSender {
     for (String node : fanout.targets(origin.node())) {
       Recipient to = recipients.get(node);
       if (to != null) {
+        sendNews(now, to, origin, changes);
+      }
+    }
+    for (Recipient to : supplied) {
+      if (to.peer.isLeaf() || origin.node().equals(replica.node())) {
         sendNews(now, to, origin, changes);
       }
     }
@@ -208,7 +252,7 @@ public final class DeltaSender {
     boolean overtakes = to.addNews(origin);
     if (to.isDue() && overtakes) {
       window.wake(now, to, false);
-    } else if (!to.isDue() && pending.add(to)) {
+    } else if (!to.isDue() && addPending(now, to)) {
       pump(now, to);
     }
   }
@@ -216,6 +260,7 @@ public final class DeltaSender {
   /** This node has merged a snapshot, which may contain changes that it forwards. */
   public void handleMerged(Now now) {
     followers.forEach(to -> sendTo(now, to));
+    supplied.forEach(to -> sendTo(now, to));
   }
 
   /** Sends the writes of this node directly to members, and has them acknowledged at once. */
@@ -229,23 +274,38 @@ public final class DeltaSender {
       if (!Vectors.containsAll(to.peer.expectedVector(), written)) {
         to.hurry();
         sendTo(now, to);
-      } else if (!written.stream().allMatch(to.sent::willConfirm)) {
+      } else if (!written.stream().allMatch(to.sent::willConfirm) || mayBeUnsynced(to, written)) {
         prompt(now, to);
       }
     }
   }
 
-  /** Same for all that they lack, to the members that have not confirmed {@code wanted}. */
+  /** Has these members sync changes that they have confirmed while nobody was waiting for them. */
+  public void askToSync(Now now, Collection<String> nodes, List<Dot> changes) {
+    for (String node : nodes) {
+      Recipient to = recipients.get(node);
+      if (to != null && mayBeUnsynced(to, changes)) {
+        prompt(now, to);
+      }
+    }
+  }
+
+  private boolean mayBeUnsynced(Recipient to, List<Dot> changes) {
+    return !Vectors.containsAll(to.sent.syncedVector(), changes) && peers.canAskToSync(to.peer);
+  }
+
+  /** Hurries all that they lack to the members that lack {@code wanted}, except to leaves. */
   public void hurryAll(Now now, VersionVector wanted) {
     for (SyncPeer peer : peers.all()) {
       Recipient to = recipient(peer);
-      if (!to.isStreaming()) {
+      if (!to.isStreaming() || peer.isLeaf()) {
         continue;
       }
       if (!to.peer.expectedVector().covers(wanted)) {
         to.hurryAll();
         sendTo(now, to);
-      } else if (!to.sent.confirmedOrPrompted().covers(wanted)) {
+      } else if (!to.sent.confirmedOrPrompted().covers(wanted)
+          || (peers.canAskToSync(peer) && !to.sent.syncedVector().covers(wanted))) {
         prompt(now, to);
       }
     }
@@ -334,7 +394,9 @@ public final class DeltaSender {
                 spans.add(new Delta.Span(writer, sent, sent));
               }
             });
-    return spans.isEmpty() ? null : changes(to, new Delta<>(spans, List.of()), to.hasMore(), true);
+    return spans.isEmpty() && !peers.canAskToSync(to.peer)
+        ? null
+        : changes(to, new Delta<>(spans, List.of()), to.hasMore(), true);
   }
 
   /** Returns the next changes that a member lacks, or an offer; null if there is nothing. */
@@ -342,7 +404,7 @@ public final class DeltaSender {
     if (!to.beginDelta()) {
       return null;
     }
-    Predicate<String> origins = fanout.originsFor(to.peer.node());
+    Predicate<String> origins = originsFor(to);
     DeltaLog.Batch batch =
         replica
             .records()
@@ -353,7 +415,8 @@ public final class DeltaSender {
                     to.wants(origin)
                         || origins.test(origin.node())
                         || (to.isUrgent() && origin.node().equals(replica.node())),
-                maxBytes);
+                // One delta for the whole turn repeats the fewest names.
+                to.keepsToTurns() ? DeltaLog.MAX_BATCH_BYTES : maxBytes);
     if (batch.behind() || (batch.outdated() && isFetchCheaper(to, maxBytes))) {
       to.holdBack();
       return new OverlayMessage.Offer();
@@ -374,6 +437,14 @@ public final class DeltaSender {
     OverlayMessage.Changes changes = changes(to, delta, batch.more(), awaited);
     to.endDelta(changes.number(), probes);
     return changes;
+  }
+
+  /** Returns a test for the nodes whose changes a member gets from this one as a rule. */
+  private Predicate<String> originsFor(Recipient to) {
+    if (!to.peer.isLeafLink()) {
+      return fanout.originsFor(to.peer.node());
+    }
+    return origin -> supplied.contains(to) && (to.peer.isLeaf() || origin.equals(replica.node()));
   }
 
   /** A fetch skips replaced writes, but both nodes read their whole store for it. */

@@ -43,6 +43,13 @@ final class MergePause {
 
     private long sentNanos;
 
+    /** For a leaf, its first turn since it has begun to lack changes. */
+    private long turnNanos;
+
+    void awaitTurn(long nanos) {
+      turnNanos = nanos;
+    }
+
     void addUnsent(int changes) {
       unsentChanges += changes;
     }
@@ -69,6 +76,9 @@ final class MergePause {
   /** Returns the nanoseconds until changes may be sent to the member; 0 or less if at once. */
   long untilSendNanos(Now now, Recipient to) {
     History history = to.history;
+    if (to.keepsToTurns() && !to.hasMore()) {
+      return history.turnNanos - now.nanos();
+    }
     if (to.sent.isEmpty() || to.hasMore() || history.unsentChanges >= MANY_CHANGES) {
       return 0;
     }

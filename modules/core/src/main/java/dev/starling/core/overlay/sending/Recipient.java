@@ -94,6 +94,11 @@ final class Recipient {
     return urgent;
   }
 
+  /** Returns whether it is a leaf, and nothing is a reason to send to it before its turn. */
+  boolean keepsToTurns() {
+    return peer.isLeaf() && !urgent && !wantsAll;
+  }
+
   boolean isProbing() {
     return !sent.isAnswered(probe);
   }

@@ -37,6 +37,9 @@ final class SentDeltas {
   /** What it was asked to acknowledge at once. */
   private VersionVector promptedVector = VersionVector.EMPTY;
 
+  /** What it had or was sent when it was last asked so. It syncs all that to its disk. */
+  private VersionVector syncedVector = VersionVector.EMPTY;
+
   SentDeltas(SyncPeer peer) {
     this.peer = peer;
   }
@@ -67,10 +70,15 @@ final class SentDeltas {
     return peer.confirmedVector().join(promptedVector);
   }
 
+  VersionVector syncedVector() {
+    return syncedVector;
+  }
+
   /** Returns the number of the next message with changes, and remembers what it contains. */
   long numberFor(Delta<?, ?> delta, boolean atOnce) {
     if (atOnce) {
       awaited = number + 1;
+      syncedVector = peer.expectedVector();
       for (Delta.Span span : delta.spans()) {
         promptedVector = promptedVector.with(span.replica(), span.upTo());
       }
@@ -102,6 +110,7 @@ final class SentDeltas {
       return false;
     }
     restarted = number;
+    syncedVector = VersionVector.EMPTY;
     promptedVector = VersionVector.EMPTY;
     answered(nack.number(), false);
     peer.rejected(nack.vector());

@@ -12,6 +12,12 @@ public interface Disk {
   /** Appends an entry to the journal. */
   void store(StateJournal.Entry entry);
 
+  /** Appends changes of about that size for which nobody waits. They are synced with others. */
+  void storeUnsynced(Now now, StateJournal.Changes changes, long bytes);
+
+  /** Somebody may rely on the unsynced changes from now on. */
+  void sync();
+
   /** Saves writes that are about to be deleted, so that they can be recovered. */
   void storeAside(StateJournal.Superseded writes);
 

@@ -97,6 +97,7 @@ public final class Expiry {
   private final RandomGenerator random;
   private int members;
   private int swarmSize;
+  private long lagNanos;
   private final Map<OverlayKey, Deadline> deadlines = new HashMap<>();
   private final TreeSet<Deadline> byRemoval = new TreeSet<>(Expiry::compare);
 
@@ -117,6 +118,14 @@ public final class Expiry {
   /** Sets the number of nodes of a swarm in which this one is connected to only a few. */
   public void setSwarmSize(int nodes) {
     swarmSize = nodes;
+  }
+
+  /**
+   * This node is a leaf, which hears of changes up to that much later. It hides the expired entries
+   * of others for so long before it removes them, or every leaf would repeat every removal.
+   */
+  public void setLag(long nanos) {
+    lagNanos = nanos > OTHERS_NANOS / 2 ? nanos + OTHERS_NANOS : 0;
   }
 
   private static int compare(Deadline a, Deadline b) {
@@ -324,6 +333,9 @@ public final class Expiry {
         if (deadline.dueNanos - now.nanos() > 0) {
           schedule(now, deadline);
           continue;
+        }
+        if (lagNanos > 0 && deadline.delayNanos > 0 && !deadline.estimated) {
+          deadline.keptUntilNanos = deadline.dueNanos + deadline.delayNanos + lagNanos;
         }
         if (deadline.keptUntilNanos - now.nanos() > 0) {
           setHidden(deadline, true);

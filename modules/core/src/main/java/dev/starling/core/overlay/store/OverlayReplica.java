@@ -235,6 +235,7 @@ public final class OverlayReplica {
    * @param incarnations for each node, the highest incarnation to retire
    */
   public void retire(Map<String, Long> incarnations) {
+    disk.sync();
     for (Map.Entry<String, Long> entry : incarnations.entrySet()) {
       staged = staged.withRetired(entry.getKey(), entry.getValue());
       setStore(store.withRetired(entry.getKey(), entry.getValue()));
@@ -340,11 +341,12 @@ public final class OverlayReplica {
   /**
    * Applies a delta from another member.
    *
+   * @param casual whether nobody waits for it, so that it may be synced to the disk later
    * @return false if it depends on changes that are missing here
    * @throws IllegalArgumentException if the delta contradicts itself
    * @throws StoreLimits.NoMemoryException if there is no memory for it
    */
-  public boolean receive(Now now, Delta<OverlayKey, Value.Dictionary> delta) {
+  public boolean receive(Now now, Delta<OverlayKey, Value.Dictionary> delta, boolean casual) {
     Delta<OverlayKey, Value.Dictionary> taken = limits.withoutCrowd(delta, store);
     CausalStore<OverlayKey, Value.Dictionary> before = store;
     CausalStore<OverlayKey, Value.Dictionary> after = before.applyIfReady(taken);
@@ -356,21 +358,34 @@ public final class OverlayReplica {
     // A loop here would make the JIT compiler optimize this large method early and repeatedly.
     delta.entries().forEach(entry -> entry.writes().forEach(this::observe));
     if (!after.vector().equals(before.vector())) {
-      boolean large = DeltaLog.size(taken) > MAX_RECORD_BYTES;
+      long bytes = DeltaLog.size(taken);
       staged = waiting.isEmpty() ? after : staged.apply(taken);
       setStore(after);
-      if (large) {
+      if (bytes > MAX_RECORD_BYTES) {
         // Too large for one message or journal entry. It is sent and stored as part of a snapshot
         // instead.
         records.forget(taken.spans().stream().map(Delta.Span::replica).collect(Collectors.toSet()));
         disk.storeEverything();
       } else {
         records.add(before.vector(), taken);
-        disk.store(new StateJournal.Changes(List.of(taken)));
+        StateJournal.Changes changes = new StateJournal.Changes(List.of(taken));
+        if (casual) {
+          disk.storeUnsynced(now, changes, bytes);
+        } else {
+          disk.store(changes);
+        }
       }
       taken.entries().forEach(entry -> emitChange(now, entry.key(), before));
     }
+    if (!casual) {
+      disk.sync(); // Also if the delta has brought nothing new.
+    }
     return true;
+  }
+
+  /** Somebody may rely on all changes that this node has received, so they go to the disk now. */
+  public void sync() {
+    disk.sync();
   }
 
   /**

@@ -58,7 +58,8 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
   /** Maximum distance to the stored incarnation if the clock is behind it. */
   private static final int MAX_GAP_MICROS = 1_000_000;
 
-  private record Item(long number, @Nullable Entry entry, @Nullable Image image, long bytes) {}
+  private record Item(
+      long number, @Nullable Entry entry, @Nullable Image image, long bytes, boolean syncs) {}
 
   private final Path directory;
   private final dev.starling.journal.Journal files;
@@ -237,12 +238,22 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
 
   @Override
   public void add(long number, Entry entry) {
-    enqueue(new Item(number, entry, null, size(entry)));
+    enqueue(new Item(number, entry, null, size(entry), true));
+  }
+
+  @Override
+  public void addUnsynced(long number, Entry entry) {
+    enqueue(new Item(number, entry, null, size(entry), false));
+  }
+
+  @Override
+  public void sync(long upTo) {
+    enqueue(new Item(upTo, null, null, 0, true));
   }
 
   @Override
   public void replace(long number, Image image) {
-    enqueue(new Item(number, null, image, OVERHEAD_BYTES));
+    enqueue(new Item(number, null, image, OVERHEAD_BYTES, true));
   }
 
   private static long size(Entry entry) {
@@ -282,8 +293,10 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
       try {
         if (!batch.isEmpty()) {
           write(batch);
+        } else if (files.isUsable() && shuttingDown) {
+          sync();
         } else if (files.isUsable()) {
-          sync(); // Detects that somebody has deleted or replaced the files.
+          files.flush(); // Detects that somebody has deleted or replaced the files.
         }
       } catch (Throwable e) {
         // Catch errors, too: without this thread, no write would ever complete.
@@ -324,8 +337,12 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
         checkpointed = true;
       }
     }
-    sync();
-    written(batch.get(batch.size() - 1).number(), checkpointed);
+    if (shuttingDown || batch.stream().anyMatch(Item::syncs)) {
+      sync();
+      written(batch.get(batch.size() - 1).number(), checkpointed);
+    } else {
+      files.flush();
+    }
   }
 
   private void sync() throws JournalException {

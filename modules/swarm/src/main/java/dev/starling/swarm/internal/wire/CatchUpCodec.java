@@ -80,8 +80,12 @@ final class CatchUpCodec {
                 out.put(
                     "stop", new ListTerm(follow.stop().stream().map(CatchUpCodec::term).toList()));
               },
-              in ->
-                  new OverlayMessage.Follow(readReplicas(in, "start"), readReplicas(in, "stop"))));
+              in -> new OverlayMessage.Follow(readReplicas(in, "start"), readReplicas(in, "stop"))),
+          MessageType.of(
+              OverlayMessage.Supplier.class,
+              "overlay_supplier",
+              (supplier, out) -> out.put("node", supplier.node()),
+              in -> new OverlayMessage.Supplier(in.text("node"))));
 
   private CatchUpCodec() {}
 

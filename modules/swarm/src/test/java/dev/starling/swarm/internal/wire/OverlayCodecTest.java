@@ -112,6 +112,7 @@ class OverlayCodecTest {
               "overlay_checksums",
               new OverlayMessage.Checksums(
                   99, 16, Collections.nCopies(16, new OverlayMessage.Checksum(1, 7)))),
+          Map.entry("overlay_supplier", new OverlayMessage.Supplier(B.node())),
           Map.entry("overlay_follow", new OverlayMessage.Follow(List.of(B), List.of())),
           Map.entry("overlay_pull", new OverlayMessage.Pull(0, 0)),
           Map.entry(

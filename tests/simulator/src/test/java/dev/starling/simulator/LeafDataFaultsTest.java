@@ -1,0 +1,34 @@
+package dev.starling.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.testkit.Simulation;
+import dev.starling.testkit.scenario.OverlayScenario;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The rules of {@link OverlayFaultsTest}, with one to three bases and their leaves. */
+@Tag("slow")
+class LeafDataFaultsTest {
+  private static final int SEEDS =
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 9);
+
+  static LongStream seeds() {
+    return LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void replicasConvergeWithoutLoss(long seed) {
+    Simulation.Plan plan = OverlayFaultsTest.plan(seed);
+    int leaves = plan.nodes() - 1 - (int) (seed % 3);
+    OverlayScenario scenario =
+        new OverlayScenario(seed, plan.nodes(), leaves, plan.faults(), plan.length(), SEEDS == 1);
+
+    scenario.run(progress -> {});
+
+    assertTrue(scenario.writeLog().isEqualEverywhere());
+  }
+}
