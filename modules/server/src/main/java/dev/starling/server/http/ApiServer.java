@@ -192,6 +192,7 @@ public final class ApiServer implements AutoCloseable {
     if (accept != null
         && !endpoint.open()
         && !endpoint.produces().equals(MediaTypes.ANY)
+        && !MediaTypes.namesOnlyErrors(accept)
         && !MediaTypes.accepts(accept, endpoint.produces())) {
       throw new ApiError(
           HttpStatus.NOT_ACCEPTABLE,

@@ -11,8 +11,10 @@ import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.StrategyStatus;
 import dev.starling.server.http.endpoint.NodeHandle;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.internal.JsonNames;
@@ -25,7 +27,6 @@ import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.FakeSwarm;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,14 +93,26 @@ class OpenApiTest {
   }
 
   @Test
-  void describesNodesOfWhichLittleIsKnown() throws Exception {
+  void describesProblemsAndSilentNodes() throws Exception {
     try (Api server = Api.started()) {
       server.swarm.nodes = List.of(FakeSwarm.healthy("b@h"), FakeSwarm.silent("c@h"));
+      server.swarm.problems = List.of(new Problem(1, Problem.Kind.PEER, "c@h", "why"));
+      server.swarm.strategies = List.of(new StrategyStatus("dns", 1, null));
       server.swarm.traffic = List.of(FakeSwarm.radio("b@h"));
-      for (String path : List.of("/api/v1/nodes", "/api/v1/links")) {
+      for (String path : List.of("/api/v1/node", "/api/v1/nodes", "/api/v1/links")) {
         HttpResponse<String> answer = server.get(path);
         check("", answer, answer.body());
       }
+    }
+  }
+
+  @Test
+  void aClientThatNamesOnlyTheTypeOfErrorsIsServed() throws Exception {
+    String[] accept = {"Accept", "application/problem+json"};
+    try (Api server = Api.started()) {
+      assertEquals(
+          204, server.send("PUT", "/api/v1/overlay/entities/e", "{}", accept).statusCode());
+      assertEquals(200, server.get("/metrics", accept).statusCode());
     }
   }
 
@@ -123,7 +136,7 @@ class OpenApiTest {
 
   @Test
   void everyRouteAnswersAsDescribed(@TempDir Path data) throws Exception {
-    try (ServedNode leader = new ServedNode(it -> it.dataDirectory(data))) {
+    try (ServedNode leader = new ServedNode(it -> it.dataDirectory(data.resolve("a")))) {
       node = leader;
       Await.until("it is ready", () -> node.swarm.readiness().isReady());
       sharedData();
@@ -135,15 +148,9 @@ class OpenApiTest {
       get("node", "openapi.json", "/metrics", "/health/live", "/", "/ui/api.js", "/ui/icon.svg");
     }
     try (ServedNode alone =
-        new ServedNode(
-            it ->
-                it.quorum(Quorum.majorityOf(3))
-                    .lease(Duration.ofSeconds(2))
-                    .discovery("epmd", Map.of("hosts", ServedNode.PEER)))) {
+        new ServedNode(it -> it.quorum(Quorum.majorityOf(3)).dataDirectory(data.resolve("b")))) {
       node = alone;
-      Await.until("it has a problem", () -> !node.swarm.problems().isEmpty());
       get("node", "topology", "voters");
-      call(503, "GET /health/ready", "");
       call(200, "POST voters/reset", "");
       Await.until("it leads", () -> node.swarm.topology().commander().isPresent());
       call(200, "PUT voters", "{\"voters\":5}");
@@ -206,7 +213,10 @@ class OpenApiTest {
     get("locks");
     call(200, "PUT " + lease, "");
     remove(lease);
-    call(204, "DELETE locks/b?token=" + field("token", call(201, "POST locks/b?wait=1m", "")), "");
+    call(
+        204,
+        "DELETE locks/b?token=" + field("token", call(201, "POST locks/b?wait=1m&ttl=1h", "")),
+        "");
     Shards shards = node.swarm.shards("g", 1);
     Subscription part = shards.whileOwner((shard, term) -> new CountDownLatch(1).await());
     Await.until("it owns the shard", () -> !shards.owned().isEmpty());

@@ -21,4 +21,12 @@ public final class MediaTypes {
     }
     return false;
   }
+
+  /**
+   * Returns whether a header says nothing of the type of a success. Clients that are generated from
+   * OpenAPI send such a one if only the errors of a call are JSON.
+   */
+  public static boolean namesOnlyErrors(String accept) {
+    return accept.equalsIgnoreCase(ProblemJson.MEDIA_TYPE);
+  }
 }
