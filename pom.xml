@@ -194,6 +194,7 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
+            <excludePackageNames>dev.starling.spring.internal.*</excludePackageNames>
             <!-- Without this option, javadoc reads the sources of modules in the character set of the locale. -->
             <additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption>
             <!-- The default contains the year of the build. -->

@@ -8,6 +8,7 @@ import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.LinkWriter.Format;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Pace;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
@@ -287,6 +288,14 @@ public final class LinkScheduler implements Protocol, Links {
     Link link = links.get(node);
     if (link != null) {
       link.path.setCrowded(crowded);
+    }
+  }
+
+  @Override
+  public void handlePace(String node, @Nullable Pace pace) {
+    Link link = links.get(node);
+    if (link != null) {
+      link.path.setPaced(pace != null);
     }
   }
 

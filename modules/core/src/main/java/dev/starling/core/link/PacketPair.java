@@ -29,6 +29,9 @@ final class PacketPair {
 
   private static final double RISE = 1.05;
 
+  /** Where pings are rare, the measurements that jitter causes would be much of the traffic. */
+  private static final double RISE_IF_PACED = 2;
+
   private static final int FADING_PINGS = 100;
 
   /** Jitter makes the link measure again no more often than this. */
@@ -42,6 +45,7 @@ final class PacketPair {
   }
 
   private final double[] rates = new double[3];
+  private double rise = RISE;
   private int pairs;
   private int attempts;
   private Phase phase = Phase.WAITING;
@@ -81,11 +85,15 @@ final class PacketPair {
 
   /** Takes the round trip of an idle link. A wide one is measured again if that has risen. */
   void handleRoundTrip(long nowNanos, long nanos, boolean wide) {
-    if (!isDone() || usualNanos == 0 || nanos <= RISE * usualNanos + RISE_NANOS) {
+    if (!isDone() || usualNanos == 0 || nanos <= rise * usualNanos + RISE_NANOS) {
       usualNanos = Math.max(nanos, isDone() ? usualNanos - usualNanos / FADING_PINGS : 0);
     } else if (wide && nowNanos - dueNanos >= AGAIN_NANOS) {
       beginAgain();
     }
+  }
+
+  void setPaced(boolean paced) {
+    rise = paced ? RISE_IF_PACED : RISE;
   }
 
   void beginAgain() {

@@ -200,6 +200,10 @@ final class Path {
     return crowded;
   }
 
+  void setPaced(boolean paced) {
+    pair.setPaced(paced);
+  }
+
   void measureAgain() {
     pair.beginAgain();
   }

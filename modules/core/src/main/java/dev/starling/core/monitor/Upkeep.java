@@ -44,8 +44,11 @@ public final class Upkeep implements Protocol {
   /** So short a round trip shows a link on which pings do not count. */
   private static final long LOCAL_NANOS = 8_000_000;
 
-  /** Above this, the measured capacity is only a lower bound. */
+  /** Above this, the measured capacity is a rough figure. */
   private static final double NARROW_BYTES_PER_SECOND = 30_000;
+
+  /** Above this, it is only a lower bound. */
+  private static final double MEASURABLE_BYTES_PER_SECOND = 100_000;
 
   /** A ping that takes so much longer than the fastest one has waited. */
   private static final long NARROW_QUEUE_NANOS = 100_000_000;
@@ -170,11 +173,19 @@ public final class Upkeep implements Protocol {
       }
     }
     judge(now, narrow, onNarrow, NARROW_QUEUE_NANOS, BUDGET);
-    judge(now, wide, onWide, WIDE_QUEUE_NANOS, 3 * BUDGET);
+    if (!onWide.isEmpty() && capacity(onWide) < MEASURABLE_BYTES_PER_SECOND) {
+      judge(now, wide, onWide, NARROW_QUEUE_NANOS, 2 * BUDGET);
+    } else {
+      judge(now, wide, onWide, WIDE_QUEUE_NANOS, 3 * BUDGET);
+    }
     if (2 * onNarrow.size() < monitor.connected().size() && wide.sharing(now) == 0) {
       dials.handleRoom();
     }
     report(now);
+  }
+
+  private double capacity(List<MonitoredNode> members) {
+    return members.stream().mapToDouble(this::capacity).sorted().toArray()[members.size() / 2];
   }
 
   private double capacity(MonitoredNode member) {
@@ -231,11 +242,9 @@ public final class Upkeep implements Protocol {
     if (members.isEmpty() || sharing == 0) {
       return Crowd.NONE;
     }
-    double capacity =
-        members.stream().mapToDouble(this::capacity).sorted().toArray()[members.size() / 2];
     double pingsPerSecond =
         members.stream().mapToDouble(member -> 1e9 / usual(member).intervalNanos).sum();
-    double share = sharing * PAIR_BYTES * pingsPerSecond / members.size() / capacity;
+    double share = sharing * PAIR_BYTES * pingsPerSecond / members.size() / capacity(members);
     // With partial views, the members that this node has no link to have as many among themselves.
     double count = members.size() * Math.sqrt(monitor.membersForEachLink());
     return new Crowd(

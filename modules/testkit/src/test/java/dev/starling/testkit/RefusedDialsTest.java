@@ -1,0 +1,77 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.starling.core.api.SwarmEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A refused dial proves death only at an address where this node has reached that process. */
+class RefusedDialsTest {
+  private static final String ONE = "one@192.168.8.100";
+  private static final String TWO = "two@192.168.8.100";
+
+  private final Star star = new Star(1);
+  private final VirtualSwarm swarm = star.swarm;
+  private final List<SwarmEvent> downs = new ArrayList<>();
+
+  private void start(Consumer<String> router) {
+    swarm.add("base", ONE, TWO);
+    List.of(ONE, TWO).forEach(router);
+    for (String node : List.of("base", ONE, TWO)) {
+      swarm.start(node);
+      swarm
+          .node(node)
+          .subscribe(
+              event -> {
+                if (event instanceof SwarmEvent.NodeDown) {
+                  downs.add(event);
+                }
+              });
+    }
+    swarm.advance(ofSeconds(90));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void trucksBehindRoutersStayUpThroughResetsAndTunnels(boolean rejects) {
+    start(rejects ? swarm::firewall : swarm::nat);
+    for (int i = 0; i < 5; i++) {
+      swarm.cut("base", ONE);
+      swarm.world().reset("base", ONE);
+      swarm.advance(ofSeconds(15));
+      swarm.heal("base", ONE);
+      swarm.advance(ofSeconds(20));
+    }
+    assertEquals(List.of(), downs);
+    star.assertExchange(ONE, TWO);
+
+    swarm.kill(ONE);
+    swarm.advance(ofSeconds(35));
+    assertEquals(2, downs.size());
+  }
+
+  @Test
+  void trucksThatHaveMetInTheDepotStayUpOnTheRoad() {
+    start(node -> {});
+    swarm.cut(ONE, TWO);
+    swarm.advance(ofSeconds(10));
+    swarm.world().reject(ONE, TWO);
+    swarm.advance(ofSeconds(180));
+    assertEquals(List.of(), downs);
+  }
+
+  @Test
+  void aKilledNeighborIsDownAtOnce() {
+    start(node -> {});
+    swarm.kill(ONE);
+    swarm.advance(ofMillis(100));
+    assertEquals(2, downs.size());
+  }
+}
