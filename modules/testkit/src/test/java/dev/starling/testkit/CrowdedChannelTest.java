@@ -111,6 +111,25 @@ class CrowdedChannelTest {
     assertTrue(arrived[0] >= 40, arrived[0] + " of 90 seconds of the channel");
   }
 
+  @ParameterizedTest
+  @CsvSource({"2", "60"})
+  void aFleetThatLeavesAFastNetworkFindsItsPace(int millisBefore) {
+    VirtualLink radio = radio(7, 50_000_000).roundTrip(ofMillis(millisBefore));
+    start(5);
+    radio.rate(64_000).roundTrip(ofMillis(200));
+    swarm.advance(ofMinutes(5));
+    assertEquals(List.of("channel-crowded"), problems());
+    assertEquals(List.of(), downs);
+  }
+
+  @Test
+  void withoutPacingNothingIsStretched() {
+    swarm.world().setPacing(false);
+    radio(6, 64_000);
+    start(10);
+    assertNothingIsStretched(30);
+  }
+
   @Test
   void theProblemEndsAndThePaceReturnsWhenNodesLeave() {
     radio(8, 64_000);
@@ -142,7 +161,7 @@ class CrowdedChannelTest {
     start(10);
     swarm.advance(ofMinutes(3));
     swarm.world().stop("u4");
-    swarm.advance(ofSeconds(90));
+    swarm.advance(ofSeconds(75));
     assertEquals(7, downs.size(), downs.toString());
   }
 

@@ -6,10 +6,12 @@ import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Neighbor;
 import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,10 @@ final class Relays {
   private static final int CROWD = 16;
 
   private static final int ASKED_AT_ONCE = 8;
+
+  /** All nodes of a crowded channel together then ask for about one list a second. */
+  private static final MemberGap CROWDED_REQUESTS =
+      new MemberGap(0, 1_000_000_000, 30_000_000_000L);
 
   private static final long SOON_NANOS = 100_000_000;
 
@@ -123,6 +130,9 @@ final class Relays {
 
   /** When a connection of a full mesh last ended; null if none has. */
   private @Nullable Long lossNanos;
+
+  /** When a neighbor on a crowded channel was last asked; null if none was. */
+  private @Nullable Long askedCrowdedNanos;
 
   private long nextNanos;
   private long number;
@@ -367,10 +377,28 @@ final class Relays {
       // While a large swarm forms, and after a death, all lists differ and soon become equal.
       most = 0;
     }
-    for (String node : wanted.subList(0, Math.min(most, wanted.size()))) {
+    for (String node : affordable(now, wanted).stream().limit(most).toList()) {
+      if (scheduler.isCrowded(node)) {
+        askedCrowdedNanos = now.nanos();
+      }
       effects.send(node, routes.request(node, crowd));
     }
     return !wanted.isEmpty();
+  }
+
+  /** Leaves at most one neighbor on a crowded channel, a relay in use if possible. */
+  private List<String> affordable(Now now, List<String> wanted) {
+    List<String> chosen = new ArrayList<>(wanted);
+    if (chosen.removeIf(scheduler::isCrowded)
+        && (askedCrowdedNanos == null
+            || now.nanos() - askedCrowdedNanos >= CROWDED_REQUESTS.gapNanos(neighbors))) {
+      Set<String> used = routes.all().values().stream().map(Route::via).collect(Collectors.toSet());
+      wanted.stream()
+          .filter(scheduler::isCrowded)
+          .min(Comparator.comparing(node -> !used.contains(node)))
+          .ifPresent(chosen::add);
+    }
+    return chosen;
   }
 
   private List<Neighbor> links(Now now) {
@@ -421,7 +449,7 @@ final class Relays {
   void handleDigest(Now now, String from, CommsMessage.LinksDigest digest) {
     if (routes.handleDigest(from, digest)) {
       long untilAskNanos = untilAfterLossNanos(now, ASK_AFTER_LOSS_NANOS);
-      if (isCrowd()) {
+      if (isCrowd() || scheduler.isCrowded(from)) {
         due(now, INTERVAL_NANOS);
       } else if (untilAskNanos > 0) {
         due(now, untilAskNanos);

@@ -20,7 +20,7 @@ final class Capacity {
 
   private final IntSupplier links;
   private boolean local;
-  private double lineBytesPerSecond = UNKNOWN_START_BYTES / START_SECONDS;
+  private double lineBytesPerSecond;
   private double bytesPerSecond = UNKNOWN_START_BYTES / START_SECONDS;
 
   /**
@@ -45,7 +45,10 @@ final class Capacity {
     lineBytesPerSecond = measured;
   }
 
-  /** Unlike {@link #bytesPerSecond}, this does not fall to the part that other links leave. */
+  /**
+   * Unlike {@link #bytesPerSecond}, this does not fall to the part that other links leave. 0 if
+   * unknown.
+   */
   double lineBytesPerSecond() {
     return lineBytesPerSecond;
   }
@@ -63,7 +66,7 @@ final class Capacity {
   }
 
   void raiseTo(double delivered) {
-    lineBytesPerSecond = Math.max(lineBytesPerSecond, delivered);
+    lineBytesPerSecond = lineBytesPerSecond == 0 ? 0 : Math.max(lineBytesPerSecond, delivered);
     bytesPerSecond = Math.max(bytesPerSecond, delivered);
   }
 

@@ -275,10 +275,12 @@ public final class LinkScheduler implements Protocol, Links {
     return link == null ? 0 : link.path.delay.baseNanos();
   }
 
-  /** Returns about what the narrowest part of a link carries for all that share it. */
+  /**
+   * Returns about what the narrowest part of a link carries for all that share it; 0 if unknown.
+   */
   public double lineBytesPerSecond(String node) {
     Link link = links.get(node);
-    return link == null ? Double.POSITIVE_INFINITY : link.path.capacity.lineBytesPerSecond();
+    return link == null ? 0 : link.path.capacity.lineBytesPerSecond();
   }
 
   /**
@@ -296,6 +298,27 @@ public final class LinkScheduler implements Protocol, Links {
     Link link = links.get(node);
     if (link != null) {
       link.path.setPaced(pace != null);
+    }
+  }
+
+  @Override
+  public boolean isCrowded(String node) {
+    Link link = links.get(node);
+    return link != null && link.path.isCrowded();
+  }
+
+  /** Returns false if links are neither measured nor limited. */
+  public boolean pacing() {
+    return pacing;
+  }
+
+  /**
+   * Drops the result of {@link #lineBytesPerSecond}, until the link is calm enough to be measured.
+   */
+  public void forgetLine(String node) {
+    Link link = links.get(node);
+    if (link != null) {
+      link.path.forgetLine();
     }
   }
 

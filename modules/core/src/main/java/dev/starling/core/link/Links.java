@@ -37,4 +37,9 @@ public interface Links {
   default long steadyNanos(String node, long pingNanos) {
     return pingNanos;
   }
+
+  /** Returns whether a link shares a crowded channel. */
+  default boolean isCrowded(String node) {
+    return false;
+  }
 }

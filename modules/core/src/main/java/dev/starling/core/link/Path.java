@@ -20,6 +20,9 @@ final class Path {
   /** In such a jam, TCP may put both marks of a pair into one packet. */
   private static final long JAM_NANOS = 1_000_000_000;
 
+  /** Marks that arrive as far apart as at this rate had a packet each. */
+  private static final double JAMMED_BYTES_PER_SECOND = 50_000;
+
   /** Compression pays off from this round trip on, up to that rate. */
   private static final long SLOW_NANOS = 10_000_000;
 
@@ -208,8 +211,14 @@ final class Path {
     pair.beginAgain();
   }
 
+  void forgetLine() {
+    capacity.setLine(0);
+    isPairSpoiled = true;
+  }
+
   private boolean isCalm(long roundTripNanos) {
-    return roundTripNanos - delay.leastBaseNanos() < JAM_NANOS / 10;
+    return roundTripNanos < JAM_NANOS / 2
+        || roundTripNanos - delay.leastBaseNanos() < JAM_NANOS / 10;
   }
 
   void handleIdleRoundTrip(Now now, long nanos) {
@@ -305,7 +314,7 @@ final class Path {
     double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
     if (bytesPerSecond > 0) {
       isPairSpoiled = roundTripNanos >= JAM_NANOS && !(crowded && isCalm(roundTripNanos));
-      if (!isPairSpoiled || bytesPerSecond < capacity.lineBytesPerSecond()) {
+      if (!isPairSpoiled || bytesPerSecond < JAMMED_BYTES_PER_SECOND) {
         capacity.setLine(bytesPerSecond);
       }
       window.handleCapacity(bytesPerSecond);

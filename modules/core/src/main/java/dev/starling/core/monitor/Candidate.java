@@ -49,6 +49,9 @@ final class Candidate {
   /** Whether it is dialed once before all others, because it was lost or asked for. */
   boolean urgent;
 
+  /** Whether its next dial ignores the {@link DialBackoff}. */
+  boolean passesJam;
+
   /** Number of failed dials and short connections since the last steady connection. */
   int attempts;
 

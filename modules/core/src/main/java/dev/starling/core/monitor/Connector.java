@@ -82,6 +82,9 @@ public final class Connector implements Protocol {
   private static final String CROWDED_TEXT =
       "no connection in time; it is out of reach, or the channel is too crowded for a handshake";
 
+  /** A dial that waits for a jam looks this often whether it has ended. */
+  private static final long JAM_LOOK_NANOS = 2_000_000_000L;
+
   private static final Duration FOREVER = Duration.ofDays(36_525);
 
   private final String self;
@@ -253,7 +256,7 @@ public final class Connector implements Protocol {
       candidate = add(now, node);
     }
     if (candidate.state != Candidate.State.CONNECTED) {
-      backoff.allowOne(now);
+      candidate.passesJam = true;
       makeUrgent(now, candidate);
     }
     return true;
@@ -372,7 +375,7 @@ public final class Connector implements Protocol {
     enter(candidate, Candidate.State.IDLE);
     if (candidate.listed && !candidate.retriedAtOnce && !candidate.unneeded) {
       candidate.retriedAtOnce = true;
-      backoff.allowOne(now);
+      candidate.passesJam = true;
       makeUrgent(now, candidate);
     } else {
       pause(now, candidate);
@@ -502,7 +505,7 @@ public final class Connector implements Protocol {
 
   @Override
   public long untilNextNanos(Now now) {
-    return Math.max(queue.untilDueNanos(now.nanos()), backoff.untilAllowedNanos(now));
+    return queue.untilDueNanos(now.nanos());
   }
 
   /** Dials the candidates that are due, in the order of the {@link DialQueue}. */
@@ -511,16 +514,23 @@ public final class Connector implements Protocol {
     candidates.sweep(now);
     queue.setLagging(slowness.isLagging());
     for (Candidate candidate = queue.due(now.nanos());
-        candidate != null && backoff.untilAllowedNanos(now) == 0;
+        candidate != null;
         candidate = queue.due(now.nanos())) {
       if (peers.isLeaf(candidate.node) && !candidate.urgent && !selection.isAlone()) {
         pause(now, candidate);
+      } else if (backoff.untilAllowedNanos(now) > 0 && !mayPassJam(candidate)) {
+        candidate.nextDialNanos =
+            now.nanos() + Math.min(backoff.untilAllowedNanos(now), JAM_LOOK_NANOS);
+        queue.update(candidate);
       } else if (!candidates.dropIfUnwanted(now, candidate)) {
         enter(candidate, Candidate.State.DIALING);
         candidate.urgent = false;
         candidate.dialedNanos = now.nanos();
         startedDials++;
-        backoff.handleDial(now);
+        if (!mayPassJam(candidate)) {
+          backoff.handleDial(now);
+        }
+        candidate.passesJam = false;
         dial.accept(candidate.node);
       }
     }
@@ -573,6 +583,13 @@ public final class Connector implements Protocol {
    */
   public long failedDials() {
     return failedDials;
+  }
+
+  /**
+   * A lone node cannot tell a jam from suspended peers, so it holds back only dials that timed out.
+   */
+  private boolean mayPassJam(Candidate candidate) {
+    return candidate.passesJam || (selection.isAlone() && !candidate.isOutOfReach());
   }
 
   private Candidate add(Now now, String node) {

@@ -29,6 +29,7 @@ final class DialBackoff {
   private long allowedNanos;
 
   private @Nullable String lastStalled;
+  private long stalledNanos;
 
   DialBackoff(RandomGenerator random) {
     this.random = random;
@@ -36,15 +37,13 @@ final class DialBackoff {
 
   /** A handshake has timed out. If it is always with the same node, that one may be suspended. */
   void handleStalled(Now now, String node) {
-    if (lastStalled != null && !lastStalled.equals(node)) {
+    if (lastStalled != null
+        && !lastStalled.equals(node)
+        && now.nanos() - stalledNanos < 2 * HALF_LIFE_NANOS) {
       handleJam(now);
     }
     lastStalled = node;
-  }
-
-  /** Lets the next dial begin at once. */
-  void allowOne(Now now) {
-    allowedNanos = now.nanos();
+    stalledNanos = now.nanos();
   }
 
   /** Handshakes or pings take seconds, although the other hosts answer. */

@@ -64,9 +64,10 @@ public final class IndirectHealth {
     }
     // Usually a direct connection follows within a moment. Also, the failure of a pending dial may
     // refer to an earlier process.
+    Deadlines times = member != null && member.isConnected() ? member.deadlines() : deadlines;
     boolean steady =
-        now.nanos() - sinceNanos >= deadlines.suspectAfterNanos
-            || (isNeverDialed(node) && (member == null || !member.isConnected()));
+        now.nanos() - sinceNanos >= times.suspectAfterNanos
+            || (peers.isLeaf() && (member == null || !member.isConnected()));
     if (member != null && member.isConnected()) {
       // If the node has died, the relay notices that a moment later than this node.
       if (member.isUnanswered()
@@ -91,10 +92,6 @@ public final class IndirectHealth {
       member.heardBy(relay);
       monitor.alive(now, member);
     }
-  }
-
-  private boolean isNeverDialed(String node) {
-    return peers.isLeaf() || peers.isLeaf(node);
   }
 
   /** Returns whether a member that is down was reported for so long that it must be alive. */

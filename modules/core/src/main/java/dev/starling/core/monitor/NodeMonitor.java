@@ -360,7 +360,7 @@ public final class NodeMonitor implements Protocol {
       return;
     }
     long addedNanos = next.intervalNanos - member.deadlines().intervalNanos;
-    if (addedNanos < 0 && member.pings.isMeasured() && !member.pings.hasJustAnswered(now.nanos())) {
+    if (addedNanos < 0 && member.deadlines().paced && !member.pings.hasJustAnswered(now.nanos())) {
       return;
     }
     member.setDeadlines(next);

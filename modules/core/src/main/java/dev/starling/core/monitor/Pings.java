@@ -32,8 +32,6 @@ final class Pings {
   /** When it last pinged this node on this connection; null if it has not. */
   private @Nullable Long receivedNanos;
 
-  private long leastRttNanos = Long.MAX_VALUE;
-
   private PingLog log = new PingLog();
 
   private RttWindow rtts = new RttWindow();
@@ -143,7 +141,6 @@ final class Pings {
     boolean inBurst = proven && nowNanos - answeredNanos < (nowNanos - rtt - provenNanos) / 4;
     answeredNanos = nowNanos;
     lastRttNanos = rtt;
-    leastRttNanos = Math.min(leastRttNanos, rtt);
     if (!proven || nowNanos - rtt - provenNanos > 0) {
       provenNanos = nowNanos - rtt;
       proven = true;
@@ -177,9 +174,9 @@ final class Pings {
     return rtts.medianNanos(most);
   }
 
-  /** Returns the shortest round trip that this process of the node has ever had. */
+  /** Returns the shortest recent round trip; {@link Long#MAX_VALUE} if there is none. */
   long leastRttNanos() {
-    return leastRttNanos;
+    return rtts.leastNanos();
   }
 
   double loss(long nowNanos) {

@@ -69,4 +69,8 @@ final class RttWindow {
   int size() {
     return size;
   }
+
+  long leastNanos() {
+    return Arrays.stream(ring, 0, size).min().orElse(Long.MAX_VALUE);
+  }
 }

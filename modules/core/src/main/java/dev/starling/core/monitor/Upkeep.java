@@ -50,6 +50,9 @@ public final class Upkeep implements Protocol {
   /** Above this, it is only a lower bound. */
   private static final double MEASURABLE_BYTES_PER_SECOND = 100_000;
 
+  /** For a link that a jam keeps from being measured. */
+  private static final double GUESSED_BYTES_PER_SECOND = 8_000;
+
   /** A ping that takes so much longer than the fastest one has waited. */
   private static final long NARROW_QUEUE_NANOS = 100_000_000;
 
@@ -159,7 +162,7 @@ public final class Upkeep implements Protocol {
   }
 
   private void look(Now now) {
-    if (lookedNanos != null && now.nanos() - lookedNanos < LOOK_NANOS) {
+    if (!links.pacing() || (lookedNanos != null && now.nanos() - lookedNanos < LOOK_NANOS)) {
       return;
     }
     lookedNanos = now.nanos();
@@ -188,11 +191,22 @@ public final class Upkeep implements Protocol {
     return members.stream().mapToDouble(this::capacity).sorted().toArray()[members.size() / 2];
   }
 
+  /** A fleet that has left a fast network jams its radio before it can measure that. */
+  private boolean isOutdated(MonitoredNode member) {
+    return member.pings.lastRttNanos() >= 4 * JAM_NANOS
+        && links.lineBytesPerSecond(member.node) >= MEASURABLE_BYTES_PER_SECOND / 2;
+  }
+
   private double capacity(MonitoredNode member) {
+    double measured = links.lineBytesPerSecond(member.node);
+    long nanos = member.pings.lastRttNanos();
+    if (measured == 0 || isOutdated(member)) {
+      return nanos > 0 && nanos < JAM_NANOS / 2 && !links.isCrowded(member.node)
+          ? MEASURABLE_BYTES_PER_SECOND
+          : GUESSED_BYTES_PER_SECOND;
+    }
     // Jitter can spoil a measurement, but a ping and its answer have passed in a round trip.
-    return Math.max(
-        links.lineBytesPerSecond(member.node),
-        1e9 * ROUND_TRIP_BYTES / Math.max(1, member.pings.leastRttNanos()));
+    return Math.max(measured, nanos == 0 ? 0 : 1e9 * ROUND_TRIP_BYTES / nanos);
   }
 
   /** Tells the members on a channel of it, if pings can take more than {@code leastShare} of it. */
@@ -274,6 +288,9 @@ public final class Upkeep implements Protocol {
     if (!isSimilar(before.links(), crowd.links()) || !isSimilar(before.share(), crowd.share())) {
       agreement.told = crowd;
       links.sendLater(member.node, crowd);
+    }
+    if (jammed && isOutdated(member)) {
+      links.forgetLine(member.node);
     }
     agreement.jammed = jammed;
     apply(now, member.node, agreement);

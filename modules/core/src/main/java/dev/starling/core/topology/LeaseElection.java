@@ -95,7 +95,7 @@ final class LeaseElection implements Election {
     this.order = new CandidateOrder(electorate);
     this.vacancy = new Vacancy(now, electorate.config.claimTimeout()::toNanos, random);
     this.suspension = new MachineSuspension(now);
-    this.isolation = new Isolation(electorate, sessions::silentNanos);
+    this.isolation = new Isolation(electorate, sessions::overdueNanos);
     this.contact = new HolderContact(electorate);
     this.longestNanos = electorate.leaseNanos;
     this.nextNanos = now.nanos();

@@ -11,8 +11,8 @@ final class AddressCheck implements Runnable {
   /** Whether it has come from the IP address in its name. */
   private final boolean isProven;
 
-  /** Until the check has run, a host name is believed, and another IP address is not. */
-  AddressCheck(TcpConnection connection, NodeResolver resolver) {
+  /** Until the check has run, a host name is believed only if that is a matter of moments. */
+  AddressCheck(TcpConnection connection, NodeResolver resolver, boolean runsAtOnce) {
     this.connection = connection;
     this.resolver = resolver;
     PeerInfo peer = connection.peer();
@@ -20,7 +20,7 @@ final class AddressCheck implements Runnable {
         NetUtil.createInetAddressFromIpAddressString(
             peer.node().substring(peer.node().indexOf('@') + 1));
     this.isProven = peer.dialed() || peer.address().getAddress().equals(named);
-    connection.setAtItsAddress(isProven || named == null);
+    connection.setAtItsAddress(isProven || (named == null && runsAtOnce));
   }
 
   @Override

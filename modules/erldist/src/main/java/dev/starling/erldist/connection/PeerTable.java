@@ -308,8 +308,8 @@ final class PeerTable implements TcpConnection.Table {
     if (connection == null) {
       return;
     }
-    Runnable lookup = new AddressCheck(connection, settings.resolver());
     long roundTripNanos = SocketTransport.of(settings.eventLoop()).roundTripNanos(channel);
+    Runnable lookup = new AddressCheck(connection, settings.resolver(), roundTripNanos < FAR_NANOS);
     if (roundTripNanos < FAR_NANOS) {
       lookup.run();
     } else {
