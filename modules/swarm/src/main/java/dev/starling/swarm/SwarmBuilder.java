@@ -410,7 +410,8 @@ public final class SwarmBuilder {
    * Whether a critical message waits until its {@linkplain #criticalDeadline deadline} for a node
    * that is no member: one that has left, was forgotten, or is named by discovery and has not been
    * reached yet. Otherwise it is rejected at once, as it is for a name that this node does not
-   * know. Default: true for messages to and from {@linkplain #leaf leaves}, false for others.
+   * know. Default: true for messages from a {@linkplain #leaf leaf}, and to leaves that this
+   * process has met, false for others.
    */
   public SwarmBuilder waitForAbsent(boolean wait) {
     this.waitForAbsent = wait ? WaitForAbsent.ALWAYS : WaitForAbsent.NEVER;

@@ -145,7 +145,7 @@ class AbsentReceiversTest {
     start("base");
 
     assertEquals(UNKNOWN, send("base", "truck").join());
-    assertLost(waits ? 1 : 0);
+    assertEquals(waits ? 1 : 0, comms().ledger().lost());
   }
 
   @Test
@@ -162,15 +162,20 @@ class AbsentReceiversTest {
   }
 
   @Test
-  void aForgottenSubscriberIsAbsentForOneMoreDeadline() {
+  void aForgottenSubscriberIsStillAwaitedWhenTheAlarmsHaveEnded() {
     configure(false, node -> node.waitForAbsent(true).forgetAfter(ofMinutes(1)));
     start("base", "truck");
     cutFor(ofMinutes(2));
     assertEquals(Set.of("truck"), publish(1).join().absent());
 
     swarm.advance(ofSeconds(61));
-    assertEquals(Set.of(), publish(2).join().absent());
+    assertEquals(Set.of("truck"), publish(2).join().absent());
+    swarm.advance(ofSeconds(61));
     assertLost(1);
+
+    var unused = publish(3);
+    heal();
+    assertEquals(List.of(3), received);
   }
 
   @ParameterizedTest
@@ -235,6 +240,40 @@ class AbsentReceiversTest {
   }
 
   @Test
+  void aRebootBeforeTheSubscriberIsDownIsTold() {
+    configure(true, node -> {});
+    start("base", "truck");
+    swarm.cutPower("truck");
+    var unused = publish(1);
+    swarm.advance(ofSeconds(1));
+    start("truck");
+
+    assertEquals(List.of(), received);
+    assertLost(1);
+  }
+
+  @Test
+  void absentSubscribersLeaveHalfOfTheQueuesToOthers() {
+    configure(false, node -> node.bufferMemory(32 << 20));
+    start("base", "truck");
+    for (String parked : List.of("a", "b", "c", "d")) {
+      swarm.add(parked);
+      start(parked);
+      swarm.node(parked).topic("maps", String.class).subscribe(map -> {});
+    }
+    List.of("a", "b", "c", "d").forEach(swarm::stop);
+    swarm.advance(ofSeconds(40));
+    long total = swarm.world().requireProcess("base").config().comms().maxTotalQueuedBytes();
+    String hundredth = "x".repeat((int) (total / 100));
+    for (int i = 0; i < 25; i++) {
+      var unused = swarm.node("base").topic("maps", String.class).publish(hundredth, CRITICAL);
+    }
+    swarm.advance(ofSeconds(1));
+
+    assertEquals(49, comms().links().stream().mapToLong(link -> link.queued()).sum());
+  }
+
+  @Test
   void aSubscriberThatLeavesIsOwedNothing() {
     startWithDefaults();
     swarm.leave("truck");
@@ -268,8 +307,9 @@ class AbsentReceiversTest {
 
   @Test
   void leavingWaitsForWhatIsUnderWay() {
-    startWithDefaults();
-    swarm.world().stall("base", "truck", ofSeconds(1));
+    configure(false, node -> node.leaveTimeout(ofMinutes(1)));
+    start("base", "truck");
+    swarm.world().stall("base", "truck", ofSeconds(4));
     CompletableFuture<SendOutcome> outcome = send("truck", "base");
 
     assertEquals(Handover.COMPLETE, swarm.node("truck").leave());

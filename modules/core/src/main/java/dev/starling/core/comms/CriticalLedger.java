@@ -21,6 +21,9 @@ public final class CriticalLedger {
   /** A program can send to any text, and the subject of a problem is logged. */
   private static final int MAX_NAME_CHARACTERS = 255;
 
+  /** One subject for all of them, so that they do not crowd out other problems. */
+  private static final String UNKNOWN_NAMES = "unknown nodes";
+
   private final Problems problems;
   private final AwaitedNames awaited;
 
@@ -56,7 +59,12 @@ public final class CriticalLedger {
     String text = reason == null ? null : describe(reason);
     if (text != null) {
       lost += count;
-      untold.put(node.substring(0, Math.min(node.length(), MAX_NAME_CHARACTERS)), text);
+      String name = node.substring(0, Math.min(node.length(), MAX_NAME_CHARACTERS));
+      if (reason == Reason.UNKNOWN_NODE) {
+        untold.put(UNKNOWN_NAMES, name + ": " + text);
+      } else {
+        untold.put(name, text);
+      }
     }
   }
 

@@ -119,7 +119,13 @@ final class CriticalReceiver {
     long answered = probe;
     probe = 0;
     long handled = open.isEmpty() ? expected - 1 : open.element() - 1;
+    // Only topics refuse, and only other messages are abandoned.
     return new CommsMessage.CriticalAck(
-        session, receiver, expected - 1, handled, refused, answered);
+        session,
+        receiver,
+        expected - 1,
+        handled,
+        abandoned.isEmpty() ? refused : abandoned,
+        answered);
   }
 }

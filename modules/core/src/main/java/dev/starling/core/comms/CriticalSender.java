@@ -262,13 +262,15 @@ final class CriticalSender {
     }
     int count = 0;
     long bytes = 0;
-    while (!inFlight.isEmpty() && inFlight.element().number <= ack.handled()) {
+    while (!inFlight.isEmpty()
+        && (inFlight.element().number <= ack.handled()
+            || ack.refused().contains(inFlight.element().number))) {
       QueuedMessage delivered = inFlight.remove();
       count += delivered.count;
       bytes += delivered.bytes;
       delivered.complete(
           ack.refused().contains(delivered.number)
-              ? SendOutcome.dropped(Reason.NOT_TAKEN)
+              ? SendOutcome.dropped(delivered.topical ? Reason.NOT_TAKEN : Reason.EXPIRED)
               : SendOutcome.DELIVERED);
     }
     inFlightBytes -= bytes;

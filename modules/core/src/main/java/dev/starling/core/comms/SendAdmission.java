@@ -81,7 +81,8 @@ final class SendAdmission {
     if (peer == null) {
       return end(null, count, SendOutcome.rejected(Reason.UNKNOWN_NODE), last);
     }
-    if (!hasRoom(peer, count, bytes, topical)) {
+    boolean awaitsReturn = topical && !peer.connected && !members.isLive(node);
+    if (!hasRoom(peer, count, bytes, topical) || (awaitsReturn && !leavesHalfFree(bytes))) {
       outbound.releaseIfIdle(peer);
       return end(peer, count, SendOutcome.rejected(Reason.QUEUE_FULL), last);
     }
@@ -102,7 +103,7 @@ final class SendAdmission {
     QueuedMessage message =
         new QueuedMessage(body, count, bytes, topical, topical ? counted(peer, count, last) : last);
     message.lifetimeNanos = lifetimeNanos;
-    message.awaitsReturn = topical && !peer.connected && !members.isLive(node);
+    message.awaitsReturn = awaitsReturn;
     peer.enqueue(now.nanos(), message, priority, config);
     outbound.handleQueued(now, peer, priority);
     return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;
@@ -119,6 +120,11 @@ final class SendAdmission {
         && peer.queuedBytes + bytes <= config.maxQueuedBytes()
         && bytes <= freeBytes
         && !(topical && peer.queuedBytes > freeBytes / 2);
+  }
+
+  /** However many subscribers are absent, the nodes that answer keep half of the space. */
+  private boolean leavesHalfFree(long bytes) {
+    return peers.queuedBytes() + bytes <= config.maxTotalQueuedBytes() / 2;
   }
 
   private static Completion counted(CommsPeer peer, int count, Completion last) {

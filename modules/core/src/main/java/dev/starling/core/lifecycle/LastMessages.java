@@ -4,6 +4,7 @@ import dev.starling.core.comms.CommsManager;
 import dev.starling.core.port.Now;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.Unfinished;
+import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * while confirmations keep coming, because a receiver without a handler never sends one.
  */
 public final class LastMessages {
-  private static final long PATIENCE_NANOS = 2_000_000_000L;
 
   private enum Phase {
     SERVING,
@@ -26,11 +26,17 @@ public final class LastMessages {
   private final TopicManager topics;
   private Phase phase = Phase.SERVING;
   private long fewest = Long.MAX_VALUE;
+  private long patienceNanos;
   private long endNanos;
 
   public LastMessages(CommsManager comms, TopicManager topics) {
     this.comms = comms;
     this.topics = topics;
+  }
+
+  /** Sets how long the next confirmation may take. */
+  void setPatience(Duration patience) {
+    patienceNanos = patience.toNanos();
   }
 
   void beginWaiting(Now now) {
@@ -46,7 +52,7 @@ public final class LastMessages {
     long count = total(unconfirmed());
     if (count < fewest) {
       fewest = count;
-      endNanos = now.nanos() + PATIENCE_NANOS;
+      endNanos = now.nanos() + patienceNanos;
     } else if (untilNextNanos(now) <= 0) {
       phase = Phase.GIVEN_UP;
     }

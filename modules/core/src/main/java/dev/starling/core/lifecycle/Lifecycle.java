@@ -322,6 +322,7 @@ public final class Lifecycle implements Protocol {
     leaving = topology.participation(now);
     leaving.beginLeaving(now, Collections.min(List.of(PATIENCE, timeout.dividedBy(8))));
     locks.handleLeaving(now);
+    messages.setPatience(timeout.dividedBy(8));
   }
 
   /**

@@ -20,7 +20,7 @@ import java.util.Objects;
  * a tunnel, so critical publications wait for them.
  *
  * <p>Labels end when their member is forgotten. If messages wait for that node nevertheless, its
- * subscriptions are kept here for one more deadline.
+ * subscriptions are kept here.
  */
 final class AbsentSubscribers {
   private static final int MAX_FORGOTTEN = 1_024;
@@ -30,7 +30,7 @@ final class AbsentSubscribers {
   private final CommsManager comms;
   private final Map<String, LabelRecord> records = new HashMap<>();
 
-  /** When the records of forgotten members end, in that order. */
+  /** Until when each forgotten member is expected back, in that order. */
   private final Map<String, Long> endNanos = new LinkedHashMap<>();
 
   AbsentSubscribers(LabelExchange labels, Membership members, CommsManager comms) {
@@ -50,8 +50,15 @@ final class AbsentSubscribers {
         .toList();
   }
 
-  /** Returns false for an instance that an orchestrator has probably replaced by another. */
-  boolean isExpectedBack(String node) {
+  /**
+   * Returns false for an instance that an orchestrator has probably replaced by another, and for
+   * one that was forgotten a whole deadline ago. Publications wait for these, but raise no alarm.
+   */
+  boolean isExpectedBack(Now now, String node) {
+    Long end = endNanos.get(node);
+    if (end != null) {
+      return now.nanos() - end < 0;
+    }
     return comms.waitsFor(node) || !members.isReplaced(node);
   }
 
@@ -86,9 +93,11 @@ final class AbsentSubscribers {
 
   private void handleForgotten(Now now, String node) {
     endNanos.remove(node);
-    expire(now);
-    if (contains(node) && comms.waitsFor(node) && endNanos.size() < MAX_FORGOTTEN) {
+    if (contains(node) && comms.waitsFor(node)) {
       endNanos.put(node, now.nanos() + comms.criticalDeadline().toNanos());
+      if (endNanos.size() > MAX_FORGOTTEN) {
+        remove(endNanos.keySet().iterator().next());
+      }
     } else {
       remove(node);
     }
@@ -102,14 +111,5 @@ final class AbsentSubscribers {
   boolean remove(String node) {
     endNanos.remove(node);
     return records.remove(node) != null;
-  }
-
-  /** Returns whether the time of a forgotten member has ended. */
-  boolean expire(Now now) {
-    int before = endNanos.size();
-    while (!endNanos.isEmpty() && now.nanos() - endNanos.values().iterator().next() >= 0) {
-      remove(endNanos.keySet().iterator().next());
-    }
-    return endNanos.size() < before;
   }
 }

@@ -102,6 +102,9 @@ final class Streams implements Timed {
     /** Its critical values without a final outcome. */
     int unconfirmed;
 
+    /** How often it has gone down without leaving. */
+    int losses;
+
     /** How often a mark was due since the last message. */
     long checks;
 
@@ -163,7 +166,7 @@ final class Streams implements Timed {
 
   /** Queues each value by itself, since the batch was not sized for the link that will return. */
   private void queueForAbsent(Now now, Key key, Stream stream, Reader reader, List<Value> values) {
-    boolean expected = absent.isExpectedBack(reader.subscriber.node());
+    boolean expected = absent.isExpectedBack(now, reader.subscriber.node());
     long number = stream.number - values.size();
     for (Value value : values) {
       Load load = Load.of(List.of(value), CommsManager.NO_LIFETIME);
@@ -175,10 +178,13 @@ final class Streams implements Timed {
 
   private Completion accounted(Stream stream, Reader reader, int values, Completion last) {
     reader.unconfirmed += values;
+    int losses = reader.losses;
     return outcome -> {
       reader.unconfirmed -= values;
       // A live subscriber reports itself what it cannot take, and is owed nothing once it has left.
-      if (!reader.subscriber.live() || (!hasArrived(outcome) && stream.readers.contains(reader))) {
+      if (!reader.subscriber.live()
+          || reader.losses != losses
+          || (!hasArrived(outcome) && stream.readers.contains(reader))) {
         ledger.handleOutcome(reader.subscriber.node(), values, outcome);
       }
       last.complete(outcome);
@@ -242,6 +248,17 @@ final class Streams implements Timed {
   private static boolean hasArrived(SendOutcome outcome) {
     return outcome.kind() == SendOutcome.Kind.DELIVERED
         || outcome.reason() == SendOutcome.Reason.NOT_TAKEN;
+  }
+
+  /**
+   * A member is down. A new process may replace its readers before they have stopped being live.
+   */
+  void handleLost(String node) {
+    for (Stream stream : streams.values()) {
+      stream.readers.stream()
+          .filter(reader -> reader.subscriber.node().equals(node))
+          .forEach(reader -> reader.losses++);
+    }
   }
 
   void handleAudienceChanged() {

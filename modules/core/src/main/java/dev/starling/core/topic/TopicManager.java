@@ -1,6 +1,7 @@
 package dev.starling.core.topic;
 
 import dev.starling.core.api.CommsConfig;
+import dev.starling.core.api.DownReason;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Right;
@@ -243,9 +244,7 @@ public final class TopicManager implements Protocol {
   private void makeCopies(Now now, Publication message) {
     updateJoined(now);
     joinGaps.handlePublished(now, message.topic);
-    if (absent.expire(now)) {
-      handleAudienceChanged();
-    }
+
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
       boolean taken = subscribers.take(message.topic, self, null, message.priority, message.values);
@@ -328,6 +327,9 @@ public final class TopicManager implements Protocol {
       }
     } else if (event instanceof SwarmEvent.NodeDown down) {
       handleGone(now, down.node());
+      if (down.reason() != DownReason.LEFT) {
+        streams.handleLost(down.node());
+      }
     } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
       handleGone(now, forgotten.node());
     }

@@ -215,7 +215,7 @@ class CommsManagerTest {
   }
 
   @Test
-  void anUnhandledMessageIsNeverDeliveredAndBlocksLaterOnesUntilItExpires() {
+  void anUnhandledMessageIsNeverDeliveredAndDoesNotBlockLaterOnes() {
     Pair.Node b = world.node("b", 20, CommsConfig.DEFAULT);
     world.connect(a, b);
     List<SendOutcome> last = new ArrayList<>();
@@ -227,10 +227,8 @@ class CommsManagerTest {
     world.deliver();
     b.comms.handleHandled(List.of(b.received.get(1).number()));
     world.deliver();
-    assertEquals(List.of(), last);
-
-    world.advance(30_000);
     assertEquals(List.of(EXPIRED), last);
+
     for (int i = 0; i < 10; i++) {
       world.advance(1_000);
       world.deliver();
