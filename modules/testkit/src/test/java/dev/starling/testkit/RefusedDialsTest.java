@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.SwarmEvent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -63,7 +64,7 @@ class RefusedDialsTest {
     swarm.cut(ONE, TWO);
     swarm.advance(ofSeconds(10));
     swarm.world().reject(ONE, TWO);
-    swarm.advance(ofSeconds(180));
+    swarm.advance(Duration.ofMinutes(3));
     assertEquals(List.of(), downs);
   }
 

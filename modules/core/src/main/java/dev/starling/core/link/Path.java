@@ -222,7 +222,7 @@ final class Path {
   }
 
   void handleIdleRoundTrip(Now now, long nanos) {
-    if (crowded && isPairSpoiled && isCalm(nanos)) {
+    if ((crowded || capacity.lineBytesPerSecond() == 0) && isPairSpoiled && isCalm(nanos)) {
       pair.beginAgain();
     }
     pair.handleRoundTrip(now.nanos(), nanos, capacity.isWide());
@@ -313,7 +313,7 @@ final class Path {
     long arrivalNanos = now.nanos() + aheadMillis * 1_000_000;
     double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
     if (bytesPerSecond > 0) {
-      isPairSpoiled = roundTripNanos >= JAM_NANOS && !(crowded && isCalm(roundTripNanos));
+      isPairSpoiled = roundTripNanos >= JAM_NANOS && !(isPairSpoiled && isCalm(roundTripNanos));
       if (!isPairSpoiled || bytesPerSecond < JAMMED_BYTES_PER_SECOND) {
         capacity.setLine(bytesPerSecond);
       }

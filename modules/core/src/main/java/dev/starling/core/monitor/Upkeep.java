@@ -38,7 +38,7 @@ public final class Upkeep implements Protocol {
   /** The packets of one interval, if both nodes ping, and if one does so for both. */
   private static final double PAIR_BYTES = 430;
 
-  private static final double SHARED_BYTES = 310;
+  private static final double SHARED_BYTES = 360;
   private static final double ROUND_TRIP_BYTES = 220;
 
   /** So short a round trip shows a link on which pings do not count. */
@@ -66,6 +66,11 @@ public final class Upkeep implements Protocol {
 
   /** Deadlines then outlast the round trips, so that no connection ends and is dialed again. */
   private static final double JAM_INTERVAL_NANOS = 8e9;
+
+  /** A fleet that has left a fast network jams its radio so much before it can measure that. */
+  private static final long OUTDATING_NANOS = 5_000_000_000L;
+
+  private static final int LINKS_OF_A_FLEET = 3;
 
   private static final long LOOK_NANOS = 1_000_000_000;
 
@@ -175,6 +180,9 @@ public final class Upkeep implements Protocol {
         (capacity(member) < NARROW_BYTES_PER_SECOND ? onNarrow : onWide).add(member);
       }
     }
+    if (onWide.size() >= LINKS_OF_A_FLEET && mostWait(now, onWide, OUTDATING_NANOS)) {
+      onWide.forEach(member -> links.forgetLine(member.node));
+    }
     judge(now, narrow, onNarrow, NARROW_QUEUE_NANOS, BUDGET);
     if (!onWide.isEmpty() && capacity(onWide) < MEASURABLE_BYTES_PER_SECOND) {
       judge(now, wide, onWide, NARROW_QUEUE_NANOS, 2 * BUDGET);
@@ -191,16 +199,10 @@ public final class Upkeep implements Protocol {
     return members.stream().mapToDouble(this::capacity).sorted().toArray()[members.size() / 2];
   }
 
-  /** A fleet that has left a fast network jams its radio before it can measure that. */
-  private boolean isOutdated(MonitoredNode member) {
-    return member.pings.lastRttNanos() >= 4 * JAM_NANOS
-        && links.lineBytesPerSecond(member.node) >= MEASURABLE_BYTES_PER_SECOND / 2;
-  }
-
   private double capacity(MonitoredNode member) {
     double measured = links.lineBytesPerSecond(member.node);
     long nanos = member.pings.lastRttNanos();
-    if (measured == 0 || isOutdated(member)) {
+    if (measured == 0) {
       return nanos > 0 && nanos < JAM_NANOS / 2 && !links.isCrowded(member.node)
           ? MEASURABLE_BYTES_PER_SECOND
           : GUESSED_BYTES_PER_SECOND;
@@ -245,7 +247,7 @@ public final class Upkeep implements Protocol {
     for (MonitoredNode member : members) {
       long nanos = member.pings.currentRttNanos(now.nanos());
       boolean waits =
-          (nanos >= JAM_NANOS && member.pings.isNew())
+          (nanos >= Math.max(JAM_NANOS, queueNanos) && member.pings.isNew())
               || nanos - member.pings.leastRttNanos() >= queueNanos;
       waiting += waits && slowness.busyNanos(member.node) == 0 ? 1 : 0;
     }
@@ -288,9 +290,6 @@ public final class Upkeep implements Protocol {
     if (!isSimilar(before.links(), crowd.links()) || !isSimilar(before.share(), crowd.share())) {
       agreement.told = crowd;
       links.sendLater(member.node, crowd);
-    }
-    if (jammed && isOutdated(member)) {
-      links.forgetLine(member.node);
     }
     agreement.jammed = jammed;
     apply(now, member.node, agreement);
