@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Readiness;
@@ -25,11 +26,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whom leaves dial, and how they and the other members see and reach each other. */
 class LeavesTest {
@@ -121,6 +125,43 @@ class LeavesTest {
       star.assertExchange("t1", "base");
       star.assertExchange("t1", "t2");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"base, true", "base, false", "base office, true", "base office, false"})
+  void anAbsentLeafGoesDownAtItsOwnPaceAndIsNotDialed(String bases, boolean closes) {
+    startTwoTrucks(bases.split(" "));
+    long dials = star.dials("base") + star.dials("office") + star.dials("t2");
+    if (!closes) {
+      swarm.cut("t1", "base");
+      swarm.cut("t1", "office");
+    }
+    swarm.kill("t1");
+
+    swarm.advance(ofSeconds(9));
+    assertAllSee("t1", NodeStatus.HEALTHY);
+    swarm.advance(ofSeconds(50));
+    assertAllSee("t1", NodeStatus.SUSPECT);
+    swarm.advance(ofSeconds(60));
+    assertAllSee("t1", NodeStatus.DOWN);
+    assertEquals(dials, star.dials("base") + star.dials("office") + star.dials("t2"));
+    star.assertNoProblems();
+
+    swarm.healAll();
+    star.awaitAll();
+    star.assertExchange("t1", "t2");
+  }
+
+  @Test
+  void aLeafDoesNotJoinBasesThatAreCutOffFromEachOther() {
+    startTwoTrucks("base", "office");
+    swarm.cut("base", "office");
+    swarm.advance(ofSeconds(60));
+    Optional<Commander> commander = swarm.node("office").topology().commander();
+    swarm.advance(ofSeconds(30));
+
+    assertEquals(NodeStatus.DOWN, star.status("base", "office"));
+    assertEquals(commander, swarm.node("t1").topology().commander());
   }
 
   @Test

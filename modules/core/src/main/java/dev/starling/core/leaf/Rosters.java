@@ -58,6 +58,9 @@ public final class Rosters implements Protocol {
 
   private long allowedNanos;
 
+  /** What a round in the current input has found; null if there was none. */
+  private @Nullable List<Report> unpublished;
+
   /** Creates the rosters of a node that starts. */
   public Rosters(
       String self,
@@ -184,10 +187,19 @@ public final class Rosters implements Protocol {
     List<NodeHealth> listed = monitor.members().snapshot(now);
     if (!peers.isLeaf()) {
       follow(listed);
-      publisher.publish(now, listed, reports);
+      unpublished = reports;
     }
     allowedNanos = ROUNDS.nextNanos(now, allowedNanos, BURST_NANOS, listed.size());
     dueNanos = now.nanos() + (peers.isLeaf() ? LEAF_LOOK_NANOS : LOOK_NANOS);
+  }
+
+  /** Only now has the publisher been told why members have gone down in this input. */
+  @Override
+  public void settle(Now now) {
+    if (unpublished != null) {
+      publisher.publish(now, monitor.members().snapshot(now), unpublished);
+      unpublished = null;
+    }
   }
 
   private void apply(Now now, List<Report> reports) {
@@ -249,11 +261,6 @@ public final class Rosters implements Protocol {
       connector.handleLeft(now, node);
     } else if (!reported.contains(node) && !publisher.isBaseOf(node, entry.creation())) {
       monitor.handleConfirmedDown(now, node, reason);
-    } else {
-      return;
-    }
-    if (!peers.isLeaf()) {
-      publisher.handleDown(node, reason); // The event would come after this round.
     }
   }
 
