@@ -14,6 +14,8 @@ import dev.starling.swarm.Lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -192,6 +194,27 @@ class LeafDataTest {
     star.leaves.forEach(leaf -> assertFalse(star.has(leaf, "k")));
     star.swarm.advance(ofMinutes(1));
     assertEquals(List.of("a"), writers(star, "a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {20, 36})
+  @Tag("long")
+  void writesOfLeavesTravelAlongTheTreesOfALargeSwarm(int size) {
+    String[] nodes = IntStream.range(0, size).mapToObj(i -> "n" + i).toArray(String[]::new);
+    Star star =
+        new Star(Quorum.ONE, nodes)
+            .withLeaves(1, SYNC, List.of("n7", "n12"))
+            .withLeaves(1, SYNC, List.of("n3"))
+            .start();
+    star.put("t0", "first");
+    star.swarm.advance(ofSeconds(10));
+
+    star.put("t0", "up");
+    star.put("n15", "down");
+    star.swarm.advance(AT_ONCE);
+    List.of(nodes).forEach(node -> assertTrue(star.has(node, "up"), node));
+    star.swarm.advance(SYNC);
+    assertTrue(star.has("t1", "up") && star.has("t0", "down"));
   }
 
   private static List<String> writers(Star star, String node) {

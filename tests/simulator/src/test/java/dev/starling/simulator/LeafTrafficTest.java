@@ -95,5 +95,12 @@ class LeafTrafficTest {
     assertEquals(600, sorted.size());
     assertTrue(oldest <= 40_000);
     assertTrue(sorted.get(570) < 360, "three times the delay on an empty channel");
+
+    radio.fade(ofSeconds(3));
+    for (int i = 0; i < 18; i++) {
+      before = radio.bytes();
+      star.move(star.leaves, ofSeconds(5));
+    }
+    assertTrue(radio.bytes() - before < 5 * 6_000, "the jam after a fade has ended");
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Bases, and leaves behind NAT that know all of them. The first base is the first supplier. */
+/** Bases, and leaves behind NAT. The first base is the first supplier. */
 final class Star {
   record Position(double lat, double lon, double heading, long millis) {}
 
@@ -28,18 +28,22 @@ final class Star {
     this.bases = List.of(bases);
     swarm.add(bases);
     for (String base : bases) {
-      swarm.configure(base, this::findBases);
+      swarm.configure(base, builder -> find(this.bases, builder));
     }
     swarm.start(bases);
     swarm.advance(ofSeconds(15));
   }
 
-  private void findBases(SwarmBuilder builder) {
-    builder.discovery("epmd", Map.of("hosts", String.join(",", bases)));
+  private static void find(List<String> hosts, SwarmBuilder builder) {
+    builder.discovery("epmd", Map.of("hosts", String.join(",", hosts)));
   }
 
   /** Adds the leaves {@code t0}, {@code t1} and so on, which ping every 10 s. */
   Star withLeaves(int count, Duration sync) {
+    return withLeaves(count, sync, bases);
+  }
+
+  Star withLeaves(int count, Duration sync, List<String> theirBases) {
     for (int i = 0; i < count; i++) {
       String leaf = "t" + leaves.size();
       leaves.add(leaf);
@@ -48,14 +52,15 @@ final class Star {
       swarm.configure(
           leaf,
           builder ->
-              findBases(
+              find(
+                  theirBases,
                   builder
                       .leaf(true)
                       .syncInterval(sync)
                       .pingInterval(ofSeconds(10))
                       .suspectAfter(ofSeconds(30))
                       .downAfter(ofSeconds(90))));
-      bases.stream().skip(1).forEach(base -> swarm.link(leaf, base).roundTrip(ofMillis(50)));
+      theirBases.stream().skip(1).forEach(base -> swarm.link(leaf, base).roundTrip(ofMillis(50)));
     }
     return this;
   }

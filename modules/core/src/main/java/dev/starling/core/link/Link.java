@@ -36,6 +36,7 @@ final class Link {
   /** Whether the scheduler will look at this link after the current input. */
   boolean touched;
 
+  private final LinkPeer peer;
   private final LinkWriter writer;
   private final Shared shared;
   private final Flight flight;
@@ -76,6 +77,7 @@ final class Link {
     this.node = peer.node();
     this.format = peer.format();
     this.lanes = new Lanes(peer, writer, shared::source);
+    this.peer = peer;
     this.writer = writer;
     this.shared = shared;
     this.flight = new Flight(format == Format.BUNDLES ? 0 : FIRST_PING, now.nanos());
@@ -266,7 +268,8 @@ final class Link {
     path.usage.wrote(now.nanos(), lanes.dataBytes());
     path.usage.setFull(now.nanos(), full);
     boolean isOld = now.nanos() - flight.last().sentNanos() >= Path.MARK_AGAIN_NANOS;
-    boolean tellsLoad = format == Format.BUNDLES && shared.pauses().queues.isAtThisNode(now);
+    boolean tellsLoad =
+        format == Format.BUNDLES && shared.pauses().queues.isAtThisNode(now) && !sparesMarks(now);
     // Calls can fill the socket, and only a receipt tells that it has drained.
     boolean needsWaking = full && !shared.pacing() && flight.oldest() == null;
     if (needsWaking || (isOld && (full || (wrote && tellsLoad && shared.busyNanos(node) == 0)))) {
@@ -275,6 +278,15 @@ final class Link {
       markIfDue(now);
     }
     writtenBeforeInput = writer.writtenBytes();
+  }
+
+  /**
+   * Returns whether the link neither probes nor announces queues with marks of their own. Among
+   * many leaves on one channel, one always has a short queue, and the marks of all would turn it
+   * into a jam.
+   */
+  boolean sparesMarks(Now now) {
+    return peer.isLeafLink() && !path.usage.isBacklogged(now.nanos());
   }
 
   private void markIfDue(Now now) {

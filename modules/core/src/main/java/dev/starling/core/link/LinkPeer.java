@@ -12,4 +12,9 @@ public interface LinkPeer {
 
   /** Returns the form of a message that the node reads best; null if it cannot read it. */
   @Nullable Message readable(Message message);
+
+  /** Returns whether either end is a leaf. */
+  default boolean isLeafLink() {
+    return false;
+  }
 }

@@ -411,7 +411,9 @@ public final class LinkScheduler implements Protocol, Links {
               .max()
               .orElse(0);
       for (Link link : inOrder()) {
-        link.path.letDrain(now, longestNanos);
+        if (!link.sparesMarks(now)) {
+          link.path.letDrain(now, longestNanos);
+        }
         noteTimer(now, link);
       }
     }

@@ -83,7 +83,8 @@ public final class MemoryWarning {
             + most
             + " node names have written shared data, and each stays in its history; writes become"
             + " slower, and nodes cannot join once the history exceeds one message; reuse names,"
-            + " or move the data to a new swarm with \"starling restore --values-only\"");
+            + " or move the data to a new swarm with \"starling restore --values-only\". Each restart"
+            + " counts as a name, too, for as long as no node is connected to all members");
   }
 
   private Level level(StoreMemory memory) {

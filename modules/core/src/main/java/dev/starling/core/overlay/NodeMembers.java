@@ -41,9 +41,7 @@ public final class NodeMembers implements OverlayMembers {
 
   @Override
   public boolean areMembersComplete(Now now) {
-    // A leaf does not know all members.
-    return !isLeaf()
-        && peers.twinRefusal() == null
+    return peers.twinRefusal() == null
         && members.snapshot(now).stream()
             .allMatch(
                 member ->

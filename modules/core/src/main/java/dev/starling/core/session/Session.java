@@ -37,6 +37,8 @@ public final class Session implements LinkPeer {
   /** What the peer has announced as a leaf, capped; null for other nodes. */
   @Nullable LeafPace leafPace;
 
+  boolean leafLink;
+
   boolean member;
 
   /** By how much its pace makes it more silent than other peers. */
@@ -85,5 +87,10 @@ public final class Session implements LinkPeer {
     return message instanceof OverlayMessage.Changes changes && supports(Feature.PACKED)
         ? changes.toPacked()
         : message;
+  }
+
+  @Override
+  public boolean isLeafLink() {
+    return leafLink;
   }
 }

@@ -316,6 +316,7 @@ public final class SessionManager implements Timed, HealthListener {
     session.features = features;
     LeafPace pace = hello.leaf();
     session.leafPace = pace == null ? null : pace.capped();
+    session.leafLink = pace != null || sessions.isLeaf();
     links.open(now, session);
     join(now, session, now.nanos());
     monitor.handleIdentified(node, PeerKind.STARLING, hello.incarnation());

@@ -178,7 +178,7 @@ public final class Counters {
       if (index.countersOf(holder).contains(counter) && exists(counter, holder)) {
         Tally other = Tally.parse(holder);
         CounterShare share = share(counter, holder);
-        if (other == null || !mayStillAdd(holder, other)) {
+        if (other == null || !members.isListed(other.node())) {
           changes.put(ShareIndex.shareKey(counter, holder), null);
         } else if (!share.isRemoved() || packed(counter).find(holder) != null) {
           changes.put(ShareIndex.shareKey(counter, holder), share.canceled().toStored());
@@ -186,11 +186,6 @@ public final class Counters {
       }
     }
     return changes;
-  }
-
-  /** A leaf does not know all members. */
-  private boolean mayStillAdd(String holder, Tally other) {
-    return members.isListed(other.node()) || (members.isLeaf() && isAbsent(holder));
   }
 
   private @Nullable String heirOf(String holder) {

@@ -11,9 +11,6 @@ import java.util.Map;
  * spread evenly, so that leaves on one radio channel do not get their deltas in one burst.
  */
 final class LeafTurns {
-  /** The multiples of the golden ratio divide a circle almost evenly, however many there are. */
-  private static final double GOLDEN_RATIO = 0.6180339887498949;
-
   private final Map<SyncPeer, Integer> places = new HashMap<>();
   private final BitSet taken = new BitSet();
 
@@ -33,7 +30,7 @@ final class LeafTurns {
   /** Returns the time of the first turn of a leaf after now. */
   long nextNanos(Now now, SyncPeer leaf) {
     long intervalNanos = leaf.syncNanos();
-    long offsetNanos = (long) ((places.getOrDefault(leaf, 0) * GOLDEN_RATIO) % 1 * intervalNanos);
+    long offsetNanos = intervalNanos / Math.max(1, taken.length()) * places.getOrDefault(leaf, 0);
     return now.nanos() + intervalNanos - Math.floorMod(now.nanos() - offsetNanos, intervalNanos);
   }
 }
