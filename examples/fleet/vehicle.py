@@ -10,12 +10,14 @@ from __future__ import annotations
 import argparse
 import http.client
 import json
+import math
 import os
 import sys
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
+from collections.abc import Callable
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
@@ -94,6 +96,8 @@ class Vehicle:
         try:
             order_id = str(order["id"])
             stop = (str(order["place"]), float(order["km"]))
+            if not math.isfinite(stop[1]):
+                raise ValueError(stop)
         except (KeyError, TypeError, ValueError, OverflowError):
             print(f"not an order: {order!r}", file=sys.stderr)
             return
@@ -125,17 +129,21 @@ class Vehicle:
 
     def run(self) -> None:
         while True:
-            try:
-                self.drive()
-                self.report()
-                self.take_order()
-            except urllib.error.HTTPError as error:
-                print(error.read().decode(), file=sys.stderr)
-                time.sleep(1)
-            except (OSError, http.client.HTTPException) as error:
-                # The node may start later than this program, or restart.
-                print(f"trying again: {error}", file=sys.stderr)
-                time.sleep(1)
+            self.drive()
+            attempt(self.report)
+            attempt(self.take_order)
+
+
+def attempt(step: Callable[[], None]) -> None:
+    """Outlasts a node that refuses, restarts, or has not started yet."""
+    try:
+        step()
+    except urllib.error.HTTPError as error:
+        print(error.read().decode(), file=sys.stderr)
+        time.sleep(1)
+    except (OSError, http.client.HTTPException) as error:
+        print(f"trying again: {error}", file=sys.stderr)
+        time.sleep(1)
 
 
 def main() -> None:

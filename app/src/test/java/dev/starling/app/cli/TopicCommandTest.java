@@ -82,4 +82,18 @@ class TopicCommandTest {
     Run ended = subscriber.get(60, TimeUnit.SECONDS);
     assertTrue(ended.exitCode() != 0, ended::toString);
   }
+
+  @Test
+  void namesAbsentSubscribers() throws Exception {
+    String body = "{\"outcomes\":[],\"absent\":[\"truck@h\"]}";
+    String head = "HTTP/1.1 200 OK\r\nStarling-Api: 1\r\nContent-Length: " + body.length();
+    try (FixedResponseServer node = new FixedResponseServer(head + "\r\n\r\n" + body)) {
+      assertEquals(
+          new Run(
+              0,
+              "no node subscribes\n",
+              "starling topic pub: truck@h is absent; it gets the value if it returns before the deadline\n"),
+          Run.of("topic", "pub", "t", "1", "--priority=critical", "--url=" + node.url()));
+    }
+  }
 }

@@ -26,7 +26,7 @@ import tools.jackson.databind.util.RawValue;
     name = "send",
     description = {
       "Sends a message from a running node to another node, and prints the outcome.",
-      "Exits with 1 if the message was dropped or rejected."
+      "Exits with 1 if the message was dropped or rejected. A dropped critical one may have arrived."
     })
 public final class SendCommand extends AppCommand {
   private static final String PATH = "/api/v1/messages";

@@ -120,6 +120,7 @@ public final class TopicCommand extends CommandGroup {
         outcomes.forEach(each -> out().println(Printable.of(line(each))));
       }
       out().flush();
+      answer.path("absent").forEach(node -> tellAbsent(node.asString()));
       if (outcomes.valueStream().anyMatch(each -> each.hasNonNull("reason"))) {
         return ExitCode.FAILED;
       }
@@ -128,6 +129,15 @@ public final class TopicCommand extends CommandGroup {
               .anyMatch(each -> each.path("outcome").asString().equals("queued"))
           ? ExitCode.OUTCOME_UNKNOWN
           : ExitCode.DONE;
+    }
+
+    private void tellAbsent(String node) {
+      String fate =
+          priority == Priority.CRITICAL
+              ? "it gets the value if it returns before the deadline"
+              : "it misses the value";
+      err().println("starling topic pub: " + Printable.of(node) + " is absent; " + fate);
+      err().flush();
     }
 
     private JsonNode publish() throws NotReachableException, ApiException {

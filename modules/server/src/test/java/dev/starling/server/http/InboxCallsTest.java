@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 class InboxCallsTest {
   private static final String DELIVERED = "{\"outcome\":\"delivered\",\"reason\":null}";
 
-  private final ServedNode node = new ServedNode(settings -> settings);
+  private final ServedNode node = new ServedNode(it -> it.criticalDeadline(Duration.ofHours(1)));
 
   @AfterEach
   void stop() {
@@ -29,7 +29,7 @@ class InboxCallsTest {
 
   @Test
   void aMessageIsDeliveredWhenItIsDeletedEvenIfOthersStillWait() {
-    var first = node.start("POST messages?wait=1m", message("critical", 1));
+    var first = node.start("POST messages?wait=5m", message("critical", 1));
     JsonNode read = node.next();
     assertEquals(
         "{\"outcome\":\"queued\",\"reason\":null}",
@@ -46,9 +46,9 @@ class InboxCallsTest {
   @Test
   void aReaderWaitsForMessagesOfAnyPriority() throws Exception {
     assertEquals("[]", node.get("inbox?waitMs=1").toString());
-    var reader = node.start("GET inbox?wait=1m", "");
+    var reader = node.start("GET inbox?wait=5m", "");
 
-    JsonNode sent = node.call(200, "POST messages?wait=1m", message("low", 7));
+    JsonNode sent = node.call(200, "POST messages?wait=5m", message("low", 7));
 
     assertEquals("sent", sent.get("outcome").asString());
     assertTrue(reader.join().body().endsWith("\"redelivered\":false,\"body\":7}]"));
@@ -59,7 +59,7 @@ class InboxCallsTest {
   void onlyAClientThatCanActMarksAMessage() {
     node.call(200, "POST messages", message("critical", 1));
     node.callWith("wrong", 401, "GET inbox", "");
-    JsonNode seen = node.callWith(Api.READ_TOKEN, 200, "GET inbox?wait=1m", "").get(0);
+    JsonNode seen = node.callWith(Api.READ_TOKEN, 200, "GET inbox?wait=5m", "").get(0);
     node.callWith(Api.READ_TOKEN, 403, "DELETE inbox/" + seen.get("id").asString(), "");
     node.call(200, "HEAD inbox", "");
 
@@ -74,13 +74,13 @@ class InboxCallsTest {
       String alarm = message("critical", 1).replace(ServedNode.NAME, peer.self().name());
       assertEquals(
           "{\"outcome\":\"dropped\",\"reason\":\"expired\"}",
-          hasty.call(200, "POST messages?wait=1m", alarm).toString());
+          hasty.call(200, "POST messages?wait=5m", alarm).toString());
     }
   }
 
   @Test
   void theOutcomeIsUnknownIfTheNodeEndsFirst() {
-    var sender = node.start("POST messages?wait=1m", message("critical", 1));
+    var sender = node.start("POST messages?wait=5m", message("critical", 1));
     node.next();
 
     node.swarm.close();
@@ -92,11 +92,14 @@ class InboxCallsTest {
   void waitingSendersAreBoundedAndLeaveRoomForTheirReceiver() throws Exception {
     List<CompletableFuture<HttpResponse<String>>> senders = new ArrayList<>();
     while (senders.size() < 64) {
-      senders.add(node.start("POST messages?wait=1m", message("critical", 1)));
+      senders.add(node.start("POST messages?wait=5m", message("critical", 1)));
       Await.until("it waits", () -> node.get("inbox").size() == senders.size());
     }
-    node.call(503, "POST messages?waitMs=1", "");
-    node.call(200, "POST messages", message("high", 2));
+    HttpResponse<String> excess =
+        node.start("POST messages?wait=1h", message("critical", 2)).join();
+    assertTrue(excess.body().contains("queued"), excess.body());
+    assertTrue(excess.headers().firstValue("Starling-Warning").isPresent());
+    Await.until("it was sent", () -> node.get("inbox").size() == 65);
 
     node.get("inbox").forEach(node::delete);
 

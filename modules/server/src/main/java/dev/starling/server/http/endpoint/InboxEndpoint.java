@@ -7,6 +7,7 @@ import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
 import dev.starling.swarm.internal.host.ClientInbox;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,10 @@ record InboxEndpoint(NodeHandle node) {
     fields.putAll(MessagesEndpoint.fields(entry.message()));
     if (entry.wasRead()) {
       fields.put("redelivered", true);
+    }
+    Duration remaining = entry.remaining();
+    if (remaining != null) {
+      fields.put("remainingMs", remaining.toMillis());
     }
     return fields;
   }

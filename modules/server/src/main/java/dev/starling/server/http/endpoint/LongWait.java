@@ -28,7 +28,9 @@ record LongWait(Exchange exchange, Duration length) {
   boolean completes(CompletableFuture<?> future) throws InterruptedException, ExecutionException {
     try {
       exchange.keepOpenFor(future);
-      exchange.cancelledIfClientLeaves(future).get(length.toNanos(), TimeUnit.NANOSECONDS);
+      exchange
+          .cancelledIfClientLeaves(future)
+          .get(exchange.mayWait() ? length.toNanos() : 0, TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException | CancellationException e) {
       return false;

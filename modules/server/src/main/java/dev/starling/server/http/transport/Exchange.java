@@ -58,6 +58,7 @@ public final class Exchange {
   private Parameters parameters = Parameters.NONE;
   private boolean ignoresBody;
   private boolean mayChange = true;
+  private boolean mayWait = true;
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private HttpStatus status = HttpStatus.OK;
   private byte[] content = new byte[0];
@@ -103,6 +104,17 @@ public final class Exchange {
   /** Returns whether the query has this parameter, before an endpoint is known. */
   boolean mentions(String name) {
     return target.parameters().stream().anyMatch(each -> Parameters.means(each.name(), name));
+  }
+
+  /** Notes that the places of waiting requests are taken. */
+  void forbidWaiting() {
+    mayWait = false;
+    warn("Too many requests wait, so this one does not.");
+  }
+
+  /** Returns whether this request may wait as long as it has asked. */
+  public boolean mayWait() {
+    return mayWait;
   }
 
   /** Notes that the client has only the token for reading. */

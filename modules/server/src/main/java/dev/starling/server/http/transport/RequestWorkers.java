@@ -61,10 +61,19 @@ public final class RequestWorkers {
 
   /** Handles a request on a worker thread, or refuses it. Does not block. */
   public void handle(Exchange exchange) {
+    handle(exchange, placesFor(exchange));
+  }
+
+  private void handle(Exchange exchange, Semaphore free) {
     boolean limited = !exchange.isHealthCheck();
-    Semaphore free = placesFor(exchange);
     if (limited && !free.tryAcquire()) {
-      refuse(exchange);
+      if (free.equals(outcomePlaces)) {
+        // Those who wait for an absent node must not keep messages from the others.
+        exchange.forbidWaiting();
+        handle(exchange, places);
+      } else {
+        refuse(exchange);
+      }
       return;
     }
     Runnable release = limited ? free::release : () -> {};

@@ -1,8 +1,10 @@
 package dev.starling.swarm.internal.host;
 
 import dev.starling.core.api.SwarmEvent.MessageReceived;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Received messages that wait for a program outside this process. A critical one counts as handled
@@ -20,8 +22,9 @@ public interface ClientInbox {
    *
    * @param id unique among all runs of all nodes
    * @param wasRead whether an earlier {@link #read} has returned it
+   * @param remaining what is left of its lifetime; null unless it is from an outbox
    */
-  record Entry(String id, MessageReceived message, boolean wasRead) {}
+  record Entry(String id, MessageReceived message, boolean wasRead, @Nullable Duration remaining) {}
 
   /**
    * Returns the next messages, critical ones first, for a client that will act on them. The list

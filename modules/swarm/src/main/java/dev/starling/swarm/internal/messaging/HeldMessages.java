@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@link ClientInbox}.
  *
- * <p>A sender pauses when too many of its critical messages are unhandled, but starts afresh after
- * a restart. So beyond the bounds, those that are past the deadline are given up, as they are
- * without a handler. Of other messages, the oldest make room at once. Stored messages, those of
- * outboxes, are bounded by the core, and stay until they are over.
+ * <p>The core bounds the critical messages. They expire as they do without a handler, and stored
+ * ones, those of outboxes, with their lifetime. Of other messages, the oldest make room.
  */
 final class HeldMessages implements ClientInbox {
   private static final long MAX_READ_BYTES = 4 << 20;
@@ -54,6 +52,9 @@ final class HeldMessages implements ClientInbox {
     final long atNanos;
     boolean wasRead;
 
+    /** When it arrived, and later when it was first read. The deadline counts from here. */
+    long sinceNanos;
+
     Held(
         String id,
         MessageReceived message,
@@ -64,6 +65,11 @@ final class HeldMessages implements ClientInbox {
       this.delivery = delivery;
       this.bytes = BufferMemory.bytes(message);
       this.atNanos = atNanos;
+      this.sinceNanos = atNanos;
+    }
+
+    Entry toEntry() {
+      return new Entry(id, message, wasRead, delivery == null ? null : delivery.remaining());
     }
 
     boolean isOver() {
@@ -71,8 +77,11 @@ final class HeldMessages implements ClientInbox {
     }
 
     /** Returns whether a client may act on it. From then on, a cancel cannot be confirmed. */
-    boolean read() {
-      wasRead = true;
+    boolean read(long nowNanos) {
+      if (!wasRead) {
+        wasRead = true;
+        sinceNanos = nowNanos;
+      }
       return delivery == null || delivery.begin();
     }
   }
@@ -91,6 +100,12 @@ final class HeldMessages implements ClientInbox {
       Held held = byId.remove(id);
       bytes -= held == null ? 0 : held.bytes;
       return held;
+    }
+
+    List<Held> removeIf(Predicate<Held> condition) {
+      List<Held> removed = byId.values().stream().filter(condition).toList();
+      removed.forEach(held -> remove(held.id));
+      return removed;
     }
 
     Held oldest() {
@@ -149,17 +164,14 @@ final class HeldMessages implements ClientInbox {
     waiters.clear();
   }
 
-  /** Keeps the bounds, and reports a stall. Call this periodically. */
+  /** Drops what is too old, and reports a stall. Call this periodically. */
   synchronized void expire(long deadlineNanos) {
-    stored.byId.values().stream()
-        .filter(Held::isOver)
-        .toList()
-        .forEach(over -> stored.remove(over.id));
-    List<Long> expired = new ArrayList<>();
-    while (critical.isOverfull() && critical.hasWaited(deadlineNanos)) {
-      expired.add(critical.oldest().message.number());
-      critical.remove(critical.oldest().id);
-    }
+    stored.removeIf(Held::isOver);
+    long nowNanos = nanoClock.getAsLong();
+    List<Long> expired =
+        critical.removeIf(held -> nowNanos - held.sinceNanos >= deadlineNanos).stream()
+            .map(held -> held.message.number())
+            .toList();
     if (!expired.isEmpty()) {
       unhandled.add(expired.size());
       outcomes.expired(expired);
@@ -173,7 +185,7 @@ final class HeldMessages implements ClientInbox {
 
   @Override
   public List<Entry> read(int limit) {
-    return list(limit, Held::read);
+    return list(limit, held -> held.read(nanoClock.getAsLong()));
   }
 
   @Override
@@ -189,7 +201,7 @@ final class HeldMessages implements ClientInbox {
         if (entries.size() >= limit || bytes >= MAX_READ_BYTES) {
           return entries;
         }
-        Entry entry = new Entry(held.id, held.message, held.wasRead);
+        Entry entry = held.toEntry();
         if (shown.test(held)) {
           entries.add(entry);
           bytes += held.bytes;
@@ -219,8 +231,7 @@ final class HeldMessages implements ClientInbox {
     }
     held = stored.remove(id);
     if (held != null && held.delivery != null) {
-      held.delivery.handled();
-      return true;
+      return held.delivery.handled();
     }
     return others.remove(id) != null;
   }

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.messaging;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.message.StoredMessage.Verdict;
 import dev.starling.core.outbox.Handlers;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,11 +75,18 @@ public final class StoredMessages implements Handlers {
           && (phase.compareAndSet(Phase.WAITING, Phase.SHOWN) || phase.get() == Phase.SHOWN);
     }
 
-    /** Reports it as handled, unless it has another verdict. */
-    public void handled() {
-      if (phase.getAndSet(Phase.OVER) != Phase.OVER) {
+    /** Returns what is left of its lifetime. */
+    Duration remaining() {
+      return Duration.ofNanos(deadlineNanos - nanoClock.getAsLong());
+    }
+
+    /** Reports it as handled. Returns false if it has another verdict. */
+    public boolean handled() {
+      boolean wasOpen = phase.getAndSet(Phase.OVER) != Phase.OVER;
+      if (wasOpen) {
         report(Verdict.HANDLED);
       }
+      return wasOpen;
     }
 
     /** Runs the handlers, unless it is over. */

@@ -84,7 +84,7 @@ class HeldMessagesTest {
     inbox.add(message(1, Priority.CRITICAL, Value.NULL));
     pass(HeldMessages.STALL.minusMillis(1));
     assertEquals(List.of(), stalls);
-    pass(Duration.ofDays(1));
+    pass(Duration.ofMillis(1));
     held.delete(held.read(1).get(0).id());
     pass(Duration.ZERO);
 
@@ -103,18 +103,30 @@ class HeldMessagesTest {
   }
 
   @Test
-  void boundsMemoryAndAnswersButKeepsCriticalMessagesUntilTheDeadline() {
+  void boundsMemoryAndAnswers() {
     ClientInbox held = inbox.hold(stalls::add);
     for (int i = 0; i < 12; i++) {
-      inbox.add(message(i, Priority.CRITICAL, LARGE));
+      inbox.add(message(i, Priority.HIGH, LARGE));
     }
+
+    assertEquals(List.of(2L, 3L, 4L, 5L, 6L), numbers(held.read(100)));
+  }
+
+  @Test
+  void aClientHasOneDeadlineToReadAndOneToDelete() {
+    ClientInbox held = inbox.hold(stalls::add);
+    inbox.add(message(1, Priority.CRITICAL, Value.NULL));
+    inbox.add(message(2, Priority.CRITICAL, Value.NULL));
     pass(DEADLINE.minusMillis(1));
+    held.read(1);
     assertEquals(List.of(), expired);
     pass(Duration.ofMillis(1));
+    assertEquals(List.of(1L), numbers(held.read(9)));
+    pass(DEADLINE.minusMillis(1));
 
-    assertEquals(List.of(0L, 1L), expired);
+    assertEquals(List.of(2L, 1L), expired);
     assertEquals(List.of(), handled);
-    assertEquals(List.of(2L, 3L, 4L, 5L, 6L), numbers(held.read(100)));
+    assertEquals(2, inbox.unhandled());
   }
 
   @Test
@@ -133,11 +145,13 @@ class HeldMessagesTest {
     inbox.subscribe(message -> {});
     arrivals.forEach(Runnable::run);
     assertEquals(List.of(1L, 2L, 3L, 4L), numbers(held.peek(9)));
-    assertEquals(List.of(1L), numbers(held.read(1)));
+    ClientInbox.Entry first = held.read(1).get(0);
 
     core.withdraw(1);
+    assertFalse(held.delete(first.id()));
     core.withdraw(2);
     nowNanos = 5;
+    assertEquals(Duration.ofNanos(1), held.peek(1).get(0).remaining());
     held.read(9).forEach(entry -> held.delete(entry.id()));
 
     assertEquals(List.of("1 UNSURE", "2 SKIPPED", "4 HANDLED"), verdicts);
