@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.erldist.internal.PacedConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,22 @@ class TickTest {
       }
       assertEquals(List.of("connected " + PEER), node.handler.events);
       assertEquals(0, node.handler.messages.size());
+    }
+  }
+
+  @Test
+  void aConnectionThatMayBeSilentOutlastsOthers() throws IOException {
+    try (TestNode node = TestNode.start("m@127.0.0.1", o -> o.tickTime(Duration.ofSeconds(2)));
+        RawPeer unused = RawPeer.connect(node, PEER)) {
+      node.handler.awaitEvents("connected " + PEER);
+      node.onLoop(
+          () ->
+              ((PacedConnection) node.endpoint.connection(PEER)).allowSilence(Duration.ofHours(1)));
+      try (RawPeer later = RawPeer.connect(node, "q@127.0.0.1")) {
+        later.expectClosed();
+      }
+      node.handler.awaitEvents(
+          "connected " + PEER, "connected q@127.0.0.1", "closed q@127.0.0.1 TICK_TIMEOUT");
     }
   }
 }

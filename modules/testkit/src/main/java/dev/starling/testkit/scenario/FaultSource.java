@@ -19,6 +19,9 @@ public final class FaultSource {
    */
   private static final int[] WRONG_BY_DAYS = {-20_700, -365, -2, 1, 4_800};
 
+  /** Steps add up, and nodes refuse times from a century before 1970 by design. */
+  private static final long EARLIEST_MILLIS = -90 * 365 * 86_400_000L;
+
   private final World world;
   private final SplittableRandom random;
   private final List<String> names;
@@ -240,6 +243,9 @@ public final class FaultSource {
       case 3 -> clock.setRate(1 + random.nextDouble(-0.05, 0.05));
       case 4 -> clock.setRate(0);
       default -> clock.correct();
+    }
+    if (clock.millis() < EARLIEST_MILLIS) {
+      clock.correct();
     }
   }
 
