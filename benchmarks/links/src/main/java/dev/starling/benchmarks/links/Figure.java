@@ -30,6 +30,14 @@ enum Figure {
   FOLLOW_BYTES("leaf that follows 20 positions, bytes/s", link -> Double.NaN),
   SLOW_FOLLOW_BYTES("the same with a sync interval of 10 s, bytes/s", link -> Double.NaN),
   DISK_PERCENT("written to disk for these positions, % of the records", link -> 100),
+  STORE("storing 10,000 orders, µs for each", link -> Double.NaN),
+  STORED_MEMORY("memory for 10,000 stored orders, bytes for each", link -> Double.NaN),
+  DRAIN("delivering 10,000 stored orders, µs for each", Figure::orderMicros),
+  FRESH("critical message beside 10,000 stored orders, p90, ms", Figure::messageMillis),
+  LARGE_STORE("storing 100,000 orders, µs for each", link -> Double.NaN),
+  LARGE_STORED_MEMORY("memory for 100,000 stored orders, bytes for each", link -> Double.NaN),
+  LARGE_DRAIN("delivering 100,000 stored orders, µs for each", Figure::orderMicros),
+  LARGE_FRESH("critical message beside 100,000 stored orders, p90, ms", Figure::messageMillis),
   CHANNEL_ORDER("order among six nodes with TLS on one channel, p90, ms", Figure::messageMillis),
   CHANNEL_IDLE("the same nodes when idle, bytes/s", Profile::bytesPerSecond);
 
@@ -52,12 +60,18 @@ enum Figure {
       case BULK, STREAM, LIGHT_CRITICAL, LIGHT_HIGH, BURST_12_KB, BURST_100_KB, BURST_1_MB ->
           Contender.TCP;
       case LEAF_BYTES, QUIET_LEAF_BYTES, FOLLOW_BYTES, SLOW_FOLLOW_BYTES -> Contender.MOSQUITTO;
+      case STORE, LARGE_STORE, STORED_MEMORY, LARGE_STORED_MEMORY, DRAIN, LARGE_DRAIN ->
+          Contender.MOSQUITTO;
       default -> null;
     };
   }
 
   private static double messageMillis(Profile link) {
     return link.limitMillis(Node.CRITICAL_BYTES + Profile.PACKET_BYTES);
+  }
+
+  private static double orderMicros(Profile link) {
+    return 1e6 * OutboxRows.ORDER_BYTES / link.bytesPerSecond();
   }
 
   private static double ageMillis(Profile link, int units) {

@@ -95,6 +95,16 @@ final class Measurements {
       case QUIET_LEAF -> Map.of(Figure.QUIET_LEAF_BYTES, leaf.idleBytesPerMinute(60));
       case FOLLOW -> leaf.follow();
       case DISK -> Map.of(Figure.DISK_PERCENT, leaf.diskPercent());
+      case OUTBOX ->
+          new OutboxRows(session, OutboxRows.ORDERS / divisor)
+              .measure(Figure.STORE, Figure.STORED_MEMORY, Figure.DRAIN, Figure.FRESH);
+      case LARGE_OUTBOX ->
+          new OutboxRows(session, 10 * OutboxRows.ORDERS / divisor)
+              .measure(
+                  Figure.LARGE_STORE,
+                  Figure.LARGE_STORED_MEMORY,
+                  Figure.LARGE_DRAIN,
+                  Figure.LARGE_FRESH);
       case CHANNEL -> new ChannelRow(session, divisor).measure();
     };
   }

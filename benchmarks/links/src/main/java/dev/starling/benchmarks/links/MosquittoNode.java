@@ -43,6 +43,7 @@ final class MosquittoNode implements Node {
       """;
 
   private static final int MAX_MESSAGE_IDS = 65_535;
+  private static final int UNCONFIRMED_ORDERS = 5_000;
 
   private final Host host;
   private final AtomicLong positions = new AtomicLong();
@@ -88,6 +89,7 @@ final class MosquittoNode implements Node {
     if (host == Host.BASE) {
       subscribe("up/confirmed", id -> Node.say("confirmed-" + ByteBuffer.wrap(id).getInt(), 0));
     } else {
+      subscribe("down/order", order -> Node.say("order", 0));
       subscribe("down/data", block -> Node.say("received", 0));
       subscribe(
           "down/critical",
@@ -141,6 +143,8 @@ final class MosquittoNode implements Node {
       case "start" -> start(arguments);
       case "close" -> close();
       case "leaf" -> keepAliveSeconds = Integer.parseInt(arguments.get(0));
+      case "store" -> store(Integer.parseInt(arguments.get(0)));
+      case "heap" -> residentBytes();
       case "healthy" -> bridged ? 1 : 0;
       case "position" -> {
         publish("unit/" + arguments.get(0), Node.random(StarlingNode.POSITION_BYTES), 0);
@@ -149,6 +153,25 @@ final class MosquittoNode implements Node {
       case "positions" -> positions.get();
       default -> throw new IllegalArgumentException(command);
     };
+  }
+
+  /** Returns when the broker has confirmed all orders. It writes them to the disk much later. */
+  private long store(int orders) throws MqttException {
+    for (int left = orders - 1; left >= 0; left--) {
+      var sent = client().publish("down/order", Node.random(OutboxRows.ORDER_BYTES), 1, false);
+      if (left % UNCONFIRMED_ORDERS == 0) {
+        sent.waitForCompletion();
+      }
+    }
+    return 0;
+  }
+
+  private long residentBytes() throws IOException {
+    Path status = Path.of("/proc/" + Objects.requireNonNull(broker).pid() + "/status");
+    return Files.readAllLines(status).stream()
+        .filter(line -> line.startsWith("VmRSS:"))
+        .mapToLong(line -> 1_024 * Long.parseLong(line.replaceAll("\\D", "")))
+        .sum();
   }
 
   private long close() throws InterruptedException, MqttException {

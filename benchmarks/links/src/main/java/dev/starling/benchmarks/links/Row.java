@@ -20,6 +20,8 @@ enum Row {
   QUIET_LEAF,
   FOLLOW,
   DISK,
+  OUTBOX,
+  LARGE_OUTBOX,
   CHANNEL;
 
   /** Returns whether it only counts bytes, which a busy machine does not disturb. */
@@ -33,7 +35,7 @@ enum Row {
     boolean bridged = contender == Contender.STARLING || contender == Contender.MOSQUITTO;
     return switch (this) {
       case BULK, CRITICAL -> steady && contender != Contender.MOSQUITTO;
-      case LEAF, QUIET_LEAF, FOLLOW -> bridged && link.equals(Profile.MOBILE);
+      case LEAF, QUIET_LEAF, FOLLOW, OUTBOX, LARGE_OUTBOX -> bridged && link.equals(Profile.MOBILE);
       case DISK -> contender == Contender.STARLING && link.equals(Profile.MOBILE);
       case CHANNEL -> contender == Contender.STARLING && link.equals(Profile.RADIO);
       case LIGHT, STREAM -> paired && !steady && link.kind() != Kind.FAST;

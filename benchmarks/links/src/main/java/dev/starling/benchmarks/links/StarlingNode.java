@@ -25,6 +25,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** A node with default settings. Its blocks of data are entries of a shared map. */
@@ -80,7 +81,7 @@ final class StarlingNode implements Node {
       builder.dataDirectory(Path.of(arguments.get(1)));
     }
     swarm = builder.start();
-    swarm().comms().onMessage(message -> notes.receive(message.body().as(byte[].class)));
+    swarm().comms().onMessage(message -> receive(message.body().as(byte[].class)));
     swarm()
         .expose(
             "links",
@@ -93,6 +94,35 @@ final class StarlingNode implements Node {
         .monitor()
         .subscribe(event -> downs.addAndGet(event instanceof SwarmEvent.NodeDown ? 1 : 0));
     return 0;
+  }
+
+  private void receive(byte[] body) {
+    if (body.length == OutboxRows.ORDER_BYTES) {
+      Node.say("order", 0);
+    } else {
+      notes.receive(body);
+    }
+  }
+
+  /** Returns when all orders are on the disk. */
+  private long store(int orders) {
+    CompletionStage<String> last = CompletableFuture.completedFuture("");
+    for (int i = 0; i < orders; i++) {
+      Value order = Value.from(Node.random(OutboxRows.ORDER_BYTES));
+      last = swarm().outbox().send(peer, order, Duration.ofDays(1));
+    }
+    last.toCompletableFuture().join();
+    return 0;
+  }
+
+  private static long heapBytes() {
+    // The serial collector leaves some garbage, except in every fourth run.
+    return LongStream.range(0, 4).map(run -> collectedHeapBytes()).min().orElseThrow();
+  }
+
+  private static long collectedHeapBytes() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
   private void moved(String unit, @Nullable Value position) {
@@ -133,6 +163,8 @@ final class StarlingNode implements Node {
       case "noted" -> notes.receivedBytes();
       case "flood" -> flood();
       case "call" -> call(arguments.get(0));
+      case "store" -> store(Integer.parseInt(arguments.get(0)));
+      case "heap" -> heapBytes();
       case "healthy" -> swarm().monitor().healthy().size();
       case "move" -> move(Integer.parseInt(arguments.get(0)), Long.parseLong(arguments.get(1)));
       case "position" -> moveOne(Integer.parseInt(arguments.get(0)), System.currentTimeMillis());
