@@ -2,7 +2,7 @@
 
 import { retryNow } from "./live.js";
 import { byId, h, setAttribute, setText } from "./dom.js";
-import { age, alias, areReplicas } from "./format.js";
+import { age, alias, areReplicas, bytes, plural } from "./format.js";
 import { store } from "./store.js";
 import { nodeName, roleIcon } from "./symbols.js";
 
@@ -50,6 +50,7 @@ function draw() {
   drawQuorum(topology?.quorum);
   drawVoters(store.voters, self.problems ?? []);
   drawCounts();
+  drawOutbox(self.outbox);
   setAttribute(document.documentElement, "data-names", areReplicas() ? "hosts" : null);
 }
 
@@ -102,6 +103,15 @@ function drawCounts() {
     setText(byId(`count-${status}`), number);
     byId(`stat-${status}`).hidden = number === 0 && status !== "healthy";
   }
+}
+
+function drawOutbox(outbox) {
+  byId("stat-outbox").hidden = !outbox?.oldestTo;
+  if (!outbox?.oldestTo) return;
+  const size = outbox.bytes < 1e6 ? `${Math.ceil(outbox.bytes / 1000)} kB` : bytes(outbox.bytes);
+  setText(byId("outbox-size"), plural(outbox.messages, "message"));
+  setText(byId("outbox-detail"), `${size}, oldest ${age(outbox.oldestMs)} to ${alias(outbox.oldestTo)}`);
+  setAttribute(byId("outbox-detail"), "title", `${outbox.usedPercent} % full; the oldest waits for ${outbox.oldestTo}`);
 }
 
 const TITLES = { live: "", connecting: "… ", lost: "⚠ " };

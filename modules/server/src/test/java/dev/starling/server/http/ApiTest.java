@@ -55,7 +55,8 @@ class ApiTest {
             + "\"creation\":4294967295,\"hidden\":false,\"problems\":[{\"since\":7000,\"kind\":\"peer\",\"subject\":\"c@h\",\"text\":\"the"
             + " cookies differ\",\"code\":\"peer\"}],"
             + "\"discovery\":[{\"strategy\":\"dns\",\"lastSuccessAt\":6000,\"failure\":\"no"
-            + " answer\"}],\"tags\":{},\"leaf\":false}",
+            + " answer\"}],\"tags\":{},\"leaf\":false,"
+            + "\"outbox\":{\"messages\":0,\"bytes\":0,\"usedPercent\":0,\"oldestMs\":0,\"oldestTo\":null}}",
         body);
   }
 

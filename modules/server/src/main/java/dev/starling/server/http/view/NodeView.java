@@ -1,5 +1,6 @@
 package dev.starling.server.http.view;
 
+import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.server.internal.JsonNames;
@@ -27,7 +28,24 @@ public record NodeView(
     List<StrategyView> discovery,
     ProcessInfo process,
     Map<String, String> tags,
-    boolean leaf) {
+    boolean leaf,
+    OutboxSize outbox) {
+
+  /** The pending messages of the outbox. {@code oldestTo} is null if there are none. */
+  record OutboxSize(
+      long messages, long bytes, long usedPercent, long oldestMs, @Nullable String oldestTo) {
+    static OutboxSize of(Swarm swarm) {
+      Map<String, Long> gauges = swarm.gauges();
+      long messages = gauges.getOrDefault("outbox_messages", 0L);
+      List<OutboxMessage> oldest = messages == 0 ? List.of() : swarm.outbox().pending(1);
+      return new OutboxSize(
+          messages,
+          gauges.getOrDefault("outbox_bytes", 0L),
+          gauges.getOrDefault("outbox_used_percent", 0L),
+          1_000 * gauges.getOrDefault("outbox_oldest_seconds", 0L),
+          oldest.isEmpty() ? null : oldest.get(0).to());
+    }
+  }
 
   /** A current problem of this node. */
   record ProblemView(long since, String kind, String subject, String text, String code) {
@@ -64,6 +82,7 @@ public record NodeView(
         swarm.strategies().stream().map(StrategyView::of).toList(),
         ProcessInfo.of(swarm),
         PeerView.tagsOf(swarm, self.name()),
-        swarm.monitor().isLeaf(self.name()));
+        swarm.monitor().isLeaf(self.name()),
+        OutboxSize.of(swarm));
   }
 }
