@@ -54,7 +54,7 @@ part_upgrades() {
   if ! first=$(scripts/released.sh first) || ! second=$(scripts/released.sh second) || ! last=$(scripts/released.sh last); then
     missing "upgrades from earlier releases, because scripts/released.sh could not build them; see above"
   elif [ "$beam" = true ]; then
-    run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,*DeploymentTest#*UpgradeFromTheLastRelease' \
+    run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,*DeploymentTest#*UpgradeFromTheLastRelease' \
       "-Dstarling.previous=$last"
     run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#noLockIsLost*,*DeploymentTest#*UpgradeFromTheLastRelease' \
       "-Dstarling.previous=$second"

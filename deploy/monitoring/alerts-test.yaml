@@ -218,6 +218,22 @@ tests:
               summary: Nodes of other report a lasting problem of the kind peer.
               runbook: docs/operations/alerts.md#starlingproblem
 
+  - name: a node finds a damaged body before its first scrape
+    interval: 1m
+    input_series:
+      - series: starling_outbox_damaged_total{job="fleet", instance="a"}
+        values: 1x70
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: StarlingOutboxDamaged
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fleet, instance: a}
+            exp_annotations:
+              summary: The disk of a has damaged stored messages.
+              runbook: docs/operations/alerts.md#starlingoutboxdamaged
+      - eval_time: 65m
+        alertname: StarlingOutboxDamaged
+
   - name: an outbox fills while its receiver stays away
     interval: 1m
     input_series:

@@ -172,6 +172,14 @@ groups:
           summary: A message has waited in the outbox of {{ $labels.instance }} for three days.
           runbook: docs/operations/alerts.md#starlingoutboxwaiting
 
+      - alert: StarlingOutboxDamaged
+        expr: starling_outbox_damaged_total > 0 unless starling_outbox_damaged_total == starling_outbox_damaged_total offset 1h
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of {{ $labels.instance }} has damaged stored messages.
+          runbook: docs/operations/alerts.md#starlingoutboxdamaged
+
       - alert: StarlingDiskFailing
         expr: increase(starling_journal_failures_total[5m]) > 0
         labels:

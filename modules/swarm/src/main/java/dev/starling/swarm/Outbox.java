@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  * <p>The receiver gets them in order, as critical messages, at its {@linkplain Comms#onMessage
  * handlers}. A repeat is marked as {@linkplain
  * dev.starling.core.api.SwarmEvent.MessageReceived#redelivered redelivered}. Messages of {@link
- * Comms#send} overtake them. Reads never wait for the disk.
+ * Comms#send} can overtake them. Reads never wait for the disk.
  */
 public interface Outbox {
   /** The longest lifetime of a message. */
@@ -32,7 +32,9 @@ public interface Outbox {
    *
    * @param node the full node name, {@code name@host}
    * @param lifetime 1 ms to {@link #MAX_LIFETIME}
-   * @return the id of the message, once it is on the disk; fails with an {@link OutboxException}
+   * @return the id of the message, once it is on the disk; fails with an {@link OutboxException}.
+   *     It may be delivered nevertheless only after {@link OutboxException.Reason#UNCERTAIN}, or if
+   *     the node has ended meanwhile
    * @throws IllegalArgumentException if {@code node} or {@code lifetime} is not usable
    */
   CompletionStage<String> send(String node, Value message, Duration lifetime);

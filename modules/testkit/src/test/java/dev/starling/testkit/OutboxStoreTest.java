@@ -141,6 +141,43 @@ class OutboxStoreTest {
   }
 
   @Test
+  void anUnreadableBodyEndsOnlyItsOwnMessage() {
+    start(1 << 20, 100);
+    String id = fleet.send("one");
+    fleet.send("two");
+    folder.failReads(position -> position == 0);
+    fleet.listen(TRUCK);
+    assertEquals(List.of("two"), fleet.drain());
+    fleet.assertOutcome(id, State.DAMAGED, false);
+  }
+
+  @Test
+  void aLackOfMemoryOnlyDelaysMessages() {
+    start(1 << 20, 100);
+    fleet.send("one");
+    folder.failReads(
+        position -> {
+          throw new OutOfMemoryError("planted");
+        });
+    fleet.listen(TRUCK);
+    fleet.await(() -> fleet.hasProblem("outbox-disk"));
+    folder.failReads(position -> false);
+    assertEquals(List.of("one"), fleet.drain());
+  }
+
+  @Test
+  void aRefusedMessageDoesNotHideThatTheClockWasSet() {
+    start(1 << 20, 10);
+    List<String> accepted = sendUntil(Reason.FULL);
+    fleet.swarm.stepClock(BASE, DAY.multipliedBy(2));
+    sendUntil(Reason.FULL);
+    fleet.pass(5);
+    fleet.restartBase();
+    fleet.listen(TRUCK);
+    assertEquals(accepted, fleet.drain());
+  }
+
+  @Test
   void aDamagedJournalIsReportedAndItsBodiesAreKept() {
     start(1 << 20, 100);
     for (int i = 0; i < 5; i++) {
@@ -149,6 +186,8 @@ class OutboxStoreTest {
     restartWithDamageIn("log-1");
     assertEquals(2, fleet.drain().size());
     assertTrue(fleet.handled.get(0).redelivered());
+    fleet.restartBase();
+    fleet.pass(180);
     assertTrue(fleet.hasProblem("outbox-damaged"));
     assertTrue(folder.list().contains("bodies-5.damaged"), folder.list().toString());
   }

@@ -20,6 +20,7 @@ import dev.starling.core.message.StoredMessage;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Outbox;
 import dev.starling.testkit.world.CoreInput;
+import dev.starling.testkit.world.HostClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,6 +157,44 @@ class OutboxTest {
   }
 
   @Test
+  void aClockThatWasAheadHoldsNothingOnceAPeerConfirmsIt() {
+    swarm.stepClock(BASE, DAY.multipliedBy(365));
+    fleet.send("go");
+    swarm.cutPower(BASE);
+    fleet.world.clockOf(BASE).correct();
+    swarm.start(BASE);
+    fleet.listen(TRUCK);
+    assertEquals(List.of("go"), fleet.drain());
+  }
+
+  @Test
+  void aClockThatWasNeverSetSaysNothingOfTheTimeOff() {
+    HostClock clock = fleet.world.clockOf(BASE);
+    clock.step(40_000 - clock.millis());
+    fleet.send("stale");
+    swarm.cutPower(BASE);
+    fleet.world.skip(DAY.multipliedBy(7));
+    clock.step(45_000 - clock.millis());
+    swarm.start(BASE);
+    fleet.listen(TRUCK);
+    assertEquals(List.of(), fleet.drain());
+  }
+
+  @Test
+  void aReceiverWhoseClockHasLaggedKeepsToTheNextLifetime() {
+    swarm.start(TRUCK);
+    fleet.world.requireProcess(TRUCK).setClockRate(0.8);
+    fleet.send("first");
+    fleet.pass(300);
+    fleet.send("stale", Duration.ofSeconds(10));
+    fleet.pass(3);
+    swarm.cut(BASE, TRUCK);
+    fleet.pass(25);
+    fleet.listen(TRUCK);
+    assertEquals(1, fleet.handled.size());
+  }
+
+  @Test
   void aBacklogHoldsUpNeitherFreshMessagesNorAnotherReceiver() {
     swarm.add(OTHER);
     swarm.link(BASE).rate(64_000).roundTrip(Duration.ofMillis(200));
@@ -174,6 +213,29 @@ class OutboxTest {
     fleet.result(fleet.outbox().send(OTHER, GO, DAY));
     fleet.await(() -> fleet.handled.stream().filter(each -> each.body().equals(GO)).count() == 3);
     assertTrue(fleet.handled.size() < 400, "handled meanwhile: " + fleet.handled.size());
+  }
+
+  @Test
+  void aFreshCriticalMessageOvertakesThoseThatWaitForTheHandler() {
+    swarm.start(TRUCK);
+    fleet.send("go");
+    fleet.pass(10);
+    swarm.node(BASE).comms().send(TRUCK, Value.of("stop"), Priority.CRITICAL);
+    fleet.pass(1);
+    fleet.listen(TRUCK);
+    assertEquals(List.of("stop", "go"), fleet.drain());
+  }
+
+  @Test
+  @Tag("long")
+  void reachesAllMembersOfASwarmWithPartialViews() {
+    List<String> units = IntStream.range(0, 40).mapToObj(i -> "unit" + i + "@road").toList();
+    units.forEach(swarm::add);
+    units.forEach(fleet::listen);
+    fleet.await(() -> swarm.node(BASE).monitor().healthy().size() == units.size());
+    fleet.await(() -> fleet.world.requireProcess(BASE).connectedTo().size() < units.size());
+    units.forEach(unit -> fleet.result(fleet.outbox().send(unit, Value.of(unit), DAY)));
+    assertEquals(units.stream().sorted().toList(), fleet.drain().stream().sorted().toList());
   }
 
   @Test

@@ -33,6 +33,7 @@ final class OutboxChecker {
     long latestEndMillis = Long.MAX_VALUE;
     @Nullable String id;
     boolean canceled;
+    boolean refused;
     private @Nullable OutboxMessage told;
     private int handled;
 
@@ -80,6 +81,7 @@ final class OutboxChecker {
     require(order.to.equals(node) && order.from.equals(message.from()), "astray", order);
     require(trueMillis <= order.latestEndMillis, "handled after its lifetime", order);
     require(!isSaidNeverToArrive(order), "handled although it was said never to arrive", order);
+    require(!order.refused, "handled although it was refused", order);
     if (order.handled++ > 0) {
       count("repeats");
       require(message.redelivered(), "a repeat is not marked", order);

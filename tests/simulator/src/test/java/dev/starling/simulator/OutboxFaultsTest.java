@@ -34,7 +34,7 @@ class OutboxFaultsTest {
         "SeriesClock",
         "Math.max(mark.ageMillis(), clockMillis - originMillis)",
         "mark.ageMillis()"),
-    TRUSTS_AN_EARLIER_CLOCK("SeriesClock", "clockMillis >= mark.clockMillis()", "true"),
+    TRUSTS_AN_EARLIER_CLOCK("SeriesClock", "mark, hasRun", "mark, true"),
     NEWER_SERIES_OVERTAKES("Backlog", "new LinkedHashMap<>()", "new TreeMap<>()"),
     NO_RETRANSMISSION("Session", "accepted < question.sentUpTo()", "false");
 

@@ -2,9 +2,11 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.StoredMessage;
@@ -65,10 +67,20 @@ final class OutboxScenario {
     random = new SplittableRandom(seed);
     clocks = Clocks.values()[Math.floorMod(seed, 3)];
     onlyRelayed = seed % 2 == 0;
+    CommsConfig comms =
+        seed % 5 == 1 ? CommsConfig.DEFAULT.withMemory(20_000, 20_000) : CommsConfig.DEFAULT;
     world =
         new World(
             new WorldSettings(
-                seed, true, printed, OverlayConfig.DEFAULT, true, List.of(this::observe)));
+                seed,
+                true,
+                printed,
+                OverlayConfig.DEFAULT,
+                comms,
+                TopologyConfig.DEFAULT,
+                false,
+                true,
+                List.of(this::observe)));
     world.disks().limitOutboxes(new OutboxLimits(100_000, 50, 10_000, 4_096));
     NODES.forEach(world::add);
   }
@@ -170,6 +182,7 @@ final class OutboxScenario {
             .whenComplete(
                 (id, failure) -> {
                   if (failure instanceof OutboxException refusal) {
+                    order.refused = refusal.reason() != OutboxException.Reason.UNCERTAIN;
                     checker.count("refused as " + refusal.reason());
                   } else {
                     checker.accepted(order, id);

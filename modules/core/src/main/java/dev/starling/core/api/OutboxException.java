@@ -12,6 +12,8 @@ public final class OutboxException extends StarlingException {
     FULL,
     /** The disk is full, or fails. */
     DISK,
+    /** The disk has failed in the last step. After a crash, the message may be found and sent. */
+    UNCERTAIN,
     /** The body is too large or nested too deeply. */
     TOO_LARGE,
     /** The body contains text that is not valid Unicode. */

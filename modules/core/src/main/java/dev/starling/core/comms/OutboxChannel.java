@@ -3,6 +3,7 @@ package dev.starling.core.comms;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.link.Links;
@@ -61,9 +62,31 @@ public final class OutboxChannel implements Source {
   public record Path(String hop, long creation, Support support) {}
 
   /** An ordinary critical message that waits for its outcome. */
-  public interface Attempt {
-    /** Lets it expire. */
-    void withdraw(Now now);
+  public final class Attempt {
+    private final CommsPeer peer;
+    private final QueuedMessage message;
+
+    private Attempt(CommsPeer peer, QueuedMessage message) {
+      this.peer = peer;
+      this.message = message;
+    }
+
+    /** Lets its deadline begin anew, unless others wait: critical messages expire in order. */
+    public void prolong(Now now) {
+      if (peer.queued - peer.queuedTopical == 1) {
+        message.deadlineNanos = now.nanos() + config.criticalDeadline().toNanos();
+      }
+    }
+
+    /** Gives it up, unless it has left among others. */
+    public void withdraw(Now now) {
+      if (!peer.critical.removeWaiting(message::equals).isEmpty()) {
+        peer.drop(message, SendOutcome.Reason.EXPIRED);
+        peers.changed();
+      } else if (peer.critical.inFlight() <= 1) {
+        message.deadlineNanos = now.nanos();
+      }
+    }
   }
 
   /** The receivers that wait for one link. */
@@ -133,24 +156,21 @@ public final class OutboxChannel implements Source {
   /** Asks a node with a path for its support. The outcome is {@code NOT_TAKEN} if it has none. */
   public void askForSupport(Now now, String node, Completion last) {
     QueuedMessage question = new QueuedMessage(QUESTION, 1, 0, true, last);
-    enqueue(now, node, question, Long.MAX_VALUE);
+    enqueue(now, node, question);
   }
 
   /** Sends an ordinary critical message to a node with a path. The caller sends one at a time. */
-  public Attempt sendPlain(
-      Now now, String node, Value body, boolean again, long lifetimeNanos, Completion last) {
+  public Attempt sendPlain(Now now, String node, Value body, boolean again, Completion last) {
     QueuedMessage message = new QueuedMessage(body, 1, OverlayLimits.size(body), false, last);
     message.again = again;
-    enqueue(now, node, message, lifetimeNanos);
-    return then -> message.deadlineNanos = then.nanos();
+    return enqueue(now, node, message);
   }
 
-  private void enqueue(Now now, String node, QueuedMessage message, long lifetimeNanos) {
+  private Attempt enqueue(Now now, String node, QueuedMessage message) {
     CommsPeer peer = Objects.requireNonNull(peers.get(node));
     peer.enqueue(now.nanos(), message, Priority.CRITICAL, config);
-    message.deadlineNanos =
-        now.nanos() + Math.min(lifetimeNanos, message.untilExpiredNanos(now.nanos()));
     outbound.handleQueued(now, peer, Priority.CRITICAL);
+    return new Attempt(peer, message);
   }
 
   void handle(Now now, String from, String via, StoredMessage message) {

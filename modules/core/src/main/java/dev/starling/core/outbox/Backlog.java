@@ -32,9 +32,9 @@ final class Backlog {
     /** The number that {@link #takeNext} has returned last. */
     long taken;
 
-    Series(Now now, long clockMillis, ClockMark mark) {
-      this.id = mark.series();
-      this.clock = new SeriesClock(now, clockMillis, mark);
+    Series(long id, SeriesClock clock) {
+      this.id = id;
+      this.clock = clock;
     }
 
     void add(Letter letter, boolean hasLeft) {
@@ -60,18 +60,19 @@ final class Backlog {
     this.to = to;
     this.store = store;
     this.wall = wall;
-    this.own = new Series(now, wall.millis(now), new ClockMark(series, 0, wall.millis(now)));
+    this.own = new Series(series, SeriesClock.begin(now, wall.millis(now), series));
   }
 
   /** Adds a message of an earlier process. */
   void restore(Now now, Letter letter, ClockMark mark, boolean hasLeft) {
-    all.computeIfAbsent(mark.series(), none -> new Series(now, wall.millis(now), mark))
+    all.computeIfAbsent(
+            mark.series(), id -> new Series(id, SeriesClock.resume(now, wall.millis(now), mark)))
         .add(letter, hasLeft);
   }
 
   /** Stores a new message, which is pending from then on. Returns its id. */
   LetterId add(Now now, Value body, long lifetimeMillis, OutboxStore.Stored done) {
-    own.clock.follow(now, wall.millis(now));
+    markClock(now, own);
     ClockMark mark = own.clock.mark(now);
     Letter letter =
         new Letter(
@@ -153,9 +154,13 @@ final class Backlog {
   void markClocks(Now now) {
     for (Series series : all.values()) {
       wall.peerMillis(now).ifPresent(millis -> series.clock.handlePeerTime(now, millis));
-      if (series.clock.follow(now, wall.millis(now))) {
-        store.note(series.clock.mark(now));
-      }
+      markClock(now, series);
+    }
+  }
+
+  private void markClock(Now now, Series series) {
+    if (series.clock.follow(now, wall.millis(now))) {
+      store.note(series.clock.mark(now));
     }
   }
 

@@ -13,7 +13,15 @@ import org.jspecify.annotations.Nullable;
  * when the last is confirmed, so none overtakes one that has to be repeated.
  */
 final class OneAtATime implements Carrier {
-  private record UnderWay(Pending message, OutboxChannel.Attempt attempt) {}
+  /**
+   * For how long a slow link or handler is waited for. An earlier release looks the same when it
+   * has dropped the message for lack of a handler, so the waiting must end.
+   */
+  private static final long FIRST_PATIENCE_NANOS = 300_000_000_000L;
+
+  private static final long MAX_PATIENCE_NANOS = 12 * FIRST_PATIENCE_NANOS;
+
+  private record UnderWay(Pending message, long sinceNanos, OutboxChannel.Attempt attempt) {}
 
   private final String to;
   private final Backlog backlog;
@@ -21,6 +29,7 @@ final class OneAtATime implements Carrier {
   private final OutboxChannel channel;
   private final Runnable wake;
   private @Nullable UnderWay underWay;
+  private long patienceNanos = FIRST_PATIENCE_NANOS;
 
   OneAtATime(String to, Backlog backlog, Window window, OutboxChannel channel, Runnable wake) {
     this.to = to;
@@ -33,6 +42,9 @@ final class OneAtATime implements Carrier {
   @Override
   public boolean pump(Now now, OutboxChannel.Path path) {
     if (underWay != null) {
+      if (!underWay.message().hasEnded() && now.nanos() - underWay.sinceNanos() < patienceNanos) {
+        underWay.attempt().prolong(now);
+      }
       return false;
     }
     Pending message = window.firstPending();
@@ -41,11 +53,10 @@ final class OneAtATime implements Carrier {
       window.fill(0, wake);
       return false;
     }
-    long lifetimeNanos = message.remainingMillis(now) * 1_000_000;
     Completion last = outcome -> handleOutcome(message, outcome);
     underWay =
         new UnderWay(
-            message, channel.sendPlain(now, to, body, message.isRepeat(), lifetimeNanos, last));
+            message, now.nanos(), channel.sendPlain(now, to, body, message.isRepeat(), last));
     return false;
   }
 
@@ -54,6 +65,9 @@ final class OneAtATime implements Carrier {
     message.handleSessionEnded();
     if (outcome.equals(SendOutcome.DELIVERED)) {
       backlog.end(message, State.DELIVERED, true);
+      patienceNanos = FIRST_PATIENCE_NANOS;
+    } else {
+      patienceNanos = Math.min(2 * patienceNanos, MAX_PATIENCE_NANOS);
     }
     wake.run();
   }

@@ -99,7 +99,8 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
   private Sender senderTo(Now now, String node) {
     OutboxStore disk = Objects.requireNonNull(store);
     return senders.computeIfAbsent(
-        node, to -> new Sender(now, to, disk, wall, channel, random, () -> awake.add(to)));
+        node,
+        to -> new Sender(now, to, disk, wall.forReceiver(), channel, random, () -> awake.add(to)));
   }
 
   /**
@@ -187,7 +188,6 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
     } else if (message instanceof StoredMessage.Batch batch) {
       receptions.handleBatch(now, from, via, batch);
     } else if (message instanceof StoredMessage.Answer answer && sender != null) {
-      wall.handleReceiverTime(now, answer.clockMillis());
       sender.handleAnswer(now, answer);
     }
   }

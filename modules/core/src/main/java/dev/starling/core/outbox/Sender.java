@@ -19,6 +19,7 @@ final class Sender {
   final String to;
   final Backlog backlog;
   private final Window window;
+  private final WallClock wall;
   private final OutboxChannel channel;
   private final LongSupplier random;
   private final Runnable wake;
@@ -49,6 +50,7 @@ final class Sender {
     this.to = to;
     this.backlog = new Backlog(now, to, random.getAsLong(), store, wall);
     this.window = new Window(backlog, store);
+    this.wall = wall;
     this.channel = channel;
     this.random = random;
     this.wake = wake;
@@ -126,6 +128,7 @@ final class Sender {
   }
 
   void handleAnswer(Now now, StoredMessage.Answer answer) {
+    wall.handleReceiverTime(now, answer.clockMillis());
     if (!carrier.handleAnswer(now, answer)) {
       renewCarrier(now);
     }

@@ -13,10 +13,16 @@ final class SeriesClock {
   /** A wall clock that has moved this far against the monotonic one was set. */
   private static final long STEP_MILLIS = 1_000;
 
+  /** Clocks that are this close confirm each other. */
+  private static final long AGREEMENT_MILLIS = 60_000;
+
   private final long series;
   private final long startNanos;
 
-  /** False if the wall clock has gone backwards, so that the age is only a lower bound. */
+  /**
+   * False if the wall clock has gone backwards or is not set, so that the age is only a lower
+   * bound.
+   */
   private boolean known;
 
   private long startAgeMillis;
@@ -29,15 +35,24 @@ final class SeriesClock {
 
   private long markedAgeMillis;
 
-  /** Continues from a mark. A new series has one with the age 0 and the present time. */
-  SeriesClock(Now now, long clockMillis, ClockMark mark) {
+  private SeriesClock(Now now, long clockMillis, ClockMark mark, boolean known) {
     this.series = mark.series();
     this.startNanos = now.nanos();
     this.startClockMillis = clockMillis;
     this.originMillis = mark.clockMillis() - mark.ageMillis();
     this.startAgeMillis = Math.max(mark.ageMillis(), clockMillis - originMillis);
     this.markedAgeMillis = mark.ageMillis();
-    this.known = clockMillis >= mark.clockMillis();
+    this.known = known;
+  }
+
+  static SeriesClock begin(Now now, long clockMillis, long series) {
+    return new SeriesClock(now, clockMillis, new ClockMark(series, 0, clockMillis), true);
+  }
+
+  /** Continues from the last mark of an earlier process. */
+  static SeriesClock resume(Now now, long clockMillis, ClockMark mark) {
+    boolean hasRun = clockMillis >= mark.clockMillis() && WallClock.isSet(clockMillis);
+    return new SeriesClock(now, clockMillis, mark, hasRun);
   }
 
   boolean isKnown() {
@@ -52,8 +67,21 @@ final class SeriesClock {
     return (now.nanos() - startNanos) / 1_000_000;
   }
 
+  /**
+   * If the peers confirm a time before the mark, the mark was wrong, and no time off is counted.
+   */
+  void handlePeerTime(Now now, long peerMillis) {
+    learnTime(now, peerMillis);
+    if (!known
+        && WallClock.isSet(peerMillis)
+        && Math.abs(peerMillis - now.epochMillis()) <= AGREEMENT_MILLIS) {
+      known = true;
+      originMillis = now.epochMillis() - ageMillis(now);
+    }
+  }
+
   /** The time is of use unless it lies before the mark, too. */
-  void handlePeerTime(Now now, long clockMillis) {
+  private void learnTime(Now now, long clockMillis) {
     if (!known && clockMillis - originMillis >= startAgeMillis) {
       startAgeMillis += Math.max(0, clockMillis - originMillis - ageMillis(now));
       known = true;
@@ -65,16 +93,17 @@ final class SeriesClock {
     boolean wasSet = Math.abs(clockMillis - runningMillis(now) - startClockMillis) >= STEP_MILLIS;
     if (wasSet) {
       startClockMillis = clockMillis - runningMillis(now);
-      handlePeerTime(now, clockMillis);
+      learnTime(now, clockMillis);
       if (isKnown()) {
         originMillis = clockMillis - ageMillis(now);
       }
     }
-    return wasSet || ageMillis(now) - markedAgeMillis >= MARK_INTERVAL_MILLIS;
+    boolean isDue = wasSet || ageMillis(now) - markedAgeMillis >= MARK_INTERVAL_MILLIS;
+    markedAgeMillis = isDue ? ageMillis(now) : markedAgeMillis;
+    return isDue;
   }
 
   ClockMark mark(Now now) {
-    markedAgeMillis = ageMillis(now);
-    return new ClockMark(series, markedAgeMillis, originMillis + markedAgeMillis);
+    return new ClockMark(series, ageMillis(now), originMillis + ageMillis(now));
   }
 }

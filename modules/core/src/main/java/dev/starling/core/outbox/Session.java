@@ -130,6 +130,8 @@ final class Session implements Carrier {
     accepted = Math.max(accepted, answer.accepted());
     boolean lost = false;
     if (question != null && answer.ask() >= question.number()) {
+      // Earlier readings end here, since the receiver's clock may have stood still in a standby.
+      answeredAgeNanos = answer.ageMillis() * 1_000_000;
       lost = accepted < question.sentUpTo();
       progress |= phase == Phase.ASKING;
       question = null;

@@ -19,6 +19,15 @@ final class WallClock {
     this.members = members;
   }
 
+  static boolean isSet(long epochMillis) {
+    return epochMillis >= PLAUSIBLE_MILLIS;
+  }
+
+  /** Returns a clock for one receiver, whose time must not affect the messages for others. */
+  WallClock forReceiver() {
+    return new WallClock(members);
+  }
+
   void handleReceiverTime(Now now, long epochMillis) {
     told = new Now(now.nanos(), epochMillis);
   }
@@ -26,13 +35,13 @@ final class WallClock {
   /** Returns the time of other nodes; empty if none has told it. */
   OptionalLong peerMillis(Now now) {
     OptionalLong median = members.apply(now);
-    return told == null || median.orElse(0) >= PLAUSIBLE_MILLIS
+    return told == null || isSet(median.orElse(0))
         ? median
         : OptionalLong.of(told.epochMillis() + (now.nanos() - told.nanos()) / 1_000_000);
   }
 
   long millis(Now now) {
-    long peer = now.epochMillis() >= PLAUSIBLE_MILLIS ? 0 : peerMillis(now).orElse(0);
-    return peer >= PLAUSIBLE_MILLIS ? peer : now.epochMillis();
+    long peer = isSet(now.epochMillis()) ? 0 : peerMillis(now).orElse(0);
+    return isSet(peer) ? peer : now.epochMillis();
   }
 }

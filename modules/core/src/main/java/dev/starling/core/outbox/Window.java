@@ -22,7 +22,7 @@ final class Window {
   private static final int MAX_BATCH_BYTES = 8 << 10;
 
   /** About the size of an item without its body. */
-  private static final int ITEM_BYTES = 16;
+  private static final int ITEM_BYTES = 4;
 
   private final Backlog backlog;
   private final OutboxStore store;

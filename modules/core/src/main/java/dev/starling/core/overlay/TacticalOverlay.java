@@ -627,7 +627,7 @@ public final class TacticalOverlay implements Protocol {
     return replica.clocks().offsetMillis(now);
   }
 
-  /** Returns the median of the other members' wall clocks; empty if none is known. */
+  /** Returns the median of the other members' wall clocks; empty if there is no clear one. */
   public OptionalLong othersClockMillis(Now now) {
     return replica.clocks().othersMillis(now);
   }

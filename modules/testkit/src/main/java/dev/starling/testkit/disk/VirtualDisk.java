@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -45,6 +46,7 @@ public final class VirtualDisk implements Storage {
   private Map<String, Inode> current = new TreeMap<>();
   private Map<String, Inode> synced = new TreeMap<>();
   private long capacityBytes = Long.MAX_VALUE;
+  private LongPredicate unreadable = position -> false;
   private boolean readOnly;
   private boolean shortWrites;
   private long operations;
@@ -83,6 +85,11 @@ public final class VirtualDisk implements Storage {
   /** Sets the total size that all files may have. */
   public void resize(long bytes) {
     capacityBytes = bytes;
+  }
+
+  /** Makes reads fail that begin at one of these positions of a file. */
+  public void failReads(LongPredicate positions) {
+    unreadable = positions;
   }
 
   public void setReadOnly(boolean readOnly) {
@@ -298,8 +305,11 @@ public final class VirtualDisk implements Storage {
     }
 
     @Override
-    public int read(ByteBuffer target, long position) {
+    public int read(ByteBuffer target, long position) throws IOException {
       check();
+      if (unreadable.test(position)) {
+        throw new DiskFailure(Reason.IO, "input/output error");
+      }
       int count = (int) Math.min(target.remaining(), inode.size() - position);
       if (count <= 0) {
         return -1;

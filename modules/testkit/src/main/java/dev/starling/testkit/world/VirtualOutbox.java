@@ -38,6 +38,7 @@ final class VirtualOutbox implements OutboxDisk.Worker {
     try {
       if (world.process(host) != null && directory.starts == start) {
         task.run();
+        var unused = directory.outbox.list(); // The store takes a power cut for any other error.
       }
     } catch (PowerCut e) {
       world.cutPower(host);

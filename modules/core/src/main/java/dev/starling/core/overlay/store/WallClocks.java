@@ -92,9 +92,12 @@ public final class WallClocks {
     return (now.nanos() - originNanos) / NANOS;
   }
 
-  /** Returns the median of the other clocks alone; empty if none is known. */
+  /**
+   * Returns the median of the other clocks alone; empty if none is known, or two halves disagree.
+   */
   public OptionalLong othersMillis(Now now) {
     return others.isEmpty()
+            || sorted[others.size() / 2] - sorted[(others.size() - 1) / 2] > BOUND_MILLIS
         ? OptionalLong.empty()
         : OptionalLong.of(sorted[others.size() / 2] + sinceMillis(now));
   }

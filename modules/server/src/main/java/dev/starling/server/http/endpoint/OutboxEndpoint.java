@@ -129,6 +129,7 @@ record OutboxEndpoint(NodeHandle node) {
 
   private static HttpStatus status(OutboxException.Reason reason) {
     return switch (reason) {
+      case UNCERTAIN -> HttpStatus.GATEWAY_TIMEOUT;
       case NO_DIRECTORY -> HttpStatus.CONFLICT;
       case FULL, DISK -> HttpStatus.INSUFFICIENT_STORAGE;
       case TOO_LARGE -> HttpStatus.CONTENT_TOO_LARGE;

@@ -32,6 +32,11 @@ public abstract class SerialQueue<T extends SerialQueue.Item> {
   private final Deque<T> items = new ArrayDeque<>();
   private long bytes;
 
+  /**
+   * Whether the last item that was not urgent has {@linkplain #waitingElsewhere waited elsewhere}.
+   */
+  private boolean ownTurn;
+
   /** Whether a run is scheduled or under way. Written only with the lock. */
   private volatile boolean running;
 
@@ -52,7 +57,7 @@ public abstract class SerialQueue<T extends SerialQueue.Item> {
   protected void drained() {}
 
   /**
-   * Returns an item that waits elsewhere, and ranks between the urgent ones and the others. Called
+   * Returns an item that waits elsewhere, and takes turns with those that are not urgent. Called
    * with the lock. It stays there until it is handled.
    */
   protected @Nullable T waitingElsewhere() {
@@ -164,7 +169,11 @@ public abstract class SerialQueue<T extends SerialQueue.Item> {
     if (isPaused()) {
       return null;
     }
-    T item = urgent.isEmpty() ? waitingElsewhere() : urgent.poll();
+    T item = urgent.poll();
+    if (item == null) {
+      item = ownTurn && !items.isEmpty() ? null : waitingElsewhere();
+      ownTurn = item != null;
+    }
     if (item == null) {
       item = items.poll();
       bytes -= item == null ? 0 : item.bytes();

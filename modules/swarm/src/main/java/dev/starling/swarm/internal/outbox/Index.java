@@ -55,7 +55,10 @@ final class Index {
         put(new Row(row.letter(), State.PENDING, status.mayHaveArrived(), row.place()));
       }
     } else if (change instanceof Change.Clock clock) {
-      clocks.put(clock.mark().series(), clock.mark());
+      clocks.merge(
+          clock.mark().series(),
+          clock.mark(),
+          (known, next) -> next.ageMillis() < known.ageMillis() ? known : next);
     } else if (change instanceof Change.Received received) {
       handled.remove(received.handled().key());
       handled.put(received.handled().key(), received.handled());

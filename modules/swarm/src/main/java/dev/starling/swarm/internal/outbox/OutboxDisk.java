@@ -16,7 +16,6 @@ import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
-import dev.starling.journal.Finding;
 import dev.starling.journal.Storage;
 import dev.starling.swarm.internal.outbox.Change.Place;
 import dev.starling.swarm.internal.outbox.Change.Row;
@@ -56,6 +55,10 @@ public final class OutboxDisk implements OutboxStore {
     void runAfter(Duration delay, Runnable task);
   }
 
+  private interface Step {
+    void run() throws IOException;
+  }
+
   private final String directory;
   private final Index index;
   private final OutboxFiles files;
@@ -63,7 +66,7 @@ public final class OutboxDisk implements OutboxStore {
   private final Worker worker;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private Consumer<BiConsumer<SwarmCore, Now>> inputs = input -> {};
-  private List<Finding> damage = List.of();
+  private boolean damaged;
 
   /** Whether the last round has left work undone. Only the worker uses it. */
   private boolean failing;
@@ -84,14 +87,16 @@ public final class OutboxDisk implements OutboxStore {
    * @throws IllegalArgumentException if a later release has written it
    */
   public void open() throws IOException {
-    damage = files.open();
-    if (!damage.isEmpty()) {
+    boolean foundDamage = files.open();
+    damaged = foundDamage || files.hasDamagedFiles();
+    if (foundDamage) {
       // The lost records may have said that these have left.
       for (Row row : index.oldest(Integer.MAX_VALUE)) {
         Change left = new Change.Status(row.letter().id(), State.PENDING, true);
         index.apply(left);
         requests.put(row.letter().id(), left);
       }
+      var unused = perform(requests.next()); // The next start would find no damage.
     }
   }
 
@@ -100,9 +105,11 @@ public final class OutboxDisk implements OutboxStore {
       OutboxManager outbox, Now now, Handlers handlers, Consumer<BiConsumer<SwarmCore, Now>> loop) {
     inputs = loop;
     outbox.start(now, this, index.begin(), handlers);
-    if (!damage.isEmpty()) {
-      String text = "the outbox may have lost messages or outcomes: " + damage.get(0);
-      worker.runAfter(Duration.ZERO, () -> occurred(DAMAGED, text));
+    if (damaged) {
+      String text =
+          "the journal of the outbox was damaged, so messages or outcomes may be lost; check your"
+              + " orders, move the files *.damaged* away, and restart the node";
+      worker.runAfter(Duration.ZERO, () -> lasts(DAMAGED, directory, text));
       schedule();
     }
   }
@@ -171,38 +178,58 @@ public final class OutboxDisk implements OutboxStore {
 
   /** Returns false if work is left for another attempt. */
   private boolean perform(Round round) {
-    Map<LetterId, OutboxException> refusals =
-        index.refusals(round.additions().stream().map(Addition::letter).toList());
+    Map<LetterId, OutboxException> refusals = new HashMap<>();
     List<Change> changes = new ArrayList<>(round.changes().values());
-    changes.addAll(writeBodies(round.additions(), refusals));
+    String failure = attempt(() -> changes.addAll(writeBodies(round.additions(), refusals)));
+    refuse(round, refusals, Reason.DISK, failure);
     round.takings().forEach(taking -> changes.addAll(marksOf(taking)));
-    try {
-      files.write(changes);
-    } catch (IOException e) {
+    failure = attempt(() -> files.write(changes));
+    refuse(round, refusals, Reason.UNCERTAIN, failure);
+    answer(round, refusals, failure == null ? null : refusal(Reason.DISK, failure));
+    if (failure != null) {
       requests.repeat(round);
-      answer(round, refusals, refusal(e));
-      return report(e);
+      return report(failure);
     }
-    answer(round, refusals, null);
-    IOException failure = null;
     for (Taking taking : round.takings()) {
-      try {
-        read(taking);
-      } catch (IOException e) {
+      String unread = attempt(() -> read(taking));
+      if (unread != null) {
         requests.add(taking);
-        failure = e;
+        failure = unread;
       }
     }
+    String untidy = attempt(files::tidy);
+    return report(failure == null ? untidy : failure);
+  }
+
+  /**
+   * Returns why a step has failed; null if it has not. No failure may leave a request unanswered.
+   */
+  private @Nullable String attempt(Step step) {
     try {
-      files.tidy();
+      step.run();
+      return null;
     } catch (IOException e) {
-      failure = e;
+      return files.describe(e);
+    } catch (RuntimeException | OutOfMemoryError e) {
+      return directory + ": " + e;
     }
-    return report(failure);
+  }
+
+  private static void refuse(
+      Round round,
+      Map<LetterId, OutboxException> refusals,
+      Reason reason,
+      @Nullable String failure) {
+    if (failure != null) {
+      OutboxException refusal = refusal(reason, failure);
+      round.additions().forEach(each -> refusals.putIfAbsent(each.letter().id(), refusal));
+    }
   }
 
   /** Returns the records of the messages whose bodies are durable, and refuses the others. */
-  private List<Change> writeBodies(List<Addition> all, Map<LetterId, OutboxException> refusals) {
+  private List<Change> writeBodies(List<Addition> all, Map<LetterId, OutboxException> refusals)
+      throws IOException {
+    refusals.putAll(index.refusals(all.stream().map(Addition::letter).toList()));
     List<Addition> fitting = new ArrayList<>();
     List<byte[]> bodies = new ArrayList<>();
     for (Addition each : all) {
@@ -215,13 +242,7 @@ public final class OutboxDisk implements OutboxStore {
         bodies.add(body);
       }
     }
-    try {
-      return fitting.isEmpty() ? List.of() : recordsOf(fitting, files.writeBodies(bodies));
-    } catch (IOException e) {
-      OutboxException refusal = refusal(e);
-      fitting.forEach(each -> refusals.put(each.letter().id(), refusal));
-      return List.of();
-    }
+    return fitting.isEmpty() ? List.of() : recordsOf(fitting, files.writeBodies(bodies));
   }
 
   /** The clocks come first, since a crash may keep only the first records. */
@@ -280,14 +301,19 @@ public final class OutboxDisk implements OutboxStore {
     inputs.accept(
         (core, now) -> {
           for (Addition each : round.additions()) {
-            each.done().handle(refusals.getOrDefault(each.letter().id(), failure));
+            each.done().handle(refusals.get(each.letter().id()));
           }
           round.syncs().forEach(done -> done.handle(failure));
         });
   }
 
-  private OutboxException refusal(IOException failure) {
-    return new OutboxException(Reason.DISK, "the outbox cannot write: " + files.describe(failure));
+  private static OutboxException refusal(Reason reason, String failure) {
+    String doubt = reason == Reason.UNCERTAIN ? "; the message may be stored nevertheless" : "";
+    return new OutboxException(reason, "the outbox cannot write: " + failure + doubt);
+  }
+
+  private void lasts(Problems.Cause cause, String subject, String text) {
+    inputs.accept((core, now) -> core.problems().report(now.epochMillis(), cause, subject, text));
   }
 
   private void occurred(Problems.Cause cause, String text) {
@@ -295,17 +321,21 @@ public final class OutboxDisk implements OutboxStore {
   }
 
   /** Returns whether the disk works. */
-  private boolean report(@Nullable IOException failure) {
+  private boolean report(@Nullable String failure) {
     if (failure != null) {
-      String text =
-          "the outbox waits for its disk; free space or repair " + files.describe(failure);
-      inputs.accept(
-          (core, now) -> core.problems().report(now.epochMillis(), FAILING, directory, text));
+      String text = "the outbox waits for its disk; free space or repair " + failure;
+      lasts(FAILING, directory, text);
     } else if (failing) {
       inputs.accept((core, now) -> core.problems().solved(FAILING, directory));
     }
     failing = failure != null;
     return !failing;
+  }
+
+  /** A task has ended with an unexpected error, so some requests will get no answer. */
+  void handleError(Throwable error) {
+    String text = "the outbox has stopped some of its work; restart the node: " + error;
+    lasts(FAILING, "outbox", text);
   }
 
   /** Writes the outcomes that wait, and unlocks the directory. The worker's last task. */

@@ -41,20 +41,24 @@ final class OutboxFiles {
   }
 
   /**
-   * Reads the journal into the index, and returns the damage that was found.
+   * Reads the journal into the index, and returns whether it was damaged.
    *
    * @throws IllegalArgumentException if a later release has written it
    */
-  List<Finding> open() throws IOException {
+  boolean open() throws IOException {
     OpenedJournal opened =
         Journal.open(storage, Options.DEFAULT, record -> index.apply(ChangeFormat.decode(record)));
     journal = opened.journal();
-    List<Finding> damage =
+    boolean damaged =
         opened.report().findings().stream()
-            .filter(finding -> finding.kind() == Finding.Kind.DAMAGED)
-            .toList();
-    bodies.open(index.liveBytes().keySet(), !damage.isEmpty());
-    return damage;
+            .anyMatch(finding -> finding.kind() == Finding.Kind.DAMAGED);
+    bodies.open(index.liveBytes().keySet(), damaged);
+    return damaged;
+  }
+
+  /** Returns whether this or an earlier start has set files aside. */
+  boolean hasDamagedFiles() throws IOException {
+    return storage.list().stream().anyMatch(name -> name.contains(".damaged"));
   }
 
   /** Returns the journal, after a repair if a write has failed. */
@@ -85,9 +89,7 @@ final class OutboxFiles {
     for (Change change : changes) {
       open.append(ChangeFormat.encode(change));
     }
-    if (!changes.isEmpty()) {
-      open.sync();
-    }
+    open.sync(); // Also without changes, since it notices a deleted directory.
   }
 
   /** Makes bodies durable, if space is left for a snapshot and for all outcomes. */

@@ -62,6 +62,7 @@ public final class OutboxThread implements AutoCloseable {
             task.run();
           } catch (RuntimeException | Error e) {
             LOG.log(System.Logger.Level.ERROR, "the outbox has failed", e);
+            disk.handleError(e);
           }
         };
     var unused = executor.schedule(logged, delay.toNanos(), TimeUnit.NANOSECONDS);

@@ -9,7 +9,6 @@ import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermEncoder;
 import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;
-import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
@@ -21,8 +20,11 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /** The format of the outbox's messages, which {@code docs/protocols/outbox.md} describes. */
 public final class OutboxCodec {
@@ -51,12 +53,12 @@ public final class OutboxCodec {
     out.put("session", ask.session());
     out.put("token", ask.token());
     out.put("ask", ask.number());
-    putPositions("withdrawn", ask.withdrawn(), out);
+    putIntegers("withdrawn", ask.withdrawn(), out);
   }
 
   private static StoredMessage.Ask ask(FieldReader in) throws FieldException {
     return new StoredMessage.Ask(
-        in.integer("session"), in.integer("token"), in.integer("ask"), positions("withdrawn", in));
+        in.integer("session"), in.integer("token"), in.integer("ask"), integers("withdrawn", in));
   }
 
   private static void encodeBatch(StoredMessage.Batch batch, FieldWriter out) {
@@ -64,44 +66,69 @@ public final class OutboxCodec {
     out.put("position", batch.position());
     out.put("floor", batch.floor());
     out.put("series", batch.series());
-    List<Term> items = new ArrayList<>();
+    out.put("numbers", differences(batch.items(), StoredMessage.Item::number));
+    out.put("deadlines", differences(batch.items(), StoredMessage.Item::deadlineMillis));
+    List<Long> again = new ArrayList<>();
+    List<Long> ended = new ArrayList<>();
+    List<Term> bodies = new ArrayList<>();
+    long index = 0;
     for (StoredMessage.Item item : batch.items()) {
-      Term number = IntegerTerm.of(item.number());
-      items.add(
-          item.body() == null
-              ? number
-              : TupleTerm.of(
-                  number,
-                  IntegerTerm.of(item.deadlineMillis()),
-                  Atom.of(item.again()),
-                  ValueCodec.toExactTerm(item.body())));
+      if (item.again()) {
+        again.add(index);
+      }
+      if (item.body() == null) {
+        ended.add(index);
+      } else {
+        bodies.add(ValueCodec.toExactTerm(item.body()));
+      }
+      index++;
     }
-    out.put("items", new ListTerm(items));
+    putIntegers("again", again, out);
+    putIntegers("ended", ended, out);
+    out.put("bodies", new ListTerm(bodies));
+  }
+
+  /** Most of them take a byte or two, which matters beside small bodies. */
+  private static ListTerm differences(
+      List<StoredMessage.Item> items, ToLongFunction<StoredMessage.Item> field) {
+    List<Term> differences = new ArrayList<>();
+    long last = 0;
+    for (StoredMessage.Item item : items) {
+      differences.add(IntegerTerm.of(field.applyAsLong(item) - last));
+      last = field.applyAsLong(item);
+    }
+    return new ListTerm(differences);
   }
 
   private static StoredMessage.Batch batch(FieldReader in) throws FieldException {
-    List<StoredMessage.Item> items = new ArrayList<>();
-    for (Term term : in.list("items")) {
-      items.add(item(term));
-    }
     return new StoredMessage.Batch(
         in.integer("token"),
         in.integer("position"),
         in.integer("floor"),
         in.integer("series"),
-        items);
+        items(in));
   }
 
-  private static StoredMessage.Item item(Term term) throws FieldException {
-    if (term instanceof IntegerTerm) {
-      return new StoredMessage.Item(FieldReader.integer("number", term), 0, false, null);
+  private static List<StoredMessage.Item> items(FieldReader in) throws FieldException {
+    List<Long> numbers = integers("numbers", in);
+    List<Long> deadlines = integers("deadlines", in);
+    Set<Long> again = Set.copyOf(integers("again", in));
+    Set<Long> ended = Set.copyOf(integers("ended", in));
+    Iterator<Term> bodies = in.list("bodies").iterator();
+    List<StoredMessage.Item> items = new ArrayList<>();
+    long number = 0;
+    long deadline = 0;
+    for (int index = 0; index < numbers.size(); index++) {
+      boolean hasBody = !ended.contains((long) index);
+      if (index == deadlines.size() || (hasBody && !bodies.hasNext())) {
+        throw new FieldException("deadlines or bodies has too few elements");
+      }
+      number += numbers.get(index);
+      deadline += deadlines.get(index);
+      Value body = hasBody ? ValueCodec.fromExactTerm(bodies.next()) : null;
+      items.add(new StoredMessage.Item(number, deadline, again.contains((long) index), body));
     }
-    TupleTerm item = FieldReader.tuple("items", term, 4);
-    return new StoredMessage.Item(
-        FieldReader.integer("number", item.get(0)),
-        FieldReader.integer("deadline", item.get(1)),
-        FieldReader.bool("again", item.get(2)),
-        ValueCodec.fromExactTerm(item.get(3)));
+    return items;
   }
 
   private static void encodeAnswer(StoredMessage.Answer answer, FieldWriter out) {
@@ -114,7 +141,7 @@ public final class OutboxCodec {
     out.put("clock", answer.clockMillis());
     Map<Long, Verdict> verdicts = answer.verdicts();
     for (Verdict verdict : Verdict.values()) {
-      putPositions(
+      putIntegers(
           FieldWriter.atom(verdict).name(),
           verdicts.keySet().stream().filter(each -> verdicts.get(each) == verdict).toList(),
           out);
@@ -124,7 +151,7 @@ public final class OutboxCodec {
   private static StoredMessage.Answer answer(FieldReader in) throws FieldException {
     Map<Long, Verdict> verdicts = new HashMap<>();
     for (Verdict verdict : Verdict.values()) {
-      positions(FieldWriter.atom(verdict).name(), in).forEach(each -> verdicts.put(each, verdict));
+      integers(FieldWriter.atom(verdict).name(), in).forEach(each -> verdicts.put(each, verdict));
     }
     return new StoredMessage.Answer(
         in.integer("session"),
@@ -137,22 +164,22 @@ public final class OutboxCodec {
         in.integer("clock"));
   }
 
-  private static void putPositions(String key, List<Long> positions, FieldWriter out) {
-    if (!positions.isEmpty()) {
-      out.put(key, new ListTerm(positions.stream().<Term>map(IntegerTerm::of).toList()));
+  private static void putIntegers(String key, List<Long> integers, FieldWriter out) {
+    if (!integers.isEmpty()) {
+      out.put(key, new ListTerm(integers.stream().<Term>map(IntegerTerm::of).toList()));
     }
   }
 
-  private static List<Long> positions(String key, FieldReader in) throws FieldException {
+  private static List<Long> integers(String key, FieldReader in) throws FieldException {
     List<Term> terms = in.get(key) == null ? List.of() : in.list(key);
     if (terms.size() > StoredMessage.WINDOW) {
       throw new FieldException(key + " has more than " + StoredMessage.WINDOW + " elements");
     }
-    List<Long> positions = new ArrayList<>();
+    List<Long> integers = new ArrayList<>();
     for (Term term : terms) {
-      positions.add(FieldReader.integer(key, term));
+      integers.add(FieldReader.integer(key, term));
     }
-    return positions;
+    return integers;
   }
 
   /**

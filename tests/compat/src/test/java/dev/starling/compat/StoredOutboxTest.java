@@ -1,0 +1,130 @@
+package dev.starling.compat;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.outbox.Handlers;
+import dev.starling.journal.DirectoryStorage;
+import dev.starling.journal.Journal;
+import dev.starling.journal.Options;
+import dev.starling.swarm.Outbox;
+import dev.starling.swarm.SwarmException;
+import dev.starling.testkit.world.Observer;
+import dev.starling.testkit.world.SimulatedProcess;
+import dev.starling.testkit.world.World;
+import dev.starling.testkit.world.WorldSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Opens outboxes of version 1. The base was killed with five orders: "delivered", "canceled",
+ * "expired", "unconfirmed", which the truck has handled since, and "waiting". Its clock was in
+ * 2090, so that the last two are held instead of expiring while the files age.
+ */
+class StoredOutboxTest {
+  private static final Path STORED = Path.of("src", "test", "resources", "stored", "outbox-1");
+
+  @TempDir private Path folder;
+
+  @Test
+  void messagesAndOutcomesAreWhatTheirWriterHasShown() throws Exception {
+    Path directory = copy("base");
+    List<String> expected = Files.readAllLines(STORED.resolve("expected.txt"));
+    assertEquals(5, expected.size());
+    try (Nodes nodes = new Nodes()) {
+      Outbox outbox = nodes.start("base", node -> node.dataDirectory(directory)).swarm().outbox();
+      for (String line : expected) {
+        String id = line.substring(line.indexOf('=') + 1, line.indexOf(','));
+        assertEquals(line, outbox.outcome(id).orElseThrow().toString());
+      }
+    }
+  }
+
+  /** Only simulated nodes can have their clocks in that year. */
+  @Test
+  void aReceiverGetsTheBodiesThatItHasNotHandled() throws IOException {
+    assertEquals(List.of("waiting"), deliver(List.of("base", "truck")));
+    assertEquals(List.of("unconfirmed again", "waiting"), deliver(List.of("base")));
+  }
+
+  private static List<String> deliver(List<String> restored) throws IOException {
+    List<String> offered = new ArrayList<>();
+    Handlers handlers =
+        new Handlers() {
+          @Override
+          public void offer(MessageReceived message, long deadlineNanos) {
+            offered.add(message.body().as(String.class) + (message.redelivered() ? " again" : ""));
+          }
+
+          @Override
+          public void withdraw(long number) {
+            offered.add("withdrawn");
+          }
+        };
+    Function<SimulatedProcess, Observer> withOutbox =
+        process -> {
+          process.world().disks().startOutbox(process, handlers);
+          return new Observer() {};
+        };
+    World world =
+        new World(
+            new WorldSettings(2, true, false, OverlayConfig.DEFAULT, true, List.of(withOutbox)));
+    world.add("base@yard", "truck@yard");
+    world.skip(Duration.ofDays(23_001));
+    for (String node : restored) {
+      world.disks().outboxFolder(node + "@yard").restore(filesOf(node));
+    }
+    world.healAll();
+    world.advance(Duration.ofSeconds(10));
+    return offered;
+  }
+
+  @Test
+  void aLaterVersionIsRefusedAndKept() throws Exception {
+    Path directory = copy("base");
+    DirectoryStorage storage = DirectoryStorage.at(directory.resolve("outbox"));
+    try (Journal journal = Journal.open(storage, Options.DEFAULT).journal()) {
+      journal.append(new byte[] {2, 1});
+    }
+    for (int attempt = 0; attempt < 2; attempt++) {
+      try (Nodes nodes = new Nodes()) {
+        Exception refusal =
+            assertThrows(
+                SwarmException.class,
+                () -> nodes.start("base", node -> node.dataDirectory(directory)));
+        assertTrue(refusal.toString().contains("is from a later release"), refusal.toString());
+      }
+    }
+  }
+
+  private Path copy(String node) throws IOException {
+    Path outbox = Files.createDirectories(folder.resolve("outbox"));
+    for (Map.Entry<String, byte[]> file : filesOf(node).entrySet()) {
+      Files.write(outbox.resolve(file.getKey()), file.getValue());
+    }
+    return folder;
+  }
+
+  private static Map<String, byte[]> filesOf(String node) throws IOException {
+    Map<String, byte[]> contents = new TreeMap<>();
+    try (Stream<Path> files = Files.list(STORED.resolve(node))) {
+      for (Path file : files.toList()) {
+        contents.put(file.getFileName().toString(), Files.readAllBytes(file));
+      }
+    }
+    return contents;
+  }
+}
