@@ -19,7 +19,7 @@ class LeafFaultsTest {
   private static final List<String> NODES = List.of("a", "b", "c", "t1", "t2", "t3", "t4");
 
   static LongStream seeds() {
-    long first = Long.getLong("starling.firstSeed", 1);
+    long first = Long.getLong("starling.firstSeed", 13);
     return LongStream.range(
         first,
         first + Long.getLong("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 4));

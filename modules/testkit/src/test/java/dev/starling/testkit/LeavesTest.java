@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.DownReason;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Readiness;
@@ -17,11 +18,15 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Mesh;
+import dev.starling.swarm.Self;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.testkit.world.CoreInput;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whom leaves dial, and how they and the other members see and reach each other. */
 class LeavesTest {
@@ -226,6 +232,99 @@ class LeavesTest {
   }
 
   @Test
+  void aSeedThatWasStartedAsALeafByMistakeIsFoundAgain() {
+    star.start("seed", builder -> builder.leaf(true), "seed");
+    star.start("office", builder -> {}, "seed");
+    swarm.advance(ofSeconds(10));
+    swarm.kill("seed");
+    star.start("seed", builder -> builder.leaf(false), "seed");
+    swarm.advance(ofMinutes(10));
+
+    star.awaitAll();
+  }
+
+  @Test
+  void aLeafKeepsItsPaceWhenItsBaseFails() {
+    startTwoTrucks("base");
+    swarm.kill("base");
+
+    swarm.advance(ofSeconds(60));
+    assertEquals(NodeStatus.SUSPECT, star.status("office", "t1"));
+    swarm.advance(ofSeconds(35));
+    assertEquals(NodeStatus.DOWN, star.status("office", "t1"));
+    assertEquals(1, star.core("office").monitor().members().missing());
+  }
+
+  @Test
+  void aRosterCannotRemoveAnOrdinaryMember() {
+    startTwoTrucks("base");
+    star.start("depot", builder -> {}, "base", "office");
+    star.awaitAll();
+    swarm.cut("depot", "office");
+    swarm.world().reset("depot", "office");
+    swarm.advance(ofSeconds(10));
+    Self depot = swarm.node("depot").self();
+    RosterEntry wrong =
+        new RosterEntry(
+            "depot",
+            depot.creation(),
+            depot.incarnation(),
+            true,
+            "base",
+            null,
+            RosterEntry.State.HEALTHY,
+            null);
+    for (RosterEntry entry : List.of(wrong, wrong.gone(DownReason.LEFT))) {
+      swarm
+          .world()
+          .requireProcess("office")
+          .input(
+              CoreInput.TIMER,
+              (core, now) ->
+                  core.sessions()
+                      .handleMessage(now, "base", new RosterMessage.Changes(List.of(entry))));
+      swarm.advance(ofSeconds(1));
+
+      assertFalse(swarm.node("office").monitor().isLeaf("depot"));
+      assertEquals(NodeStatus.HEALTHY, star.status("office", "depot"));
+    }
+  }
+
+  @Test
+  void aBaseThatLeavesSendsItsLastWritesAtOnce() {
+    star.bases(Quorum.ONE, "base");
+    star.leaf("t1", "base");
+    star.awaitAll();
+    for (String gate : List.of("north", "south")) {
+      var unused = swarm.node("base").set("gates", String.class).add(gate);
+      swarm.advance(ofMillis(100));
+    }
+    swarm.node("base").leave();
+    swarm.advance(ofSeconds(1));
+
+    assertEquals(2, swarm.node("t1").set("gates", String.class).size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aVehicleThatRebootsAsALeafReplacesItsEarlierProcess(boolean wasLeaf) {
+    star.bases(Quorum.ONE, "base", "office");
+    swarm.add("t1");
+    swarm.nat("t1");
+    star.start("t1", builder -> builder.leaf(wasLeaf), "base");
+    swarm.advance(ofSeconds(20));
+    swarm.kill("t1");
+    swarm.kill("base");
+    swarm.stepClock("t1", ofHours(-1));
+    swarm.start("base");
+    star.leaf("t1", "base");
+
+    star.awaitAll();
+    star.assertExchange("office", "t1");
+    star.assertNoProblems();
+  }
+
+  @Test
   void aFormerLeafJoinsTheMesh() {
     star.bases(Quorum.ONE, "base", "office");
     star.start("t1", builder -> builder.leaf(true), "base");
@@ -248,7 +347,7 @@ class LeavesTest {
     star.assertExchange("t1", "t2");
 
     swarm.kill("c");
-    swarm.advance(ofSeconds(60));
+    swarm.advance(ofSeconds(95));
     assertEquals(NodeStatus.DOWN, star.status("t1", "t2"));
   }
 
@@ -282,6 +381,41 @@ class LeavesTest {
   @Tag("long")
   void twoHundredLeavesCostEachOtherLittle() {
     assertCheapAmong(200);
+  }
+
+  @Test
+  @Tag("long")
+  void thirtyLeavesOnOneRadioFindTheirBaseAgain() {
+    star.bases(Quorum.ONE, "base");
+    List<String> trucks = IntStream.range(0, 30).mapToObj(i -> "t" + i).toList();
+    trucks.forEach(swarm::add);
+    swarm.channel(swarm.nodes().toArray(String[]::new)).rate(64_000).roundTrip(ofMillis(200));
+    trucks.forEach(truck -> star.leaf(truck, "base"));
+
+    star.awaitAll();
+    swarm.advance(ofMinutes(2));
+    List<String> told = new ArrayList<>();
+    swarm
+        .world()
+        .requireProcess("base")
+        .lose(
+            (to, message) -> {
+              if (message instanceof RosterMessage) {
+                told.add(to);
+              }
+              return false;
+            });
+    swarm.kill("t1");
+    swarm.start("t1");
+    swarm.advance(ofMinutes(1));
+    assertEquals(trucks.size(), told.size(), "a reboot costs each leaf one roster message");
+
+    swarm.kill("base");
+    swarm.advance(ofSeconds(10));
+    swarm.start("base");
+    star.awaitAll();
+    swarm.advance(ofSeconds(30));
+    star.assertExchange("t1", "t2");
   }
 
   private void assertCheapAmong(int leaves) {

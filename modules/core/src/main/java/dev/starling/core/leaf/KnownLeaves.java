@@ -3,6 +3,7 @@ package dev.starling.core.leaf;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,13 @@ public final class KnownLeaves {
   static final int MAX = 8_192;
 
   private final Map<String, Long> creations = new LinkedHashMap<>();
+  private final @Nullable String self;
   private @Nullable Set<String> names;
+
+  /** Creates a table that always has {@code self}, which is null unless this node is a leaf. */
+  public KnownLeaves(@Nullable String self) {
+    this.self = self;
+  }
 
   /** Notes whether a process is a leaf. */
   public void set(String node, long creation, boolean isLeaf) {
@@ -36,13 +43,14 @@ public final class KnownLeaves {
   }
 
   public boolean contains(String node) {
-    return creations.containsKey(node);
+    return creations.containsKey(node) || node.equals(self);
   }
 
   /** Returns an immutable copy. */
   Set<String> names() {
     if (names == null) {
-      names = Set.copyOf(creations.keySet());
+      names =
+          Set.copyOf(Stream.concat(creations.keySet().stream(), Stream.ofNullable(self)).toList());
     }
     return names;
   }

@@ -3,17 +3,18 @@ package dev.starling.core.leaf;
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterEntry.State;
 import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,13 @@ final class Publisher {
   private static final MemberGap TO_LEAVES = new MemberGap(0, 200_000_000, 5_000_000_000L);
 
   private static final long BURST_NANOS = 5_000_000_000L;
+  private static final long HELLO_NANOS = 1_000_000_000;
+
+  private record OwnLeaf(long creation, LeafPace pace) {}
 
   private final String self;
-  private final KnownLeaves leaves;
+  private final PeerView peers;
+
   private final Predicate<String> answers;
 
   /** All members, for the leaves of this node. */
@@ -42,13 +47,16 @@ final class Publisher {
   private final Set<String> uninformed = new LinkedHashSet<>();
 
   /** The leaves that have connected to this node, and have not been down since. */
-  private final Map<String, Long> ownCreations = new HashMap<>();
+  private final Map<String, OwnLeaf> ownLeaves = new HashMap<>();
 
   private @Nullable Long allowedNanos;
 
-  Publisher(String self, KnownLeaves leaves, Predicate<String> answers, ProtocolEffects effects) {
+  /** When a member has connected with a new process, whose hello is due; otherwise null. */
+  private @Nullable Long restartNanos;
+
+  Publisher(String self, PeerView peers, Predicate<String> answers, ProtocolEffects effects) {
     this.self = self;
-    this.leaves = leaves;
+    this.peers = peers;
     this.answers = answers;
     this.members = new SentRoster(effects);
     this.own = new SentRoster(effects);
@@ -56,7 +64,7 @@ final class Publisher {
   }
 
   void addReader(String node) {
-    if (leaves.contains(node)) {
+    if (peers.isLeaf(node)) {
       members.addReader(node);
     } else {
       uninformed.add(node);
@@ -72,14 +80,18 @@ final class Publisher {
     List.of(members, own, foreign).forEach(roster -> roster.removeReader(node));
   }
 
-  void handleDown(String node, DownReason reason) {
-    ownCreations.remove(node);
+  void handleDown(Now now, String node, DownReason reason) {
+    if (reason == DownReason.NEW_INCARNATION && restartNanos == null) {
+      restartNanos = now.nanos();
+    }
+    ownLeaves.remove(node);
     List.of(members, own, foreign).forEach(roster -> roster.handleDown(node, reason));
   }
 
   /** Returns whether this node is a base of that process, and so judges it by its own timers. */
   boolean isBaseOf(String node, long creation) {
-    return Objects.equals(ownCreations.get(node), creation);
+    OwnLeaf leaf = ownLeaves.get(node);
+    return leaf != null && leaf.creation() == creation;
   }
 
   /** Sends what has changed. */
@@ -89,13 +101,23 @@ final class Publisher {
             .filter(
                 member -> member.status() != NodeStatus.DOWN && member.incarnation().isPresent())
             .toList();
-    own.publish(ownLeaves(live));
+    own.publish(ownEntries(live));
     foreign.publish(
         reports.stream().map(Report::entry).filter(entry -> entry.state() != State.GONE).toList());
-    if (!ownCreations.isEmpty() || !reports.isEmpty()) {
+    if (!ownLeaves.isEmpty() || !reports.isEmpty()) {
       uninformed.forEach(own::addReader);
       uninformed.clear();
     }
+    publishMembers(now, live);
+  }
+
+  private void publishMembers(Now now, List<NodeHealth> live) {
+    if (restartNanos != null
+        && now.nanos() - restartNanos < HELLO_NANOS
+        && peers.isAnyoneJoining()) {
+      return; // One entry can tell both the end and the start.
+    }
+    restartNanos = null;
     long allowed = allowedNanos == null ? now.nanos() - BURST_NANOS : allowedNanos;
     if (allowed - now.nanos() <= 0
         && members.publish(
@@ -104,11 +126,12 @@ final class Publisher {
     }
   }
 
-  private List<RosterEntry> ownLeaves(List<NodeHealth> live) {
+  private List<RosterEntry> ownEntries(List<NodeHealth> live) {
     List<RosterEntry> entries = new ArrayList<>();
     for (NodeHealth member : live) {
-      if (member.connected() && leaves.contains(member.node())) {
-        ownCreations.put(member.node(), member.creation());
+      LeafPace pace = peers.leafPace(member.node());
+      if (member.connected() && pace != null) {
+        ownLeaves.put(member.node(), new OwnLeaf(member.creation(), pace));
       }
       if (isBaseOf(member.node(), member.creation())) {
         entries.add(
@@ -119,12 +142,14 @@ final class Publisher {
   }
 
   private RosterEntry entry(NodeHealth member, String base, State unlessSuspect) {
+    OwnLeaf leaf = base.isEmpty() ? null : ownLeaves.get(member.node());
     return new RosterEntry(
         member.node(),
         member.creation(),
         member.incarnation().orElseThrow(),
-        leaves.contains(member.node()),
+        peers.isLeaf(member.node()),
         base,
+        leaf == null ? null : leaf.pace(),
         member.status() == NodeStatus.SUSPECT ? State.SUSPECT : unlessSuspect,
         null);
   }

@@ -2,6 +2,7 @@ package dev.starling.core.leaf;
 
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Route;
@@ -18,11 +19,13 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,9 @@ public final class Rosters implements Protocol {
   private final ReceivedRosters received;
   private final Publisher publisher;
   private final Set<String> followed = new HashSet<>();
+
+  /** The creation of each member that has said in its hello that it is no leaf. */
+  private final Map<String, Long> ordinary = new HashMap<>();
 
   /** The members whose health the rosters decide. */
   private Set<String> reported = Set.of();
@@ -77,8 +83,8 @@ public final class Rosters implements Protocol {
     this.comms = comms;
     this.effects = effects;
     this.received = new ReceivedRosters(self, this::answers, comms::routeTo);
-    leaves.set(self, 0, peers.isLeaf());
-    this.publisher = new Publisher(self, leaves, this::answers, effects);
+
+    this.publisher = new Publisher(self, peers, this::answers, effects);
   }
 
   /** Returns the nodes that are known to be leaves, including this one. Immutable. */
@@ -92,6 +98,9 @@ public final class Rosters implements Protocol {
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
+    if (!peers.isLeaf(greeting.node())) {
+      ordinary.put(greeting.node(), greeting.peer().creation());
+    }
     if (peers.isLeaf() || !greeting.supports(Feature.LEAVES)) {
       return;
     }
@@ -130,6 +139,11 @@ public final class Rosters implements Protocol {
   }
 
   @Override
+  public void handleForgotten(String node) {
+    ordinary.remove(node);
+  }
+
+  @Override
   public void handleContact(Now now, String node, Contact contact) {
     changed();
   }
@@ -153,7 +167,7 @@ public final class Rosters implements Protocol {
     } else if (event instanceof SwarmEvent.NodeUp up && peers.isLeaf()) {
       connector.handleHeard(now, up.node()); // It may be a base that is back.
     } else if (event instanceof SwarmEvent.NodeDown down && !peers.isLeaf()) {
-      publisher.handleDown(down.node(), down.reason());
+      publisher.handleDown(now, down.node(), down.reason());
     }
   }
 
@@ -183,6 +197,7 @@ public final class Rosters implements Protocol {
       return;
     }
     List<Report> reports = received.takeReports();
+    reports.removeIf(report -> !peers.isLeaf() && isAboutOrdinaryMember(now, report.entry()));
     apply(now, reports);
     List<NodeHealth> listed = monitor.members().snapshot(now);
     if (!peers.isLeaf()) {
@@ -200,6 +215,19 @@ public final class Rosters implements Protocol {
       publisher.publish(now, monitor.members().snapshot(now), unpublished);
       unpublished = null;
     }
+  }
+
+  /** A hello or a path in a partial view proves that a process is no leaf. */
+  private boolean isAboutOrdinaryMember(Now now, RosterEntry entry) {
+    String node = entry.node();
+    NodeHealth member = leaves.contains(node) ? null : monitor.members().health(now, node);
+    if (member == null) {
+      return false;
+    }
+
+    return entry.state() == State.GONE
+        || Objects.equals(ordinary.get(node), entry.creation())
+        || (member.status() == NodeStatus.HEALTHY && connector.selection().isUnneeded(node));
   }
 
   private void apply(Now now, List<Report> reports) {

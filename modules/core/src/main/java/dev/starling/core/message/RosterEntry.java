@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * What the sender of a roster knows of one process.
  *
  * @param base the node that this leaf is or was connected to; empty in a roster for a leaf
+ * @param pace that of the link to this base, for the time after the loss of the base
  * @param reason why a process that is {@link State#GONE} is down; null if the sender does not know
  *     that it is
  */
@@ -16,6 +17,7 @@ public record RosterEntry(
     long incarnation,
     boolean leaf,
     String base,
+    @Nullable LeafPace pace,
     State state,
     @Nullable DownReason reason) {
   /** How a process is, best first. */
@@ -37,6 +39,6 @@ public record RosterEntry(
 
   /** Returns the entry that removes this one. */
   public RosterEntry gone(@Nullable DownReason why) {
-    return new RosterEntry(node, creation, incarnation, leaf, base, State.GONE, why);
+    return new RosterEntry(node, creation, incarnation, leaf, base, null, State.GONE, why);
   }
 }

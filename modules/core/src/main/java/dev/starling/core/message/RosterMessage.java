@@ -36,6 +36,10 @@ public sealed interface RosterMessage extends Message {
       for (RosterEntry entry : entries) {
         check.range("creation", entry.creation(), 0, MessageCheck.MAX_CREATION);
         check.incarnation("incarnation", entry.incarnation());
+        LeafPace pace = entry.pace();
+        if (pace != null) {
+          pace.check(check);
+        }
       }
     }
   }

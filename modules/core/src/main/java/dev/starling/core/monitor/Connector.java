@@ -7,6 +7,7 @@ import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.Ending;
 import dev.starling.core.port.EventSink;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.HealthListener;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
@@ -99,6 +100,7 @@ public final class Connector implements Protocol {
   private final DialQueue queue = new DialQueue();
   private final Departures departures = new Departures();
   private final DialBackoff backoff;
+  private final ConfiguredLeaves configuredLeaves = new ConfiguredLeaves();
   private final Candidates candidates;
   private final DialSelection selection;
 
@@ -137,7 +139,7 @@ public final class Connector implements Protocol {
     this.listener = listener;
     this.events = events;
     this.candidates = new Candidates(queue, this::noLongerFailing);
-    this.selection = new DialSelection(candidates, this::noLongerFailing);
+    this.selection = new DialSelection(candidates, peers.isLeaf(), this::noLongerFailing);
   }
 
   DialBackoff backoff() {
@@ -284,6 +286,9 @@ public final class Connector implements Protocol {
       enter(candidate, Candidate.State.IDLE);
       candidates.stopRemembering(candidate);
       candidates.drop(candidate);
+      if (candidate.sightedForever && candidate.strategy != null) {
+        configuredLeaves.add(node, candidate.strategy);
+      }
     }
   }
 
@@ -332,6 +337,15 @@ public final class Connector implements Protocol {
     if (candidate != null && (!peers.isLeaf() || candidate.isNamed())) {
       candidate.listed = true;
       candidates.stopRemembering(candidate);
+    }
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    String strategy =
+        peers.isLeaf(greeting.node()) ? null : configuredLeaves.remove(greeting.node());
+    if (strategy != null) {
+      handleDiscovered(now, strategy, MAX_CANDIDATES, greeting.node(), FOREVER);
     }
   }
 
@@ -505,13 +519,16 @@ public final class Connector implements Protocol {
 
   @Override
   public long untilNextNanos(Now now) {
-    return queue.untilDueNanos(now.nanos());
+    return Math.min(queue.untilDueNanos(now.nanos()), configuredLeaves.untilDueNanos(now));
   }
 
   /** Dials the candidates that are due, in the order of the {@link DialQueue}. */
   @Override
   public void advance(Now now) {
     candidates.sweep(now);
+    configuredLeaves
+        .takeDue(now, node -> !members.isLive(node) || !peers.isLeaf(node))
+        .forEach(node -> handleRequested(now, node));
     queue.setLagging(slowness.isLagging());
     for (Candidate candidate = queue.due(now.nanos());
         candidate != null;

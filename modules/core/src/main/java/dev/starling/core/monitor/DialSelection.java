@@ -16,6 +16,7 @@ public final class DialSelection {
   private static final int MIN_GROUP = 8;
 
   private final Candidates candidates;
+  private final boolean isLeaf;
   private final Consumer<String> noLongerFailing;
 
   /** Avoids a scan of all candidates in {@link #joiningStrangers}. */
@@ -24,7 +25,8 @@ public final class DialSelection {
   private boolean defersStrangers;
   private long changesOfUntried;
 
-  DialSelection(Candidates candidates, Consumer<String> noLongerFailing) {
+  DialSelection(Candidates candidates, boolean isLeaf, Consumer<String> noLongerFailing) {
+    this.isLeaf = isLeaf;
     this.candidates = candidates;
     this.noLongerFailing = noLongerFailing;
   }
@@ -33,9 +35,9 @@ public final class DialSelection {
     return defersStrangers;
   }
 
-  /** Returns whether this node has no connection. */
+  /** Returns whether this node has no connection. On a leaf, only those to bases count. */
   boolean isAlone() {
-    return connected.isEmpty();
+    return isLeaf ? connected.stream().noneMatch(Candidate::isNamed) : connected.isEmpty();
   }
 
   /** A candidate is about to enter a state. */

@@ -2,12 +2,13 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.port.Now;
 
 /**
  * The part of the {@link NodeMonitor} that takes the health of a member from a roster. Only a base
- * knows the pace of a leaf, so no timer runs here while a roster lists the member.
+ * hears a leaf, so no timer runs here while a roster lists the member.
  */
 public final class ListedHealth {
   /** An entry from before a member went down here is outdated, unless it lasts for this long. */
@@ -60,12 +61,17 @@ public final class ListedHealth {
         .joinRelayed(now, entry.node(), entry.creation(), entry.incarnation(), via, true);
   }
 
-  /** A process with a lower incarnation is the later one if its clock was set back. */
+  /**
+   * A process with a lower incarnation is the later one if its clock was set back. Probes name no
+   * process, so its answers to helpers would keep the earlier one healthy.
+   */
   private static boolean replaces(RosterEntry entry, MonitoredNode known) {
     return known.creation != entry.creation()
         && !known.isConnected()
         && entry.state() == RosterEntry.State.HEALTHY
-        && (known.status() != NodeStatus.HEALTHY || isHigher(entry, known));
+        && (known.status() != NodeStatus.HEALTHY
+            || (known.via() != null && !known.hasPath())
+            || isHigher(entry, known));
   }
 
   private static boolean isHigher(RosterEntry entry, MonitoredNode known) {
@@ -81,6 +87,10 @@ public final class ListedHealth {
   }
 
   private void adopt(Now now, RosterEntry entry, String via, MonitoredNode member) {
+    LeafPace pace = entry.pace();
+    if (pace != null && !member.deadlines().paced) {
+      member.setDeadlines(monitor.deadlines().of(pace.capped()));
+    }
     if (isHigher(entry, member)) {
       monitor.handleIdentified(member.node, PeerKind.STARLING, entry.incarnation());
     }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All members by name, and an immutable list of them that is rebuilt only after a change. */
@@ -37,6 +38,17 @@ final class MemberList {
 
   /** The positions of the members that have changed since the last snapshot. */
   private final BitSet outdated = new BitSet();
+
+  private final Predicate<String> isLeaf;
+
+  MemberList(Predicate<String> isLeaf) {
+    this.isLeaf = isLeaf;
+  }
+
+  /** Leaves come and go. They are not missed, and replace nobody. */
+  boolean counts(MonitoredNode member, PeerKind kind) {
+    return member.kind() == kind && !isLeaf.test(member.node);
+  }
 
   @Nullable MonitoredNode get(String node) {
     return members.get(node);
@@ -100,7 +112,7 @@ final class MemberList {
   int live(PeerKind kind) {
     int live = 0;
     for (MonitoredNode member : inOrder) {
-      live += member.kind() == kind && !member.isDown() ? 1 : 0;
+      live += counts(member, kind) && !member.isDown() ? 1 : 0;
     }
     return live;
   }

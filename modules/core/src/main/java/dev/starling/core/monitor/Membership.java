@@ -105,7 +105,8 @@ public final class Membership implements MembershipView {
   public long missing() {
     long missing = 0;
     for (MonitoredNode each : members.sorted()) {
-      missing += each.kind() == PeerKind.STARLING && each.isDown() && !isReplaced(each) ? 1 : 0;
+      missing +=
+          members.counts(each, PeerKind.STARLING) && each.isDown() && !isReplaced(each) ? 1 : 0;
     }
     return missing;
   }

@@ -77,7 +77,7 @@ public final class NodeMonitor implements Protocol {
   private final Deadlines deadlines;
   private final WatchSchedule schedule;
   private final EndedIncarnations ended;
-  private final MemberList members = new MemberList();
+  private final MemberList members;
   private final Membership membership;
   private final IndirectProbes probes;
   private final IndirectHealth indirect;
@@ -100,6 +100,7 @@ public final class NodeMonitor implements Protocol {
       HealthListener listener,
       ProtocolEffects effects) {
     this.peers = peers;
+    this.members = new MemberList(peers::isLeaf);
     this.slowness = slowness;
     this.election = election;
     this.hasPartialView = hasPartialView;

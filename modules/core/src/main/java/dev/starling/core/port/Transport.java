@@ -54,4 +54,7 @@ public interface Transport {
   default boolean wasAtItsAddress(String node) {
     return true;
   }
+
+  /** Only the other end dials to resume the present connection to a node. */
+  default void leaveDialsTo(String node) {}
 }

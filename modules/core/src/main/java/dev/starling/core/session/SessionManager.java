@@ -300,6 +300,10 @@ public final class SessionManager implements Timed, HealthListener {
       monitor.handleLeft(now, node);
       return;
     }
+    if (session.features != null && (session.leafPace == null) != (hello.leaf() == null)) {
+      close(now, node); // The protocols decide once for each connection whether it leads to a leaf.
+      return;
+    }
     sessions.leaves().set(node, session.peer.creation(), hello.leaf() != null);
     if (sessions.isLeaf() && sessions.isLeaf(node)) {
       close(now, node);

@@ -31,7 +31,7 @@ public final class Sessions implements PeerView {
   private final String self;
   private final Transport transport;
   private final @Nullable LeafPace ownPace;
-  private final KnownLeaves leaves = new KnownLeaves();
+  private final KnownLeaves leaves;
   private Rights rights;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
@@ -39,6 +39,7 @@ public final class Sessions implements PeerView {
   /** Creates the empty table of a node that starts. */
   public Sessions(String self, Rights rights, @Nullable LeafPace ownPace, Transport transport) {
     this.ownPace = ownPace;
+    this.leaves = new KnownLeaves(ownPace == null ? null : self);
     this.self = self;
     this.transport = transport;
     this.rights = rights;

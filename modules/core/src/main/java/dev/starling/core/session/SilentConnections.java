@@ -4,6 +4,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.Upkeep;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Contact;
+import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
 import dev.starling.core.port.Protocol;
@@ -73,6 +74,14 @@ public final class SilentConnections implements Protocol {
   @Override
   public void handleConnected(Now now, ConnectedPeer peer) {
     connectedNanos.put(peer.node(), now.nanos());
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (greeting.hello().leaf() != null) {
+      transport.leaveDialsTo(greeting.node());
+      connectedNanos.remove(greeting.node());
+    }
   }
 
   @Override

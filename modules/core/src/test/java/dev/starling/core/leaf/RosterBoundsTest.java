@@ -14,7 +14,7 @@ class RosterBoundsTest {
   private static final Now NOW = new Now(0, 0);
 
   private static RosterEntry leaf(int number) {
-    return new RosterEntry("t" + number, 1, 1, true, "base", RosterEntry.State.HEALTHY, null);
+    return new RosterEntry("t" + number, 1, 1, true, "base", null, RosterEntry.State.HEALTHY, null);
   }
 
   @Test
@@ -31,13 +31,14 @@ class RosterBoundsTest {
 
   @Test
   void theLeafThatWasHeardOfLongestAgoIsForgotten() {
-    KnownLeaves leaves = new KnownLeaves();
+    KnownLeaves leaves = new KnownLeaves("self");
     IntStream.range(0, KnownLeaves.MAX).forEach(i -> leaves.set("t" + i, 1, true));
     leaves.set("t0", 1, true);
     leaves.set("new", 1, true);
 
     assertTrue(leaves.contains("t0"));
     assertFalse(leaves.contains("t1"));
-    assertEquals(KnownLeaves.MAX, leaves.names().size());
+    assertTrue(leaves.contains("self"));
+    assertEquals(KnownLeaves.MAX + 1, leaves.names().size());
   }
 }

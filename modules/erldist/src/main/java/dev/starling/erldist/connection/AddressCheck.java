@@ -25,6 +25,9 @@ final class AddressCheck implements Runnable {
 
   @Override
   public void run() {
+    if (!connection.mayDial()) {
+      return;
+    }
     resolver
         .resolve(connection.peer().node())
         .whenComplete(

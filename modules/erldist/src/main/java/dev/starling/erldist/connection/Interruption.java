@@ -65,7 +65,7 @@ final class Interruption {
   }
 
   private void dial() {
-    if (!deadline.isDone()) {
+    if (!deadline.isDone() && connection.mayDial()) {
       table.dialBeside(connection).whenComplete((resumed, error) -> dialed(error));
     }
   }

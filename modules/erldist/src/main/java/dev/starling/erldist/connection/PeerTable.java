@@ -130,7 +130,7 @@ final class PeerTable implements TcpConnection.Table {
       return inProgress.result();
     }
     TcpConnection old = connections.get(node);
-    if (old == null || !recovery.needsNewSocket(old, quiet)) {
+    if (old == null || !recovery.needsNewSocket(old, quiet) || !old.mayDial()) {
       return CompletableFuture.failedStage(
           new ConnectException(node, ConnectFailure.LOCAL, "has no stalled connection"));
     }

@@ -74,6 +74,7 @@ final class TcpConnection implements Connection, PacedConnection {
 
   private final AtomicBoolean atItsAddress = new AtomicBoolean(true);
   private long allowedSilenceNanos;
+  private boolean mayDial = true;
   private boolean overflowed;
   private boolean ended;
 
@@ -305,6 +306,15 @@ final class TcpConnection implements Connection, PacedConnection {
   @Override
   public void close() {
     end(CloseReason.LOCAL);
+  }
+
+  @Override
+  public void leaveDialsToPeer() {
+    mayDial = false;
+  }
+
+  boolean mayDial() {
+    return mayDial;
   }
 
   @Override

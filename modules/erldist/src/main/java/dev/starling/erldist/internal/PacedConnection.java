@@ -41,4 +41,7 @@ public interface PacedConnection {
    * Tells whether the name of the peer seems to lead to it, also after the connection has ended.
    */
   BooleanSupplier isAtItsAddress();
+
+  /** The peer must not be dialed. The connection still resumes if the peer dials. */
+  void leaveDialsToPeer();
 }

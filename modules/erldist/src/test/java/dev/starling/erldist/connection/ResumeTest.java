@@ -3,9 +3,11 @@ package dev.starling.erldist.connection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.bytes.MemoryBudget;
+import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
@@ -25,6 +27,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -199,6 +202,23 @@ class ResumeTest {
     }
 
     pair.assertNothingIsLost();
+  }
+
+  @Test
+  void anEndThatMustNotDialResumesWhenItsPeerDials() throws IOException {
+    Linked pair = new Linked(USUAL);
+    pair.b.onLoop(() -> ((PacedConnection) pair.b.handler.connected.get(0)).leaveDialsToPeer());
+    pair.there.silence();
+    pair.send(10);
+
+    assertThrows(
+        CompletionException.class,
+        pair.b.endpoint.reconnect(A, AT_ONCE).toCompletableFuture()::join);
+    pair.there.reset();
+    pair.send(10);
+
+    pair.assertNothingIsLost();
+    assertEquals(0, pair.back.sockets());
   }
 
   @Test

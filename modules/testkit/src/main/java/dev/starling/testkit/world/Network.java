@@ -194,6 +194,10 @@ final class Network {
       return;
     }
     dialer.outOfReach.add(target);
+    if (dialer.equals(old.passiveEnd)) {
+      reportRedialed(dialer, target, false);
+      return;
+    }
     VirtualDial dial = dialTo(dialer, target);
     dial.isRedial = true;
     dial.isNeeded = () -> !old.isOpenAt(dialer) || old.isStalledAt(dialer, quietNanos);
@@ -201,6 +205,9 @@ final class Network {
 
   /** Dials for an interrupted connection, unless a dial is in progress. */
   void dialToResume(SimulatedProcess dialer, VirtualConnection interrupted) {
+    if (dialer.equals(interrupted.passiveEnd)) {
+      return;
+    }
     VirtualDial dial = dialTo(dialer, interrupted.other(dialer).node);
     dial.isNeeded = () -> dial.reportsFailure || interrupted.isInterruptedAt(dialer);
   }

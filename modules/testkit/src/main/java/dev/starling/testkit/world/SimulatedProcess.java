@@ -566,6 +566,14 @@ public final class SimulatedProcess implements Transport {
   }
 
   @Override
+  public void leaveDialsTo(String to) {
+    VirtualConnection connection = connections.get(to);
+    if (connection != null) {
+      connection.passiveEnd = this;
+    }
+  }
+
+  @Override
   public void setPace(String to, @Nullable Pace pace) {
     VirtualConnection connection = connections.get(to);
     if (connection != null) {

@@ -2,6 +2,7 @@ package dev.starling.testkit.world;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection between two processes: two streams that keep the order of frames. Each end has its
@@ -42,6 +43,9 @@ final class VirtualConnection {
   private final End ofDialer;
   private final End ofAcceptor;
   private boolean reset;
+
+  /** The end that does not dial to resume it; null if both do. */
+  @Nullable SimulatedProcess passiveEnd;
 
   VirtualConnection(SimulatedProcess dialer, SimulatedProcess acceptor, VirtualSocket socket) {
     this.dialer = dialer;

@@ -165,6 +165,13 @@ public final class ErlTransport implements Transport {
   }
 
   @Override
+  public void leaveDialsTo(String to) {
+    if (node.connection(to) instanceof PacedConnection paced) {
+      paced.leaveDialsToPeer();
+    }
+  }
+
+  @Override
   public long silentNanos(String from) {
     Connection connection = node.connection(from);
     return connection == null ? Long.MAX_VALUE : connection.silentNanos();

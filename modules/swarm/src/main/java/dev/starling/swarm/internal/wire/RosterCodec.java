@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.wire;
 
 import dev.starling.core.api.DownReason;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
 import dev.starling.erldist.term.Atom;
@@ -39,11 +40,12 @@ final class RosterCodec {
 
   private static Term encode(RosterEntry entry) {
     DownReason reason = entry.reason();
+    LeafPace pace = entry.pace();
     return TupleTerm.of(
         BinaryTerm.utf8(entry.node()),
         IntegerTerm.of(entry.creation()),
         IntegerTerm.of(entry.incarnation()),
-        Atom.of(entry.leaf()),
+        pace == null ? Atom.of(entry.leaf()) : SessionCodec.encode(pace),
         BinaryTerm.utf8(entry.base()),
         FieldWriter.atom(reason == null ? entry.state() : reason));
   }
@@ -52,13 +54,15 @@ final class RosterCodec {
     List<RosterEntry> entries = new ArrayList<>();
     for (Term element : in.list(ENTRIES)) {
       TupleTerm entry = FieldReader.tuple(ENTRIES, element, 6);
+      LeafPace pace = entry.get(3) instanceof TupleTerm times ? SessionCodec.pace(times) : null;
       entries.add(
           new RosterEntry(
               FieldReader.text("node", entry.get(0)),
               FieldReader.integer("creation", entry.get(1)),
               FieldReader.integer("incarnation", entry.get(2)),
-              FieldReader.bool("leaf", entry.get(3)),
+              pace != null || FieldReader.bool("leaf", entry.get(3)),
               FieldReader.text("base", entry.get(4)),
+              pace,
               named(RosterEntry.State.values(), entry.get(5)).orElse(RosterEntry.State.GONE),
               named(DownReason.values(), entry.get(5)).orElse(null)));
     }

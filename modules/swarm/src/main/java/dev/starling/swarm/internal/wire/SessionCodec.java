@@ -94,13 +94,7 @@ final class SessionCodec {
     }
     LeafPace leaf = hello.leaf();
     if (leaf != null) {
-      out.put(
-          "leaf",
-          TupleTerm.of(
-              millis(leaf.pingInterval()),
-              millis(leaf.suspectAfter()),
-              millis(leaf.downAfter()),
-              millis(leaf.syncInterval())));
+      out.put("leaf", encode(leaf));
     }
     out.put("versions", ListTerm.of(IntegerTerm.of(MessageCodec.VERSION)));
   }
@@ -137,10 +131,19 @@ final class SessionCodec {
         features,
         swarm,
         labels == null ? null : LabelCodec.record(labels),
-        leaf == null ? null : pace(FieldReader.tuple("leaf", leaf, 4)));
+        leaf == null ? null : pace(leaf));
   }
 
-  private static LeafPace pace(TupleTerm millis) throws FieldException {
+  static Term encode(LeafPace pace) {
+    return TupleTerm.of(
+        millis(pace.pingInterval()),
+        millis(pace.suspectAfter()),
+        millis(pace.downAfter()),
+        millis(pace.syncInterval()));
+  }
+
+  static LeafPace pace(Term term) throws FieldException {
+    TupleTerm millis = FieldReader.tuple("leaf", term, 4);
     return new LeafPace(
         Duration.ofMillis(FieldReader.integer("ping", millis.get(0))),
         Duration.ofMillis(FieldReader.integer("suspect", millis.get(1))),

@@ -44,7 +44,7 @@ class RosterCodecTest {
 
   private static RosterEntry leaf(String node, long creation, long incarnation) {
     return new RosterEntry(
-        node, creation, incarnation, true, "b@h", RosterEntry.State.HEALTHY, null);
+        node, creation, incarnation, true, "b@h", null, RosterEntry.State.HEALTHY, null);
   }
 
   private static Message hello(LeafPace pace) {
