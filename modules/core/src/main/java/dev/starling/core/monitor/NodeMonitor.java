@@ -464,7 +464,7 @@ public final class NodeMonitor implements Protocol {
       if (!member.isConnected() || !schedule.isPingDue(now, member)) {
         continue;
       }
-      if (member.pings.awaitedSinceNanos() != null && (member.pings.isJammed() || sparesPings())) {
+      if (member.pings.awaitedSinceNanos() != null && sparesPings(member)) {
         member.pings.sendNextAt(schedule.nextPingNanos(now.nanos(), member, members));
         schedule.touch(member);
       } else {
@@ -473,9 +473,14 @@ public final class NodeMonitor implements Protocol {
     }
   }
 
-  /** In an overloaded large swarm, pings would be most of the work. */
-  private boolean sparesPings() {
-    return slowness.isSlow() && hasPartialView.getAsBoolean();
+  /**
+   * Returns whether a ping waits for the answer to the last one. More would add to a jam, such as
+   * that of leaves that start together, or be most of the work in an overloaded large swarm.
+   */
+  private boolean sparesPings(MonitoredNode member) {
+    return member.pings.isJammed()
+        || (member.deadlines().paced && !member.pings.isMeasured())
+        || (slowness.isSlow() && hasPartialView.getAsBoolean());
   }
 
   /** Returns whether both this node and that one may be voters. */
