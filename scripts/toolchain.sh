@@ -5,12 +5,20 @@ say() { printf '%s\n' "$*" >&2; }
 
 on_debian() { [ -r /etc/debian_version ] && command -v apt-get >/dev/null 2>&1; }
 
+can_install() { on_debian && [ "$(id -u)" -eq 0 ]; }
+
+# Git Bash reports either name.
+on_windows() { [[ $OSTYPE == msys* || $OSTYPE == cygwin* ]]; }
+
 apt_updated=no
 
 # install_packages PACKAGE...: installs Debian packages as root, or says how and fails.
 install_packages() {
-  if ! on_debian || [ "$(id -u)" -ne 0 ]; then
-    say "missing: $*. On Debian or Ubuntu:  sudo apt-get install -y --no-install-recommends $*"
+  if ! on_debian; then
+    say "missing: $*. These are Debian's names; install the same with the package manager of your system"
+    return 1
+  elif ! can_install; then
+    say "missing: $*. To install:  sudo apt-get install -y --no-install-recommends $*"
     return 1
   fi
   say "installing: $*"
@@ -39,10 +47,30 @@ need_java() {
     say "JAVA_HOME=$JAVA_HOME is not a JDK of version 17 or later"
     return 1
   fi
-  install_packages openjdk-17-jdk-headless
+  if on_debian; then
+    install_packages openjdk-17-jdk-headless
+    return
+  fi
+  say "missing: a JDK of version 17 or later. Put it on the PATH, or set JAVA_HOME"
+  if on_windows; then
+    say "To install one:  winget install EclipseAdoptium.Temurin.21.JDK"
+  elif [[ $OSTYPE == darwin* ]]; then
+    say "To install one:  brew install --cask temurin@21"
+  fi
+  return 1
 }
 
-need_maven() { command -v mvn >/dev/null 2>&1 || install_packages maven; }
+# Makes the command mvn work. The wrapper needs unzip, because it knows only the checksum of Maven's ZIP file.
+need_maven() {
+  if command -v mvn >/dev/null 2>&1; then
+    return 0
+  elif can_install; then
+    install_packages maven
+  else
+    command -v unzip >/dev/null 2>&1 || install_packages unzip || return 1
+    PATH=$(cd "${BASH_SOURCE[0]%/*}/maven" && pwd):$PATH
+  fi
+}
 
 # Succeeds if Erlang and the named OTP application are installed.
 has_erlang_application() {

@@ -32,3 +32,29 @@ jobs:
       - run: ./test
         env:
           LANG: C.UTF-8
+
+  # What a visitor tries first. The other tests need Linux.
+  first-contact:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - run: git config --global core.autocrlf true
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - run: ./starling demo --for 20s
+      - run: examples/fleet/run
+      - name: Test the protocols, and the system's settings for DNS
+        run: >-
+          ./mvnw -B -pl modules/discovery -am verify -Dsurefire.failIfNoSpecifiedTests=false
+          '-Dtest=dev/starling/core/**/*Test,SystemResolverTest#windows*+theJdk*'

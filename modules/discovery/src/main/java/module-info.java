@@ -16,6 +16,7 @@ module dev.starling.discovery {
   requires io.netty.codec.dns;
   requires io.netty.codec.http;
   requires io.netty.resolver.dns;
+  requires java.naming;
   requires java.net.http;
   requires static transitive org.jspecify;
   requires tools.jackson.core;

@@ -26,10 +26,6 @@ final class JvmNode implements DemoNode {
   /** System property with the JVM options for the nodes, one per line. Set by the start script. */
   private static final String FLAGS_PROPERTY = "starling.jvm.flags";
 
-  /** Ignores Ctrl-C, since the demo queries the nodes once more before it stops them. */
-  private static final List<String> IGNORING_CTRL_C =
-      List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "node");
-
   private final String name;
   private final URI url;
   private final ChildProcess process;
@@ -67,7 +63,7 @@ final class JvmNode implements DemoNode {
 
   static JvmNode start(String name, int httpPort, DemoNetwork network, Consumer<String> output)
       throws IOException {
-    List<String> command = new ArrayList<>(IGNORING_CTRL_C);
+    List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     System.getProperty(FLAGS_PROPERTY, "").lines().forEach(command::add);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));

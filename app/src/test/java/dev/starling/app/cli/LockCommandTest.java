@@ -227,7 +227,8 @@ class LockCommandTest {
   }
 
   private Process program(String options, String script) throws IOException {
-    List<String> command = new ArrayList<>();
+    // Under nohup, the program would inherit that SIGHUP is ignored.
+    List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP"));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
     command.addAll(List.of(System.getProperty("java.class.path"), Main.class.getName()));

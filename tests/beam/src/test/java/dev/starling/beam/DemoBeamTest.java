@@ -36,7 +36,11 @@ class DemoBeamTest {
         received |= line.contains(FROM_BEAM) && line.contains("message_received");
         if (line.startsWith(RECEIVED)) {
           children.addAll(demo.descendants().toList());
-          interrupt(demo);
+          // A terminal signals the nodes, too.
+          for (ProcessHandle node : demo.children().toList()) {
+            interrupt(node);
+          }
+          interrupt(demo.toHandle());
         }
       }
     }
@@ -81,13 +85,16 @@ class DemoBeamTest {
         () -> children.stream().noneMatch(ProcessHandle::isAlive));
   }
 
-  private static void interrupt(Process process) throws IOException, InterruptedException {
+  private static void interrupt(ProcessHandle process) throws IOException, InterruptedException {
     new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
   }
 
   private static Process start(String... options) throws IOException {
 
-    return new ProcessBuilder(JavaCommand.demo(options)).redirectErrorStream(true).start();
+    // A background job ignores SIGINT, and its children would inherit that.
+    List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    command.addAll(JavaCommand.demo(options));
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
   private static BufferedReader reader(Process process) {

@@ -13,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,6 +38,7 @@ class PortableScriptsTest {
           "lint/run",
           "scripts/class-archive.sh",
           "scripts/long-tests.sh",
+          "scripts/maven/mvn",
           "scripts/toolchain.sh");
   private static final String TOOLS =
       "awk cat date dirname find grep id mkdir mv readlink rm sed sleep sort touch";
@@ -128,6 +130,62 @@ class PortableScriptsTest {
     Files.setLastModifiedTime(clone.resolve("app/pom.xml"), FileTime.from(later));
     run("./second");
     assertEquals(2, log().stream().filter(line -> line.equals("build")).count());
+  }
+
+  @Test
+  void buildsWithTheWrapperIfMavenIsMissing() throws IOException {
+    Files.move(folder.resolve("bin/mvn"), clone.resolve("mvnw"));
+    String refused = run("'a clone/starling'; echo exit $?");
+    assertTrue(refused.contains("unzip") && refused.endsWith("exit 1\n"), refused);
+
+    program(folder.resolve("bin/unzip"), "");
+    String output = run("'a clone/starling'");
+
+    assertEquals(List.of("build", "warm-up"), log(), output);
+  }
+
+  @Test
+  void theAdviceForAMissingJdkFitsTheSystem() throws IOException {
+    Files.delete(folder.resolve("bin/javac"));
+    program(folder.resolve("bin/cygpath"), "echo \"$2\"");
+
+    Map.of("darwin24", "brew install", "msys", "winget install", "linux-musl", "JAVA_HOME")
+        .forEach(
+            (system, advice) -> {
+              String output = run("OSTYPE=" + system + " 'a clone/starling'; echo exit $?");
+              assertTrue(output.contains(advice) && output.endsWith("exit 1\n"), output);
+              assertFalse(output.contains("apt-get"), output);
+            });
+  }
+
+  @Test
+  void javaGetsThePathsOfWindowsInGitBash() throws IOException {
+    Path converted = Files.createSymbolicLink(folder.resolve("drive"), clone);
+    program(folder.resolve("bin/cygpath"), "echo '" + converted + "'");
+
+    String output = run("OSTYPE=msys 'a clone/starling' node");
+
+    assertTrue(output.contains("flags=@" + converted + "/deploy/node.jvmopts"), output);
+    assertFalse(output.contains(clone.toString()), output);
+  }
+
+  @Test
+  void aCheckoutWithAutocrlfChangesNoFile() throws IOException {
+    Optional<Path> git = installed("git");
+    assumeTrue(git.isPresent(), "this package is missing: git");
+    program(folder.resolve("bin/git"), "exec " + git.orElseThrow() + " \"$@\"");
+    List<String> files =
+        List.of(".gitattributes", "starling", "deploy/Dockerfile", "mvnw", "mvnw.cmd");
+    for (String file : files) {
+      copy(file, clone.resolve(file));
+    }
+
+    run(
+        "cd 'a clone' && git init -q && git add . && git -c core.autocrlf=true checkout-index -a --prefix=../copy/");
+
+    for (String file : files) {
+      assertEquals(-1, Files.mismatch(SOURCES.resolve(file), folder.resolve("copy/" + file)), file);
+    }
   }
 
   @Test

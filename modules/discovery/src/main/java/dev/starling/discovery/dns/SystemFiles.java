@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,8 +32,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param root the folder that contains {@code etc}
  * @param port of all name servers
+ * @param otherServers the addresses of the name servers if {@code resolv.conf} has none
  */
-record SystemFiles(Path root, Map<String, String> environment, int port) {
+record SystemFiles(
+    Path root, Map<String, String> environment, int port, Supplier<List<String>> otherServers) {
   static final int MAX_FILE_BYTES = 4 << 20;
 
   /** As many as Kubernetes allows. */
@@ -43,8 +47,24 @@ record SystemFiles(Path root, Map<String, String> environment, int port) {
   private static final Pattern BLANKS = Pattern.compile("\\s+");
   private static final Pattern COMMENT = Pattern.compile("[#;]");
 
+  SystemFiles(Path root, Map<String, String> environment, int port) {
+    this(root, environment, port, List::of);
+  }
+
   static SystemFiles ofThisMachine() {
-    return new SystemFiles(Path.of("/"), System.getenv(), NameServers.PORT);
+    return of(System.getProperty("os.name"), System.getenv(), JdkNameServers::addresses);
+  }
+
+  /** Windows has {@code hosts} in another folder, and its name servers in no file. */
+  static SystemFiles of(
+      String system, Map<String, String> environment, Supplier<List<String>> jdkServers) {
+    if (!system.startsWith("Windows")) {
+      return new SystemFiles(Path.of("/"), environment, NameServers.PORT);
+    }
+    Map<String, String> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    anyCase.putAll(environment);
+    Path root = Path.of(anyCase.getOrDefault("SystemRoot", "C:/Windows"), "System32", "drivers");
+    return new SystemFiles(root, anyCase, NameServers.PORT, jdkServers);
   }
 
   /** Reads {@code resolv.conf}, and the variables that override it. */
@@ -61,6 +81,9 @@ record SystemFiles(Path root, Map<String, String> environment, int port) {
         case "options" -> options.addAll(values);
         default -> {}
       }
+    }
+    if (servers.isEmpty()) {
+      otherServers.get().forEach(each -> address(each).map(this::server).ifPresent(servers::add));
     }
     String localDomain = environment.get("LOCALDOMAIN");
     options.addAll(words(environment.getOrDefault("RES_OPTIONS", "")));

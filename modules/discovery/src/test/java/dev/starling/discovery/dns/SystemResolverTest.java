@@ -4,6 +4,7 @@ import static dev.starling.discovery.dns.FakeDns.address;
 import static dev.starling.discovery.dns.FakeDns.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.discovery.DiscoveryRecorder;
 import io.netty.handler.codec.dns.DnsResponseCode;
@@ -63,6 +64,32 @@ class SystemResolverTest {
     write("etc/resolv.conf", file.replace("/", "\r\n"));
     assertEquals(
         expected, String.join(" ", system().resolvConf().candidates(DnsQuery.parse(query))));
+  }
+
+  @Test
+  void windowsHasItsOwnServersAndHostsFile() throws IOException {
+    write("System32/drivers/etc/hosts", "127.0.0.7 app");
+    String urls = "dns://[fec0:0:0:ffff::1%1] dns://127.0.0.2 dns://127.0.0.2:53 dns://[::1]";
+    SystemFiles windows =
+        SystemFiles.of(
+            "Windows 11",
+            Map.of("SYSTEMROOT", root.toString()),
+            () -> JdkNameServers.hostsOf(urls));
+
+    assertEquals(
+        List.of("127.0.0.2:53", "[::1]:53"),
+        windows.resolvConf().servers().stream().map(NetUtil::toSocketAddressString).toList());
+    DnsQuery query = DnsQuery.parse("app");
+    assertEquals(Map.of(query, Set.of("127.0.0.7")), windows.hosts(List.of(query)));
+  }
+
+  @Test
+  void theJdkKnowsTheServerOfThisMachine() {
+    ResolvConf system = SystemFiles.ofThisMachine().resolvConf();
+    assumeTrue(system.hint().isEmpty(), "this machine has no name server");
+    SystemFiles withoutFiles = new SystemFiles(root, Map.of(), 53, JdkNameServers::addresses);
+
+    assertEquals(system.servers().get(0), withoutFiles.resolvConf().servers().get(0));
   }
 
   @Test
