@@ -47,6 +47,7 @@ write_tree() {
     "$root/scripts/class-archive.sh" "$tree/app/"
   install -m 755 "$root/deploy/starling.sh" "$tree/bin/starling"
   cp "$root"/{LICENSE,CHANGELOG.md} "$tree/"
+  cp "$root/app/src/main/resources/META-INF/LICENSE-jline.txt" "$tree/app/lib/"
   "$tree/runtime/bin/java" -cp "$tree/app/starling-app.jar" dev.starling.app.ManPages "$tree/share/man/man1"
   # Without the first line, because shells read this file and do not run it.
   "$tree/runtime/bin/java" -jar "$tree/app/starling-app.jar" generate-completion |
