@@ -85,6 +85,7 @@ public final class Cli {
     commandLine.setUsageHelpAutoWidth(true);
     Map<String, IHelpSectionRenderer> sections = commandLine.getHelpSectionMap();
     sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, new OptionSections());
+    sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, StarlingCommand::commandList);
     commandLine.setHelpSectionMap(sections);
     return commandLine;
   }

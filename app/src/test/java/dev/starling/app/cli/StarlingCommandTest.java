@@ -3,9 +3,29 @@ package dev.starling.app.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class StarlingCommandTest {
+  @Test
+  void listsEachCommandInAGroupWithOneLine() {
+    String help = Run.of("--help").out();
+    List<String> lines =
+        help.lines()
+            .takeWhile(line -> !line.equals("Exit codes:"))
+            .dropWhile(line -> !line.equals("Run nodes:"))
+            .filter(line -> line.startsWith(" "))
+            .toList();
+
+    assertEquals(
+        List.copyOf(Cli.commandLine(Map.of()).getSubcommands().keySet()),
+        lines.stream().map(line -> line.strip().split(" ", 2)[0]).toList());
+    assertTrue(lines.stream().allMatch(line -> line.length() < 80), help);
+    assertTrue(help.contains("\nMessages:\n  send "), help);
+    assertTrue(Run.of("map", "--help").out().contains("\nCommands:\n"));
+  }
+
   @Test
   void printsVersionAndHelp() {
     Run version = Run.of("--version");
