@@ -195,7 +195,7 @@ final class Main implements Callable<Integer> {
       }
     }
     Path page = root.resolve(Page.FILE);
-    List<String> lines = metrics.stream().map(each -> report.pageLine(each, commit)).toList();
+    List<String> lines = metrics.stream().map(report::pageLine).toList();
     Files.writeString(page, Page.update(Files.readString(page), lines, commit, setup));
     Path readme = root.resolve(Page.README);
     List<String> headlines = metrics.stream().map(report::readmeLine).toList();

@@ -46,19 +46,14 @@ final class Report {
         .allMatch(each -> measurements.all(metric, each).size() >= Page.MIN_SAMPLES);
   }
 
-  /**
-   * Returns the line of a metric for the {@link Page}.
-   *
-   * @param commit what was measured
-   */
-  String pageLine(Metric metric, String commit) {
+  /** Returns the line of a metric for the {@link Page}. */
+  String pageLine(Metric metric) {
     int samples = measurements.all(metric, Contender.STARLING).size();
-    return "%s %s | %s | %s, %d |"
+    return "%s %s | %s | %d |"
         .formatted(
             firstCell(metric),
             cell(metric, Contender.STARLING),
             others(metric, peer -> cell(metric, peer)),
-            commit,
             samples);
   }
 
@@ -77,11 +72,11 @@ final class Report {
 
   private String others(Metric metric, Function<Contender, String> figure) {
     return peers(metric)
-        .map(peer -> peer.title() + " " + figure.apply(peer) + standing(metric, peer))
+        .map(peer -> peer.title() + " " + standing(metric, peer) + ": " + figure.apply(peer))
         .collect(Collectors.joining("; "));
   }
 
-  /** Returns the remark for a peer that is not behind in all samples. */
+  /** Says how a peer compares. A difference counts only if all samples show it. */
   private String standing(Metric metric, Contender peer) {
     boolean someBetter = false;
     boolean someWorse = false;
@@ -91,7 +86,16 @@ final class Report {
         someWorse |= metric.timesBetter(ours, theirs) <= 1;
       }
     }
-    return !someWorse ? "" : someBetter ? ", level" : Page.AHEAD;
+    if (someBetter && someWorse) {
+      return "is about equal";
+    }
+    if (metric.unit().equals("times")) {
+      return someWorse ? "is better" : "is worse";
+    }
+    if (metric.unit().contains("B") && !metric.moreIsBetter()) {
+      return someWorse ? "needs less" : "needs more";
+    }
+    return someWorse ? "is faster" : "is slower";
   }
 
   private String median(Metric metric, Contender contender) {

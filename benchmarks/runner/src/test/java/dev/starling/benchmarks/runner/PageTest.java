@@ -13,28 +13,35 @@ import org.junit.jupiter.api.Test;
 class PageTest {
   private static final String PAGE =
       """
-      | a (1) | 1 | old, 2 |
-      | a (1) b | 1 | older, 2 |
+      | work | Starling |
+      | --- | --- |
+      | a (1) | 1 |
+      | a (1) b | 1 |
+      | c | 1 |
 
       - Commit old: one machine
       - Commit older: another
+        - a (1)
+
+      | c | of another table |
       """;
 
   @Test
   void replacesOnlyTheMeasuredLinesAndTheirSetup() {
-    List<String> lines = List.of("| a (1) | $2 | new, 1 |", "| unpublished | 3 | new, 1 |");
+    List<String> lines = List.of("| a (1) | $2 |", "| unpublished | 3 |");
     String updated = Page.update(PAGE, lines, "new", "$1");
 
-    assertEquals(
-        """
-        | a (1) | $2 | new, 1 |
-        | a (1) b | 1 | older, 2 |
-
-        - Commit new: $1
-        - Commit older: another
-        """,
-        updated);
+    assertEquals(PAGE.replace("(1) | 1", "(1) | $2").replace("older: another", "new: $1"), updated);
     assertEquals(updated, Page.update(updated, lines, "new", "$1"));
+  }
+
+  @Test
+  void aCompleteRunIsNamedOnce() {
+    List<String> lines = List.of("| a (1) | 1 |", "| a (1) b | 1 |", "| c | 1 |");
+
+    assertEquals(
+        PAGE.replaceAll("(?s)old:.*- a \\(1\\)", "new: here"),
+        Page.update(PAGE, lines, "new", "here"));
   }
 
   @Test
@@ -45,12 +52,12 @@ class PageTest {
   @Test
   void theReadmeKeepsALineInWhichAPeerIsAhead() {
     String head = "| work | Starling | others |\n| --- | --- | --- |\n";
-    String readme = head + "| a | 1 | P 2, ahead |\n\nText, ahead\n";
-    String behind = "| b | 1 | Q 2, ahead |";
+    String readme = head + "| a | 1 | P is faster: 2 |\n\nText is faster: 1\n";
+    String behind = "| b | 1 | Q needs less: 2 |";
 
     assertEquals(readme, Page.updateReadme(readme, List.of(behind)));
     assertEquals(
-        head + "| a | 3 | P 2 |\n" + behind + "\n\nText, ahead\n",
+        head + "| a | 3 | P 2 |\n" + behind + "\n\nText is faster: 1\n",
         Page.updateReadme(readme, List.of("| a | 3 | P 2 |", behind)));
   }
 

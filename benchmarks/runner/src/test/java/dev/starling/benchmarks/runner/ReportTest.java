@@ -57,11 +57,11 @@ class ReportTest {
     String work = Report.firstCell(Metric.FAILOVER);
     assertEquals(
         work
-            + " 60 (50–70) | Pekko 80 (71–90); JGroups 80 (70–90), level;"
-            + " Hazelcast 20 (10–49), ahead | abc, 3 |",
-        report.pageLine(Metric.FAILOVER, "abc"));
+            + " 60 (50–70) | Pekko is slower: 80 (71–90); JGroups is about equal: 80 (70–90);"
+            + " Hazelcast is faster: 20 (10–49) | 3 |",
+        report.pageLine(Metric.FAILOVER));
     assertEquals(
-        work + " 60 | Pekko 80; JGroups 80, level; Hazelcast 20, ahead |",
+        work + " 60 | Pekko is slower: 80; JGroups is about equal: 80; Hazelcast is faster: 20 |",
         report.readmeLine(Metric.FAILOVER));
   }
 
