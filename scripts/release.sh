@@ -104,8 +104,11 @@ check_files() {
   done
 }
 
-# Prints the first block of the README in a language.
-readme_block() { awk -v fence="\`\`\`$1" '$0 == "```" && inside { exit } inside; $0 == fence { inside = 1 }' README.md; }
+# Prints the last block of the README in a language.
+readme_block() {
+  awk -v fence="\`\`\`$1" '$0 == "```" { inside = 0 } inside { text = text $0 "\n" } $0 == fence { inside = 1; text = "" }
+    END { printf "%s", text }' README.md
+}
 
 # Builds and runs the first program of the README as a user does: outside the repository, without the artifacts of other
 # builds, and both on the class path and on the module path.

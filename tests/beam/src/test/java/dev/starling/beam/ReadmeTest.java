@@ -1,5 +1,6 @@
 package dev.starling.beam;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +28,22 @@ class ReadmeTest {
   @TempDir Path folder;
 
   @Test
+  void theOpeningLinesCompile() throws Exception {
+    String readme = Files.readString(Path.of("..", "..", "README.md"));
+    String source =
+        """
+    import dev.starling.core.api.Quorum;
+    import dev.starling.discovery.gossip.Gossip;
+    import dev.starling.swarm.*;
+    import java.time.Duration;
+    class Opening { void run() throws InterruptedException { %s } }
+    """
+            .formatted(readme.split("```(java)?\n", 3)[1]);
+
+    assertDoesNotThrow(() -> DocumentedProgram.compile("Opening", source, folder));
+  }
+
+  @Test
   void firstProgramFormsASwarmOfTwo() throws Exception {
     Matcher program = JAVA.matcher(Files.readString(Path.of("..", "..", "README.md")));
     assertTrue(program.find(), "the README has a program");
@@ -45,6 +62,8 @@ class ReadmeTest {
       a.type("hello");
       a.awaitLine("Leader: " + a.leader().orElseThrow());
       b.awaitLine("SharedChanged\\[.*hello.*");
+      b.type("again");
+      a.awaitLine("SharedChanged\\[.*hello again.*");
 
       assertEquals(0, b.pressEnter());
       a.awaitLine("NodeDown\\[.*node=b@127.0.0.1, reason=LEFT\\]");
