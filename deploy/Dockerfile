@@ -2,7 +2,8 @@
 FROM maven:3-eclipse-temurin-17 AS build
 WORKDIR /src
 COPY . .
-RUN scripts/package.sh --archive && mkdir /opt/starling && \
+# Git reads the commit only if these folders exist.
+RUN mkdir -p .git/objects .git/refs && scripts/package.sh --archive && mkdir /opt/starling && \
     tar -xzf target/packages/starling-*.tar.gz -C /opt/starling --strip-components 1
 
 FROM debian:bookworm-slim

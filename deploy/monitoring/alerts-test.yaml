@@ -278,3 +278,41 @@ tests:
               runbook: docs/operations/alerts.md#starlingnodedown
       - eval_time: 15m
         alertname: StarlingNodeDown
+
+  - name: builds of one version differ by their commit
+    interval: 1m
+    input_series:
+      - series: starling_info{job="same", instance="a", node="app@a", version="1"}
+        values: 1x70
+      - series: starling_build_info{job="same", instance="a", version="1", commit="aaaaaaaa"}
+        values: 1x70
+      - series: starling_info{job="same", instance="b", node="app@b", version="1"}
+        values: 1x70
+      - series: starling_build_info{job="same", instance="b", version="1", commit="aaaaaaaa"}
+        values: 1x70
+      - series: starling_info{job="mixed", instance="a", node="app@a", version="1"}
+        values: 1x70
+      - series: starling_build_info{job="mixed", instance="a", version="1", commit="aaaaaaaa"}
+        values: 1x70
+      - series: starling_info{job="mixed", instance="b", node="app@b", version="1"}
+        values: 1x70
+      - series: starling_build_info{job="mixed", instance="b", version="1", commit="bbbbbbbb"}
+        values: 1x70
+      - series: starling_info{job="earlier", instance="a", node="app@a", version="1"}
+        values: 1x70
+      - series: starling_build_info{job="earlier", instance="a", version="1", commit="aaaaaaaa"}
+        values: 1x70
+      - series: starling_info{job="earlier", instance="b", node="app@b", version="1"}
+        values: 1x70
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: StarlingVersionsDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, job: mixed}
+            exp_annotations:
+              summary: The nodes of mixed run 2 versions of Starling.
+              runbook: docs/operations/alerts.md#starlingversionsdiffer
+          - exp_labels: {severity: warning, job: earlier}
+            exp_annotations:
+              summary: The nodes of earlier run 2 versions of Starling.
+              runbook: docs/operations/alerts.md#starlingversionsdiffer

@@ -234,7 +234,10 @@ groups:
           runbook: docs/operations/alerts.md#starlingproblem
 
       - alert: StarlingVersionsDiffer
-        expr: count by (namespace, job) (count by (namespace, job, version) (starling_info)) > 1
+        # Earlier releases have only starling_info.
+        expr: |
+          count by (namespace, job) (count by (namespace, job, version, commit) (
+            starling_build_info or on (namespace, job, instance) starling_info)) > 1
         for: 1h
         labels:
           severity: warning

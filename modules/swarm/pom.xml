@@ -45,6 +45,43 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Records the commit, or the property starling.commit. Neither Git nor a repository is required. -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <!-- The plugin resolves the dependencies of tests, which do not exist earlier. -->
+            <phase>test-compile</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property file="${project.basedir}/archive.properties"/>
+                <condition property="starling.commit" value="${archived.commit}">
+                  <matches string="${archived.commit}" pattern="^[0-9a-f]+$"/>
+                </condition>
+                <!-- Names the repository, or Git would find that of another project around these sources. -->
+                <exec executable="git" failifexecutionfails="false" outputproperty="starling.commit" errorproperty="git.error">
+                  <arg value="--git-dir=${project.basedir}/../../.git"/>
+                  <arg line="rev-parse --verify HEAD"/>
+                </exec>
+                <property name="starling.commit" value=""/>
+                <echo file="${project.build.directory}/commit.properties" message="commit=${starling.commit}"/>
+                <!-- Only a change makes the jar outdated. -->
+                <property name="folder" value="${project.build.outputDirectory}/dev/starling/swarm/internal"/>
+                <copy todir="${folder}" overwrite="true">
+                  <fileset file="${project.build.directory}/commit.properties">
+                    <different targetdir="${folder}"/>
+                  </fileset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -91,13 +92,17 @@ final class OptionReader {
       }
     }
     separateFencingToken(command);
-    addAbsent(given, fromFiles(command, accepting, files));
+    List<String> emptyFiles = new ArrayList<>();
+    addAbsent(given, fromFiles(command, accepting, files, emptyFiles::add));
     if (!accepting.equals(command)) {
       CommandLine called = command;
       given.removeIf(setting -> find(called, setting.option().longestName()) == null);
       moveTo(called);
     }
     addAbsent(given, fromEnvironment(command));
+    for (String file : emptyFiles) {
+      warn(command, "@" + file + " contains no options; what is not set elsewhere has its default");
+    }
     for (String warning : UnknownVariables.warnings(command, environment)) {
       warn(command, warning);
     }
@@ -215,11 +220,15 @@ final class OptionReader {
   }
 
   private static List<Setting> fromFiles(
-      CommandLine command, CommandLine accepting, List<String> files) {
+      CommandLine command, CommandLine accepting, List<String> files, Consumer<String> ifEmpty) {
     List<Setting> settings = new ArrayList<>();
     for (String file : files) {
       try {
-        settings.addAll(OptionFile.read(file, accepting));
+        List<Setting> ofFile = OptionFile.read(file, accepting);
+        if (ofFile.isEmpty()) {
+          ifEmpty.accept(file);
+        }
+        settings.addAll(ofFile);
       } catch (IOException | IllegalArgumentException e) {
         throw new ParameterException(command, String.valueOf(e.getMessage()), e);
       }

@@ -7,23 +7,28 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
 import dev.starling.core.api.Voters;
 import dev.starling.crdt.HybridClock;
+import dev.starling.erldist.connection.ConnectException;
+import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.server.json.VotersAdvice;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.SwarmNode;
+import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -40,6 +45,8 @@ public final class Doctor {
 
   private static final Duration CALL = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 20;
+  private static final Set<ConnectFailure> NO_ANSWER =
+      Set.of(ConnectFailure.EPMD_UNREACHABLE, ConnectFailure.UNREACHABLE, ConnectFailure.TIMEOUT);
 
   private final Swarm swarm;
   private final Consumer<CheckResult> findings;
@@ -75,6 +82,9 @@ public final class Doctor {
         break;
       }
     }
+    if (found.stream().noneMatch(NodeHealth::connected)) {
+      diagnose(NetworkDiagnosis::whyIsolated).ifPresent(why -> report(false, "network", why));
+    }
     if (found.isEmpty()) {
       report(false, "found", "no other node; name one to find out why: starling doctor APP@HOST");
     }
@@ -97,10 +107,8 @@ public final class Doctor {
         report(
             false,
             "discovery",
-            ("does not find %s within %d s; both nodes need the same --strategy with the same"
-                    + " options, and gossip needs a network that passes multicast; instead, you can"
-                    + " name the node: --strategy epmd --hosts %s")
-                .formatted(node, SEARCH.toSeconds(), node));
+            "does not find %s within %d s; %s"
+                .formatted(node, SEARCH.toSeconds(), whyNotFound(node)));
       }
       Supplier<ErlNode> bareNodes = swarm instanceof SwarmNode real ? real.bareNodes() : null;
       checkClock(node);
@@ -110,6 +118,24 @@ public final class Doctor {
         findings.accept(new PacketCheck(bareNodes, node.toString()).run());
       }
     }
+  }
+
+  private String whyNotFound(NodeName node) {
+    boolean gossips =
+        swarm.strategies().stream().anyMatch(it -> it.strategy().startsWith("gossip"));
+    return diagnose(network -> network.whyNotFound(node.toString()))
+        .orElse(
+            "both nodes need the same --strategy with the same options"
+                + (gossips ? ", and gossip needs a network that passes multicast" : "")
+                + "; instead, you can name the node: --strategy epmd --hosts "
+                + node);
+  }
+
+  /** Returns the first answer that a strategy of discovery has. */
+  private Optional<String> diagnose(Function<NetworkDiagnosis, Optional<String>> question) {
+    return swarm instanceof SwarmNode real
+        ? real.diagnoses().stream().map(question).flatMap(Optional::stream).findFirst()
+        : Optional.empty();
   }
 
   /** Returns whether discovery has found a node that cannot be connected. */
@@ -171,8 +197,26 @@ public final class Doctor {
       report(true, "connection", "works: EPMD, port and cookie are right");
       return true;
     } catch (ExecutionException | TimeoutException e) {
-      report(false, "connection", Causes.describe(e));
+      report(false, "connection", whyNotConnected(node, e));
       return false;
+    }
+  }
+
+  /** What a host has answered, such as a wrong cookie, counts more than a strategy's opinion. */
+  private String whyNotConnected(NodeName node, Exception failure) throws InterruptedException {
+    Optional<String> known = diagnose(network -> network.whyUnreachable(node.toString()));
+    return known.isPresent() && isSilent(node) ? known.get() : Causes.describe(failure);
+  }
+
+  /** Replaces the doctor's node by a bare one, whose dial tells the kind of its failure. */
+  private boolean isSilent(NodeName node) throws InterruptedException {
+    Supplier<ErlNode> bareNodes = ((SwarmNode) swarm).bareNodes();
+    swarm.close();
+    try (ErlNode bare = bareNodes.get()) {
+      bare.connect(node.toString()).toCompletableFuture().get();
+      return false;
+    } catch (ExecutionException e) {
+      return e.getCause() instanceof ConnectException dial && NO_ANSWER.contains(dial.failure());
     }
   }
 

@@ -1,19 +1,24 @@
 package dev.starling.app.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.discovery.gossip.Gossip;
+import dev.starling.discovery.tailscale.FakeCommand;
+import dev.starling.discovery.tailscale.StatusJson;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,5 +142,45 @@ class DoctorCommandTest {
     assertTrue(run.out().contains("ok     found       b@127.0.0.1\n"), run.out() + run.err());
     assertEquals(2, doctor(gossipPort, "--voter", "3").exitCode());
     assertEquals(2, doctor(gossipPort, "--voters").exitCode());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "b@127.0.0.9 | false | \"Online\": true | connection | TS_USERSPACE=false",
+        "b@127.0.0.9 | true | \"Online\": false | connection | machine of b@127.0.0.9 as offline",
+        "x@127.0.0.1 | false | \"Online\": true | connection | does not know x@127.0.0.1",
+        "b@127.0.0.1 | true | \"Online\": false | discovery | machine of b@127.0.0.1 as offline",
+        "b@127.0.0.1 | true | \"Online\": true | discovery | it looks for a@127.0.0.1"
+      })
+  void namesTheCauseThatTailscaleKnows(
+      String target,
+      boolean tun,
+      String fields,
+      String subject,
+      String advice,
+      @TempDir Path directory)
+      throws IOException {
+    String host = target.substring(2);
+    FakeCommand tailscale = new FakeCommand(directory);
+    tailscale.answers(
+        StatusJson.running()
+            .machine("b", fields, host)
+            .toString()
+            .replace("\"TUN\": true", "\"TUN\": " + tun));
+
+    String out =
+        doctor(
+                gossipPort,
+                target,
+                "--cookie=right",
+                "--strategy=tailscale",
+                "--tailscale-cli=" + tailscale.executable())
+            .out();
+
+    assertTrue(
+        out.lines().anyMatch(it -> it.startsWith("WRONG  " + subject) && it.contains(advice)), out);
+    assertFalse(out.contains("firewall") || out.contains("multicast"), out);
   }
 }

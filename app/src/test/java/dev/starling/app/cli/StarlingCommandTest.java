@@ -3,9 +3,12 @@ package dev.starling.app.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StarlingCommandTest {
   @Test
@@ -32,7 +35,9 @@ class StarlingCommandTest {
     Run help = Run.of("node", "--help");
 
     assertEquals(0, version.exitCode());
-    assertTrue(version.out().matches("starling \\d+\\.\\d+\\.\\d+\\S*\n"), version.out());
+    assertTrue(
+        version.out().matches("starling \\d+\\.\\d+\\.\\d+\\S*( \\(commit [0-9a-f]{8}\\))?\n"),
+        version.out());
     assertEquals(0, help.exitCode());
     assertTrue(help.out().startsWith("Usage: starling node [OPTIONS]"), help.out());
   }
@@ -46,5 +51,15 @@ class StarlingCommandTest {
     assertTrue(
         completion.out().contains("'--gossip-port'"),
         "the options of the command node are completed");
+  }
+
+  @Test
+  void warnsOfAFileWithoutOptions(@TempDir Path directory) throws Exception {
+    Path file = directory.resolve("options");
+    for (String text : List.of("", "\n# --voters=3\n", "--voters=3\n")) {
+      Files.writeString(file, text);
+      String err = Run.of("node", "@" + file, "--lease=never").err();
+      assertEquals(!text.startsWith("--"), err.contains("@" + file + " contains no options"), err);
+    }
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.ShardGroup;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.Requester;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -150,9 +151,8 @@ public final class SwarmEndpoint {
       return new WebEndpointResponse<>(Map.of("error", "set " + ACCESS + "=unrestricted"), 403);
     }
     try {
-      swarm
-          .topology()
-          .resetVoters()
+      new Requester("a client of the actuator")
+          .asks(swarm.topology()::resetVoters)
           .toCompletableFuture()
           .orTimeout(RESET_SECONDS, TimeUnit.SECONDS)
           .join();

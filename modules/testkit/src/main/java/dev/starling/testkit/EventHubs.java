@@ -103,7 +103,12 @@ final class EventHubs {
               writes,
               this::advanceUntilDone);
       this.locks =
-          new Locks(new ProcessAccess(process, hubs), this::now, writes, this::advanceUntilDone);
+          new Locks(
+              process.config().node(),
+              new ProcessAccess(process, hubs),
+              this::now,
+              writes,
+              this::advanceUntilDone);
       this.shards = new ShardGroups(locks, tasks, line -> {});
       Handlers handlers = inbox.takeStored(() -> process.now().nanos(), due::add, this::concluded);
       this.outbox =

@@ -15,6 +15,7 @@ import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.SwarmException;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -87,7 +88,12 @@ public final class DoctorCommand extends AppCommand {
     SwarmBuilder builder = Swarm.builder();
     identity.applyTo(builder);
     tls.applyTo(builder);
-    discovery.applyTo(builder);
+    // Strategies that look for nodes named like their own would look for other doctors.
+    String basename =
+        identity.basename().isEmpty() && node != null
+            ? node.toString().split("@", 2)[0]
+            : identity.basename();
+    discovery.applyTo(builder, basename.isEmpty() ? Map.of() : Map.of("node-basename", basename));
     if (!identity.hasCommonPort()) {
       // The port in the settings belongs to the node on this machine.
       builder.distPort(0);

@@ -82,6 +82,10 @@ public final class NodesCommand extends AppCommand {
     List<String> headings =
         new ArrayList<>(
             List.of("NODE", "KIND", "STATUS", "LAST", "AVG", "P50", "P99", "LOSS", "SEEN"));
+    boolean hasCommits = nodes.valueStream().anyMatch(node -> node.hasNonNull("commit"));
+    if (hasCommits) {
+      headings.add("COMMIT");
+    }
     if (nodes.valueStream().anyMatch(node -> !node.path("tags").isEmpty())) {
       headings.add("TAGS");
     }
@@ -89,17 +93,23 @@ public final class NodesCommand extends AppCommand {
     long now = System.currentTimeMillis();
     for (JsonNode node : nodes) {
       String status = node.path("status").asString();
-      table.row(
-          node.path("node").asString(),
-          node.path("leaf").asBoolean(false) ? "leaf" : node.path("kind").asString(),
-          status,
-          millis(node.path("lastRttMs")),
-          millis(node.path("avgRttMs")),
-          millis(node.path("p50RttMs")),
-          millis(node.path("p99RttMs")),
-          "%.0f %%".formatted(node.path("loss").asDouble() * 100),
-          ago(now - node.path("lastSeenMs").asLong()),
-          TagFilter.text(node.path("tags")));
+      List<String> cells =
+          new ArrayList<>(
+              List.of(
+                  node.path("node").asString(),
+                  node.path("leaf").asBoolean(false) ? "leaf" : node.path("kind").asString(),
+                  status,
+                  millis(node.path("lastRttMs")),
+                  millis(node.path("avgRttMs")),
+                  millis(node.path("p50RttMs")),
+                  millis(node.path("p99RttMs")),
+                  "%.0f %%".formatted(node.path("loss").asDouble() * 100),
+                  ago(now - node.path("lastSeenMs").asLong())));
+      if (hasCommits) {
+        cells.add(node.hasNonNull("commit") ? node.path("commit").asString() : "-");
+      }
+      cells.add(TagFilter.text(node.path("tags")));
+      table.row(cells.toArray(String[]::new));
       table.paint(2, Colors.of(status));
     }
     table.print(out);

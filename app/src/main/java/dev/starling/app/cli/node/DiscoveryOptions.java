@@ -212,9 +212,14 @@ public final class DiscoveryOptions {
    * @throws IllegalArgumentException if {@code none} is combined with other strategies
    */
   public void applyTo(SwarmBuilder builder) {
+    applyTo(builder, Map.of());
+  }
+
+  /** Same, with values for options of the strategies that the user has not given. */
+  public void applyTo(SwarmBuilder builder, Map<String, String> defaults) {
     builder.forgetAfter(forgetAfter).discoveryGrace(discoveryGrace);
     for (RawTopology raw : rawTopologies) {
-      builder.discovery(raw.strategy(), raw.options());
+      builder.discovery(raw.strategy(), withDefaults(raw.options(), defaults));
     }
     if (strategies.equals(List.of(NONE))) {
       return;
@@ -224,8 +229,15 @@ public final class DiscoveryOptions {
           "--strategy: 'none' is not usable beside others; accepted: either none or strategies");
     }
     for (String strategy : chosen()) {
-      builder.discovery(strategy, given());
+      builder.discovery(strategy, withDefaults(given(), defaults));
     }
+  }
+
+  private static Map<String, String> withDefaults(
+      Map<String, String> options, Map<String, String> defaults) {
+    Map<String, String> all = new LinkedHashMap<>(options);
+    defaults.forEach(all::putIfAbsent);
+    return all;
   }
 
   /** Returns a warning for each option that its strategies do not read, or that is doubtful. */

@@ -158,6 +158,11 @@ public final class IdentityOptions {
     return at < 0 ? "" : given.substring(at);
   }
 
+  /** Returns the part of the name before the @; empty if no name is given. */
+  public String basename() {
+    return name == null ? "" : name.split("@", 2)[0];
+  }
+
   /** Returns whether --dist-port is also the port of all other nodes. */
   public boolean hasCommonPort() {
     return epmd == EpmdMode.NONE;

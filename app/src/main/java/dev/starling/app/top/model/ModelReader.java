@@ -76,7 +76,7 @@ public final class ModelReader {
     JsonNode process = node.path("process");
     return process.isObject()
         ? new ProcessRow(
-            text(process, "version"),
+            node.hasNonNull("commit") ? text(node, "commit") : text(process, "version"),
             process.path("uptimeMs").asLong(0),
             process.path("heapUsed").asLong(0),
             number(process, "cpu"))

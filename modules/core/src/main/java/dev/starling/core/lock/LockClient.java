@@ -35,6 +35,11 @@ public final class LockClient {
   /** The cause of the loss of a lease that its node still renews until it is closed. */
   public static final String LEAVING = "this node is leaving the swarm";
 
+  /** What a program that builds and closes its node can do if a lock is refused for that reason. */
+  public static final String SHUTDOWN_ADVICE =
+      "a program that needs locks while it stops must set handOverOnShutdown(false), and close"
+          + " the swarm last";
+
   static final int MAX_CLAIMS = 4_096;
   private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
@@ -612,10 +617,7 @@ public final class LockClient {
   }
 
   private static LockException leavingFailure() {
-    return new LockException(
-        Reason.UNAVAILABLE,
-        "this node is leaving the swarm; a program that needs locks while it stops must set"
-            + " handOverOnShutdown(false), and close the swarm last");
+    return new LockException(Reason.UNAVAILABLE, LEAVING + "; " + SHUTDOWN_ADVICE);
   }
 
   /** Returns whether the program holds no lock, and waits for no answer. */

@@ -50,7 +50,7 @@ public sealed interface SessionMessage extends Message {
    * @param incarnation distinguishes the sender's process from earlier ones with the same node
    *     name, microseconds
    * @param seen the highest incarnation of the receiver's node name that the sender knows
-   * @param release the sender's version of Starling
+   * @param release the sender's version of Starling, followed by + and its commit if known
    * @param features protocol features that the sender supports beyond version 1
    * @param swarm the name of the sender's swarm; empty if it has none
    * @param labels those of the sender; null if it has none, or sends them later

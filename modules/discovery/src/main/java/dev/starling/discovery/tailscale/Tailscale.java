@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,13 +79,11 @@ public final class Tailscale implements DiscoveryStrategy {
   @Override
   public DiscoveryStrategy.Running start(DiscoveryContext context) {
     Poller.Timing timing = Poller.Timing.forSourceWithTimeout(pollInterval, timeout);
-    String localNode = context.localNode();
-    return Poller.start(NAME, timing, context, found -> poll(localNode, found));
+    return new TailscaleSearch(this, timing, context);
   }
 
-  private void poll(String localNode, Consumer<String> found)
-      throws IOException, InterruptedException {
-    namesOf(source().read(timeout), localNode).forEach(found);
+  TailscaleStatus readStatus() throws IOException, InterruptedException {
+    return source().read(timeout);
   }
 
   private StatusSource source() {
@@ -110,16 +107,24 @@ public final class Tailscale implements DiscoveryStrategy {
               ? "Tailscale's answer has no BackendState"
               : "Tailscale is not running: its state is \"" + state + "\"; see tailscale up");
     }
-    String basename = Basename.orDefault(nodeBasename, localNode);
     List<String> names = new ArrayList<>();
     for (TailscaleStatus.Peer peer : status.peers()) {
-      String host = fits(peer) ? hostOf(peer, Hosts.hasIpv6Address(localNode)) : "";
-      String name = basename + "@" + host;
-      if (!host.isEmpty() && !name.equals(localNode)) {
+      String name = fits(peer) ? nameOf(peer, localNode) : "";
+      if (!name.isEmpty() && !name.equals(localNode)) {
         names.add(name);
       }
     }
     return names;
+  }
+
+  /** Returns the name of the node on a machine; empty if that has neither a name nor an address. */
+  String nameOf(TailscaleStatus.Peer peer, String localNode) {
+    String host = hostOf(peer, Hosts.hasIpv6Address(localNode));
+    return host.isEmpty() ? "" : Basename.orDefault(nodeBasename, localNode) + "@" + host;
+  }
+
+  boolean hasWantedTag(TailscaleStatus.Peer peer) {
+    return tags.isEmpty() || peer.tags().stream().anyMatch(tags::contains);
   }
 
   private boolean fits(TailscaleStatus.Peer peer) {
@@ -127,7 +132,7 @@ public final class Tailscale implements DiscoveryStrategy {
         && !peer.expired()
         && !peer.foreign()
         && !peer.dnsName().endsWith(PROVIDER_SUFFIX)
-        && (tags.isEmpty() || peer.tags().stream().anyMatch(tags::contains));
+        && hasWantedTag(peer);
   }
 
   /**

@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param backendState {@code Running} if this machine is connected to the network; null if absent
  * @param peers the other machines
+ * @param hasInterface false with userspace networking; true if absent
+ * @param online whether this machine reaches the control server; true if absent
  */
-record TailscaleStatus(@Nullable String backendState, List<Peer> peers) {
+record TailscaleStatus(
+    @Nullable String backendState, List<Peer> peers, boolean hasInterface, boolean online) {
   /** Enough for well over 10,000 machines. */
   static final int MAX_BYTES = 32 << 20;
 
@@ -51,17 +54,21 @@ record TailscaleStatus(@Nullable String backendState, List<Peer> peers) {
     Reading reading = new Reading();
     JsonReader.readObject(new BoundedInput(in, MAX_BYTES), reading::field);
     List<Peer> peers = reading.peers.stream().map(peer -> peer.toPeer(reading.suffix)).toList();
-    return new TailscaleStatus(reading.backendState, peers);
+    return new TailscaleStatus(reading.backendState, peers, reading.hasInterface, reading.online);
   }
 
   private static final class Reading {
     private final List<PeerReading> peers = new ArrayList<>();
     private String suffix = "";
+    private boolean hasInterface = true;
+    private boolean online = true;
     private @Nullable String backendState;
 
     void field(JsonReader json, String name) {
       switch (name) {
         case "BackendState" -> backendState = json.text();
+        case "TUN" -> hasInterface = json.bool(true);
+        case "Self" -> online = new PeerReading().read(json).online;
         // Old releases have only the first, which is deprecated.
         case "MagicDNSSuffix" -> readSuffix(json, name);
         case "CurrentTailnet" -> json.object(inner -> readSuffix(json, inner));

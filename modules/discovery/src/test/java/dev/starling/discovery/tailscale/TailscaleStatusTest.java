@@ -53,7 +53,8 @@ class TailscaleStatusTest {
         new TailscaleStatus.Peer("", List.of(), List.of(), true, false, false);
     TailscaleStatus.Peer odd =
         new TailscaleStatus.Peer("", List.of("100.64.0.3"), List.of(), true, false, false);
-    assertEquals(new TailscaleStatus("Running", List.of(empty, empty, odd)), read(json));
+    assertEquals(
+        new TailscaleStatus("Running", List.of(empty, empty, odd), true, true), read(json));
   }
 
   @ParameterizedTest

@@ -147,7 +147,7 @@ class TailscaleTest {
             IOException.class,
             () ->
                 Tailscale.defaults()
-                    .namesOf(new TailscaleStatus(null, List.of()), "app@100.64.0.1"));
+                    .namesOf(new TailscaleStatus(null, List.of(), true, true), "app@100.64.0.1"));
     assertEquals("Tailscale's answer has no BackendState", e.getMessage());
   }
 

@@ -11,6 +11,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.Build;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -80,6 +81,12 @@ final class SwarmMeters {
         "starling.info",
         "Version of Starling and name of this node; always 1",
         Tags.of("version", swarm.self().version(), "node", swarm.self().name()),
+        () -> 1);
+    String commit = Build.commitOf(swarm, swarm.self().name());
+    gauge(
+        "starling.build.info",
+        "Version and commit of Starling; always 1",
+        Tags.of("version", swarm.self().version(), "commit", commit == null ? "unknown" : commit),
         () -> 1);
     gauge(
         "starling.commander.known",

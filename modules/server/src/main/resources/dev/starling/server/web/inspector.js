@@ -106,7 +106,7 @@ function ofNode(id) {
       node.link ? count(node.link.sent) : null, node.link ? count(node.link.dropped) : null,
       isSelf ? "serves this page" : node.lastSeenMs ? `${age(store.now() - node.lastSeenMs)} ago` : "never",
       clock(isSelf ? self.startedAt : node.joinedAt),
-      load?.version, load ? age(load.uptimeMs) : null,
+      [load?.version, node.commit].filter(Boolean).join(" ") || null, load ? age(load.uptimeMs) : null,
       load ? `${bytes(load.heapUsed)} of ${bytes(load.heapMax)}` : null,
       load && load.cpu !== null ? percent(load.cpu) : null, isSelf ? self.incarnation : node.incarnation, birth,
     ]);

@@ -48,7 +48,7 @@ function draw() {
   const figure = COLUMNS[sortedBy];
   const nodes = store
     .members()
-    .filter((node) => [node.node, node.status, node.role, node.quality, kindOf(node), node.process?.version, ...tagTexts(node)].join(" ").toLowerCase().includes(wanted))
+    .filter((node) => [node.node, node.status, node.role, node.quality, kindOf(node), node.process?.version, node.commit, ...tagTexts(node)].join(" ").toLowerCase().includes(wanted))
     .sort((a, b) => compare(figure(a), figure(b)) || compare(a.node, b.node));
   if (isReversed) nodes.reverse();
   keyed(byId("nodes-rows"), nodes, (node) => node.node, create, update);
@@ -143,7 +143,7 @@ function update(row, node) {
   if (tags.length > SHOWN_TAGS) tags.push(`${tags.splice(SHOWN_TAGS - 1).length} more`);
   keyed(parts.tags, tags, (tag) => tag, (tag) => h("span", { class: "tag", title: tag }, tag), () => {});
   const load = node.process;
-  setText(parts.version, load?.version ?? "");
+  setText(parts.version, node.commit ?? load?.version ?? "");
   setText(parts.heap, bytes(load?.heapUsed));
   setAttribute(parts.memory, "title", load ? `${bytes(load.heapUsed)} of ${bytes(load.heapMax)} heap memory` : null);
   setAttribute(parts.memory, "data-alarm", load && load.heapUsed > 0.9 * load.heapMax);

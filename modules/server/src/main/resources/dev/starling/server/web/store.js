@@ -85,6 +85,7 @@ class Store {
         via: null,
         quality: null,
         link: null,
+        commit: this.self.commit ?? null,
         process: this.self.process ?? null,
         tags: this.self.tags,
         rttHistoryMs: [],

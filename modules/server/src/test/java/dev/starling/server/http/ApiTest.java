@@ -50,7 +50,7 @@ class ApiTest {
             .replaceFirst("\"uptimeMs\":\\d+", "\"uptimeMs\":0")
             .replaceFirst(",\"process\":.*?}", "");
     assertEquals(
-        "{\"name\":\"app@127.0.0.1\",\"kind\":\"starling\",\"version\":\"1.2.3\",\"startedAt\":5000,"
+        "{\"name\":\"app@127.0.0.1\",\"kind\":\"starling\",\"version\":\"1.2.3\",\"commit\":null,\"startedAt\":5000,"
             + "\"uptimeMs\":0,\"role\":\"wingmate\",\"incarnation\":\"1763823456789012\","
             + "\"creation\":4294967295,\"hidden\":false,\"problems\":[{\"since\":7000,\"kind\":\"peer\",\"subject\":\"c@h\",\"text\":\"the"
             + " cookies differ\",\"code\":\"peer\"}],"
@@ -68,11 +68,11 @@ class ApiTest {
         "[{\"node\":\"b@h\",\"kind\":\"starling\",\"status\":\"healthy\",\"avgRttMs\":1.0,"
             + "\"lastRttMs\":0.5,\"p50RttMs\":0.5,\"p99RttMs\":1.5,\"rttHistoryMs\":[1.5,0.5],"
             + "\"loss\":0.25,\"lastSeenMs\":2000,\"joinedAt\":1000,\"role\":\"commander\",\"quality\":\"excellent\","
-            + "\"incarnation\":\"9007199254740993\",\"via\":null,\"process\":null,\"tags\":{},\"leaf\":false},"
+            + "\"incarnation\":\"9007199254740993\",\"via\":null,\"process\":null,\"tags\":{},\"leaf\":false,\"commit\":null},"
             + "{\"node\":\"c@h\",\"kind\":\"beam\",\"status\":\"suspect\",\"avgRttMs\":null,"
             + "\"lastRttMs\":null,\"p50RttMs\":null,\"p99RttMs\":null,\"rttHistoryMs\":[],"
             + "\"loss\":1.0,\"lastSeenMs\":1000,\"joinedAt\":1000,\"role\":null,\"quality\":\"disconnected\","
-            + "\"incarnation\":null,\"via\":\"relay@h\",\"process\":null,\"tags\":{},\"leaf\":false}]",
+            + "\"incarnation\":null,\"via\":\"relay@h\",\"process\":null,\"tags\":{},\"leaf\":false,\"commit\":null}]",
         api.get("/api/v1/nodes").body());
     String process =
         "\"process\":\\{\"version\":\"1.2.3\",\"uptimeMs\":\\d+,\"heapUsed\":\\d+,\"heapMax\":\\d+,.*\"node\":\"c@h\"";

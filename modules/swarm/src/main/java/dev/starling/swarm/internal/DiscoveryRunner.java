@@ -8,6 +8,7 @@ import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -115,6 +116,13 @@ final class DiscoveryRunner implements AutoCloseable {
         throw new SwarmException(strategy.name() + ": " + Causes.describe(e), e);
       }
     }
+  }
+
+  List<NetworkDiagnosis> diagnoses() {
+    return running.stream()
+        .filter(NetworkDiagnosis.class::isInstance)
+        .map(NetworkDiagnosis.class::cast)
+        .toList();
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.starling.erldist.term.Term;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.Subscriptions;
+import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.Set;
@@ -43,7 +44,7 @@ final class ExposedFunctions {
     }
     try {
       node.registerAsyncFunction(
-          module, function, ErlNode.ANY_ARITY, call -> call(call, implementation));
+          module, function, ErlNode.ANY_ARITY, call -> call(module, call, implementation));
     } catch (RuntimeException e) {
       names.remove(name);
       throw e;
@@ -58,8 +59,12 @@ final class ExposedFunctions {
         });
   }
 
-  private CompletionStage<Term> call(RemoteCall call, RemoteFunction implementation) {
-    String refusal = permissions.refusal(call.node(), Right.CALL);
+  private CompletionStage<Term> call(
+      String module, RemoteCall call, RemoteFunction implementation) {
+    String refusal =
+        module.equals(HostedNode.SERVER_MODULE)
+            ? permissions.silentRefusal(call.node(), Right.CALL)
+            : permissions.refusal(call.node(), Right.CALL);
     if (refusal != null) {
       throw new ErlangException(ErrorClass.ERROR, BinaryTerm.utf8(refusal));
     }

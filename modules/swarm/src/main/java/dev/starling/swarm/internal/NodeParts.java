@@ -6,6 +6,7 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.outbox.Handlers;
 import dev.starling.core.outbox.OutboxStore;
@@ -28,6 +29,7 @@ import dev.starling.swarm.internal.disk.DiskJournal;
 import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.events.ListenerExecutor;
+import dev.starling.swarm.internal.host.Build;
 import dev.starling.swarm.internal.label.Labels;
 import dev.starling.swarm.internal.leader.CommanderWatch;
 import dev.starling.swarm.internal.leader.LeaseCalls;
@@ -82,6 +84,7 @@ final class NodeParts {
 
   final BeamServers beamServers;
   final Permissions permissions;
+  final PeerCommits commits = new PeerCommits();
   final UserConnector connector;
   final MeshCompletion mesh;
   final NodeCounters counters;
@@ -194,7 +197,7 @@ final class NodeParts {
     boolean discovers = !settings.strategies().isEmpty() || !settings.namedStrategies().isEmpty();
     CoreConfig config =
         settings.coreConfig(
-            node.name(), Incarnations.creation(incarnation), Release.VERSION, discovers, leases);
+            node.name(), Incarnations.creation(incarnation), Build.OWN.text(), discovers, leases);
     StateJournal.Image kept = disk == null ? StateJournal.Image.EMPTY : disk.recoveredState();
     SwarmCore core =
         new SwarmCore(config, incarnation, kept, disk, new SplittableRandom(), transport, events);
@@ -249,7 +252,7 @@ final class NodeParts {
   Self self() {
     return new Self(
         node.name(),
-        Release.VERSION,
+        Build.OWN.version(),
         loop.incarnation(),
         node.creation(),
         settings.hidden(),
@@ -288,6 +291,9 @@ final class NodeParts {
   }
 
   private void received(String from, Message message) {
+    if (message instanceof SessionMessage.Hello hello) {
+      commits.handleHello(from, hello);
+    }
     loop.input((core, now) -> core.sessions().handleMessage(now, from, message));
   }
 

@@ -5,6 +5,7 @@ import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Readiness;
+import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.ShardGroup;
 import dev.starling.core.api.SharedKind;
@@ -43,7 +44,9 @@ import dev.starling.swarm.internal.beam.BeamErrors;
 import dev.starling.swarm.internal.beam.BeamView;
 import dev.starling.swarm.internal.disk.DiskJournal;
 import dev.starling.swarm.internal.events.ChangeLog;
+import dev.starling.swarm.internal.host.Build;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import dev.starling.swarm.internal.leader.Departure;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.outbox.OutboxThread;
@@ -186,6 +189,26 @@ public final class SwarmNode implements Swarm, HostedNode {
     return new BareNodes(settings, parts.node);
   }
 
+  /** Returns what the running strategies know of the network. */
+  public List<NetworkDiagnosis> diagnoses() {
+    return discovery.diagnoses();
+  }
+
+  @Override
+  public @Nullable String commitOf(String node) {
+    return node.equals(parts.node.name())
+        ? Build.OWN.commit()
+        : monitor()
+            .health(node)
+            .map(member -> parts.commits.of(node, member.incarnation().orElse(0)))
+            .orElse(null);
+  }
+
+  @Override
+  public boolean mayCall() {
+    return parts.permissions.allow(parts.node.name(), Right.CALL);
+  }
+
   private String describeStart() {
     Quorum quorum = settings.topology().quorum();
     String election =
@@ -193,7 +216,7 @@ public final class SwarmNode implements Swarm, HostedNode {
             ? "the lease is in a store"
             : quorum.seats() > 0 ? "voters: " + quorum.seats() : "quorum size: " + quorum.size();
     Path data = settings.dataDirectory();
-    return ("starts Starling " + Release.VERSION + " on port " + parts.node.port())
+    return ("starts Starling " + Build.OWN.describe() + " on port " + parts.node.port())
         + ("; " + election)
         + (data == null ? "; no data directory" : "; data in " + data);
   }

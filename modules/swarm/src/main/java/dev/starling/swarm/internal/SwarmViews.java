@@ -68,7 +68,7 @@ final class SwarmViews {
     this.overlay = new OverlayView(loop, events, calls);
     this.shared = new SharedData(loop, events, calls);
     this.comms = new CommsView(loop, self, inbox, calls);
-    this.locks = new Locks(loop, CoreLoop::now, calls, Locks.Waiting.REAL);
+    this.locks = new Locks(self, loop, CoreLoop::now, calls, Locks.Waiting.REAL);
     this.shards = new ShardGroups(locks, tasks, line -> ChangeLog.write(self, line));
   }
 

@@ -13,6 +13,7 @@ import dev.starling.server.json.PathId;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.LockAdvice;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,8 +184,9 @@ final class LocksEndpoint {
   private void force(Exchange exchange) throws InterruptedException {
     String name = segment(exchange, 0);
     String token = new Query(exchange).text("token");
-    if (!read(
-        WriteRequests.checked(() -> node.swarm().lock(name).forceRelease(Token.parse(token))))) {
+    Supplier<CompletionStage<Boolean>> release =
+        () -> node.swarm().lock(name).forceRelease(Token.parse(token));
+    if (!read(WriteRequests.checked(() -> exchange.requester().asks(release)))) {
       throw new ApiError(
           HttpStatus.CONFLICT, "This lock is not taken with that token, or not any more.");
     }
@@ -246,7 +249,7 @@ final class LocksEndpoint {
             case FULL -> HttpStatus.INSUFFICIENT_STORAGE;
             case UNAVAILABLE, UNSUPPORTED -> HttpStatus.SERVICE_UNAVAILABLE;
           },
-          WriteRequests.sentence(refused));
+          WriteRequests.sentence(LockAdvice.forClient(refused)));
     }
   }
 }

@@ -71,7 +71,13 @@ final class RestoreEndpoint implements Endpoint {
         throw new ApiError(HttpStatus.CONFLICT, "This node is restoring another backup.");
       }
       try {
-        apply(Restore.read(swarm, body), mode, exchange);
+        Restore restore = Restore.read(swarm, body);
+        if (mode == Restore.Mode.OVERWRITE) {
+          exchange
+              .requester()
+              .warn(swarm.self().name(), "begins to overwrite shared data with a backup");
+        }
+        apply(restore, mode, exchange);
       } catch (BackupException e) {
         throw new ApiError(
             HttpStatus.UNPROCESSABLE_CONTENT,

@@ -42,7 +42,8 @@ record VotersEndpoint(
             PATH + "/reset",
             node,
             (exchange, topology) ->
-                TopologyChange.await(topology.resetVoters(), HttpStatus.CONFLICT)));
+                TopologyChange.await(
+                    exchange.requester().asks(topology::resetVoters), HttpStatus.CONFLICT)));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.starling.server.http.transport;
 
 import dev.starling.server.json.Json;
+import dev.starling.swarm.internal.host.Requester;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -94,6 +95,16 @@ public final class Exchange {
   public boolean looksForwarded() {
     return request.protocolVersion().equals(HttpVersion.HTTP_1_0)
         || PROXY_HEADERS.stream().anyMatch(request.headers()::contains);
+  }
+
+  /** Returns the client, for the log. Anybody can send the header of a proxy, so it is a claim. */
+  public Requester requester() {
+    String client = "the HTTP client " + connection.host().getHostAddress();
+    String origin = header("X-Forwarded-For");
+    return new Requester(
+        origin != null && origin.matches("[0-9a-fA-F.:, ]{1,200}")
+            ? client + ", which claims to forward for " + origin
+            : client);
   }
 
   /** Returns whether this is a health check, which is always served. */

@@ -6,6 +6,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.Build;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public record NodeView(
     String name,
     String kind,
     String version,
+    @Nullable String commit,
     long startedAt,
     long uptimeMs,
     @Nullable String role,
@@ -72,6 +74,7 @@ public record NodeView(
         self.name(),
         "starling",
         self.version(),
+        Build.commitOf(swarm, self.name()),
         self.startedAtMillis(),
         Math.max(0, nowMillis - self.startedAtMillis()),
         swarm.topology().role().text(),

@@ -7,6 +7,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * interface answer. Nodes are asked only while a client reads the list of nodes. Thread-safe.
  */
 public final class PeerProcesses {
-  private static final String MODULE = "starling_server";
+  private static final String MODULE = HostedNode.SERVER_MODULE;
   private static final String FUNCTION = "process_info";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -68,6 +69,9 @@ public final class PeerProcesses {
    * old.
    */
   Map<String, ProcessInfo> of(List<NodeHealth> nodes) {
+    if (swarm instanceof HostedNode self && !self.mayCall()) {
+      return Map.of(); // They would refuse, and earlier releases would report it.
+    }
     Set<String> names = nodes.stream().map(NodeHealth::node).collect(Collectors.toSet());
     answers.keySet().retainAll(names);
     long now = System.nanoTime();

@@ -4,6 +4,7 @@ import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Rtt;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.Build;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,8 @@ public record PeerView(
     @Nullable String via,
     @Nullable ProcessInfo process,
     Map<String, String> tags,
-    boolean leaf) {
+    boolean leaf,
+    @Nullable String commit) {
   /** Returns all other nodes. */
   public static List<PeerView> all(Swarm swarm, PeerProcesses processes) {
     Map<String, String> roles = new HashMap<>();
@@ -48,7 +50,8 @@ public record PeerView(
                     JsonNames.of(swarm.comms().quality(health.node())),
                     known.get(health.node()),
                     tagsOf(swarm, health.node()),
-                    swarm.monitor().isLeaf(health.node())))
+                    swarm.monitor().isLeaf(health.node()),
+                    Build.commitOf(swarm, health.node())))
         .toList();
   }
 
@@ -67,7 +70,8 @@ public record PeerView(
       String quality,
       @Nullable ProcessInfo process,
       Map<String, String> tags,
-      boolean leaf) {
+      boolean leaf,
+      @Nullable String commit) {
     Rtt rtt = health.rtt();
     return new PeerView(
         health.node(),
@@ -87,7 +91,8 @@ public record PeerView(
         health.via(),
         process,
         tags,
-        leaf);
+        leaf,
+        commit);
   }
 
   private static @Nullable Double figure(Rtt rtt, long nanos) {

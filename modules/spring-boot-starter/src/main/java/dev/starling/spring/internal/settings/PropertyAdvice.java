@@ -1,6 +1,7 @@
 package dev.starling.spring.internal.settings;
 
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.LockAdvice;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,7 @@ public final class PropertyAdvice implements UnaryOperator<String> {
           Map.entry("--voters, or Quorum.majorityOf,", "--voters"),
           Map.entry("with quorumSize and", "with --quorum-size and"),
           Map.entry("hidden(true) or --hidden", "starling.hidden=true"),
+          Map.entry(LockAdvice.FOR_PROGRAM, LockAdvice.FOR_CLIENT),
           Map.entry("(join-only)", "(--join-only)"),
           Map.entry("(store-memory)", "(--store-memory)"),
           Map.entry("more store-memory", "more --store-memory"),

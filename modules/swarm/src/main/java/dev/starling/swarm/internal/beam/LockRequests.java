@@ -23,6 +23,7 @@ import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.host.LockAdvice;
 import dev.starling.swarm.internal.lock.Locks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -283,7 +284,7 @@ public final class LockRequests implements ProcessHandler {
             ERROR,
             TupleTerm.of(
                 RequestArguments.lowerCase(refused.reason()),
-                BinaryTerm.utf8(String.valueOf(refused.getMessage()))))
+                BinaryTerm.utf8(String.valueOf(LockAdvice.forClient(refused).getMessage()))))
         : Requests.error(failure);
   }
 

@@ -1,9 +1,19 @@
 package dev.starling.swarm.internal.host;
 
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Implemented by a real node. Thread-safe. */
 public interface HostedNode {
+  /** The module of the functions that HTTP interfaces call by themselves, to show other nodes. */
+  String SERVER_MODULE = "starling_server";
+
+  /** Returns the commit of this node, or of a member that has greeted it; otherwise null. */
+  @Nullable String commitOf(String node);
+
+  /** Returns whether the rights of this node let it call functions of others. */
+  boolean mayCall();
+
   /** Returns whether this node has been ready, and now lacks at most a majority or a commander. */
   boolean keepsServing();
 

@@ -17,6 +17,7 @@ import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.JobBoard;
 import dev.starling.swarm.internal.host.JobView;
+import dev.starling.swarm.internal.host.Requester;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.CoreChanges;
 import dev.starling.swarm.internal.loop.PendingCalls;
@@ -100,9 +101,13 @@ public final class TopologyView implements Topology, JobBoard {
 
   @Override
   public CompletionStage<Void> resetVoters() {
+    Requester requester = Requester.current();
     return change(
         (core, now, outcome) -> {
+          List<String> before =
+              core.topology().voters().seats().stream().map(Voters.Voter::node).toList();
           core.topology().voterAdmin(now).reset(now);
+          requester.warn(self, "has reset the voters from " + before + " to itself alone");
           outcome.accept(null);
         });
   }

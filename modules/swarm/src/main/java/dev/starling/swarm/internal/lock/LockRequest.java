@@ -5,9 +5,9 @@ import dev.starling.core.api.Token;
 import dev.starling.core.lock.Claim;
 import dev.starling.core.lock.LockTerms;
 import dev.starling.core.message.LockEntry;
-import dev.starling.core.message.LockMessage;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.internal.host.Requester;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -148,7 +148,12 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
     String sortable = token.sortable();
     CompletableFuture<Boolean> freed = locks.calls.open();
     Claim.Caller caller =
-        locks.caller(freed, answer -> answer != null && answer.result() == LockMessage.Result.DONE);
+        new ForcedRelease(
+            locks.self,
+            name(),
+            token,
+            Requester.current(),
+            locks.caller(freed, ForcedRelease::isDone));
     locks.input((client, now) -> client.force(now, name(), sortable, caller));
     return freed;
   }

@@ -14,6 +14,7 @@ import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.LockAdvice;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.time.Duration;
@@ -49,6 +50,7 @@ public final class Locks {
     boolean prepare(CompletableFuture<?> future);
   }
 
+  final String self;
   final CoreAccess core;
   final Supplier<Now> clock;
   final PendingCalls calls;
@@ -73,7 +75,9 @@ public final class Locks {
    *
    * @param clock the clocks of the core
    */
-  public Locks(CoreAccess core, Supplier<Now> clock, PendingCalls calls, Waiting waiting) {
+  public Locks(
+      String self, CoreAccess core, Supplier<Now> clock, PendingCalls calls, Waiting waiting) {
+    this.self = self;
     this.core = core;
     this.clock = clock;
     this.calls = calls;
@@ -203,7 +207,7 @@ public final class Locks {
       @Override
       public void failed(LockException why) {
         failures.add(why.reason() == LockException.Reason.TAKEN ? 0 : 1);
-        core.afterInput(() -> future.completeExceptionally(why));
+        core.afterInput(() -> future.completeExceptionally(LockAdvice.forProgram(why)));
       }
     };
   }

@@ -36,10 +36,17 @@ public final class Permissions {
    * @return null if it is allowed; otherwise the reason
    */
   public @Nullable String refusal(String node, Right right) {
-    if (allow(node, right)) {
-      return null;
+    String refusal = silentRefusal(node, right);
+    if (refusal != null) {
+      refusals.accept(node, right);
     }
-    refusals.accept(node, right);
-    return "not allowed: " + node + " has no right to " + right.text() + " on this node";
+    return refusal;
+  }
+
+  /** Same as {@link #refusal}, for what a node does by itself. Nothing is reported. */
+  public @Nullable String silentRefusal(String node, Right right) {
+    return allow(node, right)
+        ? null
+        : "not allowed: " + node + " has no right to " + right.text() + " on this node";
   }
 }
