@@ -140,7 +140,7 @@ final class OutboxFiles {
   String describe(IOException failure) {
     return failure instanceof JournalException
         ? String.valueOf(failure.getMessage())
-        : storage.path("") + ": " + failure.getMessage();
+        : storage.path("") + ": " + failure;
   }
 
   void close() throws IOException {
