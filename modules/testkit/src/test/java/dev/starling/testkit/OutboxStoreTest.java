@@ -152,6 +152,19 @@ class OutboxStoreTest {
   }
 
   @Test
+  void aMinuteOfReadErrorsDamagesNothing() {
+    start(1 << 20, 100);
+    folder.failReads(position -> true);
+    fleet.listen(TRUCK);
+    for (int i = 0; i < 60; i++) {
+      fleet.send("go");
+      fleet.pass(1);
+    }
+    folder.failReads(position -> false);
+    assertEquals(60, fleet.drain().size());
+  }
+
+  @Test
   void aLackOfMemoryOnlyDelaysMessages() {
     start(1 << 20, 100);
     fleet.send("one");

@@ -181,6 +181,57 @@ class OutboxTest {
   }
 
   @Test
+  void aWrongClockIsConfirmedNeitherByItselfNorByAPeerWithoutADate() {
+    swarm.node(BASE).outbox().send(BASE, GO, DAY);
+    fleet.send("stale");
+    swarm.cutPower(BASE);
+    fleet.world.skip(DAY.multipliedBy(7));
+    swarm.stepClock(BASE, DAY.multipliedBy(-8));
+    fleet.world.clockOf(TRUCK).step(-fleet.world.clockOf(TRUCK).millis());
+    fleet.listen(BASE);
+    fleet.listen(TRUCK);
+    fleet.pass(130);
+    fleet.world.clockOf(BASE).correct();
+    assertEquals(List.of(), fleet.drain());
+  }
+
+  @Test
+  void aFleetWithoutAnyDateCountsNoTimeOff() {
+    HostClock clock = fleet.world.clockOf(BASE);
+    clock.step(DAY.toMillis() - clock.millis());
+    fleet.send("go");
+    swarm.cutPower(BASE);
+    clock.step(-clock.millis());
+    fleet.world.clockOf(TRUCK).step(-fleet.world.clockOf(TRUCK).millis());
+    swarm.start(BASE);
+    fleet.listen(TRUCK);
+    assertEquals(List.of("go"), fleet.drain());
+  }
+
+  /** Uses the channel as the outbox does for a receiver of an earlier release. */
+  @Test
+  void aWithdrawnPlainMessageDoesNotLeaveAgainAfterARestart() {
+    swarm.start(TRUCK);
+    fleet.pass(10);
+    swarm.stop(TRUCK);
+    swarm.node(BASE).comms().send(TRUCK, Value.of("fresh"), Priority.CRITICAL);
+    fleet
+        .world
+        .requireProcess(BASE)
+        .input(
+            CoreInput.of(CoreInput.Kind.WRITE, BASE),
+            (core, now) ->
+                core.comms()
+                    .outbox()
+                    .sendPlain(now, TRUCK, GO, false, outcome -> {})
+                    .withdraw(now));
+    swarm.kill(TRUCK);
+    fleet.listen(TRUCK);
+    fleet.pass(30);
+    assertEquals(List.of("fresh"), fleet.drain());
+  }
+
+  @Test
   void aReceiverWhoseClockHasLaggedKeepsToTheNextLifetime() {
     swarm.start(TRUCK);
     fleet.world.requireProcess(TRUCK).setClockRate(0.8);

@@ -37,6 +37,9 @@ final class CommsPeer {
   /** Created on demand, since a node of a large swarm sends messages to few others. */
   private final Map<Priority, Queue<QueuedMessage>> waiting = new EnumMap<>(Priority.class);
 
+  /** A critical message of the outbox that must not leave, or not again; usually null. */
+  @Nullable QueuedMessage withdrawn;
+
   boolean connected;
   PeerKind kind = PeerKind.STARLING;
 
@@ -205,6 +208,16 @@ final class CommsPeer {
   void dropOutlived(QueuedMessage message, Priority priority) {
     ofAll.outlived += message.topical || priority == Priority.LOW ? 0 : 1;
     drop(message, Reason.EXPIRED);
+  }
+
+  /** Drops the {@link #withdrawn} message if it waits to be sent. */
+  void dropWithdrawn() {
+    QueuedMessage message = withdrawn;
+    if (message != null
+        && message.number == 0
+        && (plain.removeWaiting(message) || !critical.removeWaiting(message::equals).isEmpty())) {
+      drop(message, Reason.EXPIRED);
+    }
   }
 
   int criticalInFlight() {

@@ -98,6 +98,10 @@ final class CriticalSender {
     return sent;
   }
 
+  int size() {
+    return inFlight.size() + waiting.size();
+  }
+
   void add(QueuedMessage message) {
     waiting.add(message);
   }

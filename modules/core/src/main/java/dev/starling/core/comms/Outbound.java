@@ -195,6 +195,7 @@ final class Outbound implements Source {
   }
 
   private @Nullable Message pollCritical(Now now, CommsPeer peer, int maxBytes) {
+    peer.dropWithdrawn();
     if (peer.kind == PeerKind.BEAM) {
       QueuedMessage message = peer.plain.poll();
       peer.sent += message == null ? 0 : 1;

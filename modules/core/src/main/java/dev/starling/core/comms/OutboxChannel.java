@@ -3,7 +3,6 @@ package dev.starling.core.comms;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
-import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.link.Links;
@@ -73,19 +72,21 @@ public final class OutboxChannel implements Source {
 
     /** Lets its deadline begin anew, unless others wait: critical messages expire in order. */
     public void prolong(Now now) {
-      if (peer.queued - peer.queuedTopical == 1) {
+      if (isAlone()) {
         message.deadlineNanos = now.nanos() + config.criticalDeadline().toNanos();
       }
     }
 
-    /** Gives it up, unless it has left among others. */
+    /** It does not leave any more, and expires at once if no other is affected. */
     public void withdraw(Now now) {
-      if (!peer.critical.removeWaiting(message::equals).isEmpty()) {
-        peer.drop(message, SendOutcome.Reason.EXPIRED);
-        peers.changed();
-      } else if (peer.critical.inFlight() <= 1) {
-        message.deadlineNanos = now.nanos();
-      }
+      message.deadlineNanos = isAlone() ? now.nanos() : message.deadlineNanos;
+      peer.withdrawn = message;
+      peer.dropWithdrawn();
+      peers.changed();
+    }
+
+    private boolean isAlone() {
+      return peer.critical.size() + peer.plain.size() == 1;
     }
   }
 
@@ -161,7 +162,13 @@ public final class OutboxChannel implements Source {
 
   /** Sends an ordinary critical message to a node with a path. The caller sends one at a time. */
   public Attempt sendPlain(Now now, String node, Value body, boolean again, Completion last) {
-    QueuedMessage message = new QueuedMessage(body, 1, OverlayLimits.size(body), false, last);
+    CommsPeer peer = Objects.requireNonNull(peers.get(node));
+    Completion ended =
+        outcome -> {
+          peer.withdrawn = null;
+          last.complete(outcome);
+        };
+    QueuedMessage message = new QueuedMessage(body, 1, OverlayLimits.size(body), false, ended);
     message.again = again;
     return enqueue(now, node, message);
   }

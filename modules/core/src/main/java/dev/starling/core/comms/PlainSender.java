@@ -18,8 +18,17 @@ final class PlainSender {
     return inFlight.isEmpty() && waiting.isEmpty();
   }
 
+  int size() {
+    return inFlight.size() + waiting.size();
+  }
+
   void add(QueuedMessage message) {
     waiting.add(message);
+  }
+
+  /** Removes a message unless it is in flight. Returns whether it has waited. */
+  boolean removeWaiting(QueuedMessage message) {
+    return waiting.remove(message);
   }
 
   @Nullable QueuedMessage poll() {

@@ -112,7 +112,7 @@ final class Backlog {
 
   /** Returns whether messages wait because their age is unknown. */
   boolean isHeld() {
-    return all.values().stream().anyMatch(series -> !series.clock.isKnown());
+    return all.values().stream().anyMatch(series -> series.clock.isHeld());
   }
 
   @Nullable Pending find(LetterId id) {
@@ -123,7 +123,7 @@ final class Backlog {
   /** Returns each message once, in order; null if none is left, or the next one is held. */
   @Nullable Pending takeNext() {
     for (Series series : all.values()) {
-      if (!series.clock.isKnown()) {
+      if (series.clock.isHeld()) {
         return null;
       }
       Map.Entry<Long, Pending> next = series.byNumber.higherEntry(series.taken);

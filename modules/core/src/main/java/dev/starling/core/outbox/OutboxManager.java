@@ -40,7 +40,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
   private final PeerView peers;
   private final OutboxProblems problems;
   private final LongSupplier random;
-  private final WallClock wall;
+  private final Function<Now, OptionalLong> membersClock;
   private final Map<String, Sender> senders = new LinkedHashMap<>();
 
   /** The receivers whose senders are pumped at the end of the event loop's turn. */
@@ -61,7 +61,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
       Problems problems,
       Function<Now, OptionalLong> membersClock,
       LongSupplier random) {
-    this.wall = new WallClock(membersClock);
+    this.membersClock = membersClock;
     this.self = self;
     this.config = config;
     this.limits =
@@ -100,7 +100,9 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
     OutboxStore disk = Objects.requireNonNull(store);
     return senders.computeIfAbsent(
         node,
-        to -> new Sender(now, to, disk, wall.forReceiver(), channel, random, () -> awake.add(to)));
+        to ->
+            new Sender(
+                now, to, disk, new WallClock(membersClock), channel, random, () -> awake.add(to)));
   }
 
   /**
@@ -188,6 +190,9 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
     } else if (message instanceof StoredMessage.Batch batch) {
       receptions.handleBatch(now, from, via, batch);
     } else if (message instanceof StoredMessage.Answer answer && sender != null) {
+      if (!from.equals(self)) {
+        sender.wall.handleReceiverTime(now, answer.clockMillis());
+      }
       sender.handleAnswer(now, answer);
     }
   }
@@ -258,7 +263,6 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
   private void answer(Now now) {
     receptions.answer(
         now,
-        wall.millis(now),
         (to, answer) -> {
           if (to.equals(self)) {
             handle(now, self, self, answer);

@@ -14,7 +14,7 @@ final class OutboxProblems {
   private static final long STALLED_NANOS = 300_000_000_000L;
 
   private static final String HELD =
-      "stored messages for this node are held, because the clock is earlier than before the"
+      "stored messages for this node are held, because the clock is unset or earlier than before the"
           + " restart and their age is unknown; set the clock, let a node with the right time"
           + " connect, or cancel them";
   private static final String UNHANDLED =

@@ -82,9 +82,16 @@ final class Reception {
     }
   }
 
-  StoredMessage.Answer answer(Now now, long clockMillis) {
+  StoredMessage.Answer answer(Now now) {
     long ageMillis = (now.nanos() - startNanos) / 1_000_000;
     return new StoredMessage.Answer(
-        session, token, ask, concluded + open.size(), concluded, verdicts, ageMillis, clockMillis);
+        session,
+        token,
+        ask,
+        concluded + open.size(),
+        concluded,
+        verdicts,
+        ageMillis,
+        now.epochMillis());
   }
 }

@@ -198,8 +198,8 @@ final class Receptions {
   }
 
   /** One answer covers all that has happened in a turn of the event loop. */
-  void answer(Now now, long clockMillis, BiConsumer<String, StoredMessage.Answer> send) {
-    unanswered.forEach(each -> send.accept(each.from, each.answer(now, clockMillis)));
+  void answer(Now now, BiConsumer<String, StoredMessage.Answer> send) {
+    unanswered.forEach(each -> send.accept(each.from, each.answer(now)));
     unanswered.clear();
   }
 }

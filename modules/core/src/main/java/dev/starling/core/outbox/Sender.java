@@ -18,8 +18,11 @@ final class Sender {
 
   final String to;
   final Backlog backlog;
+
+  /** Its own, so that the time of its receiver does not affect the messages for others. */
+  final WallClock wall;
+
   private final Window window;
-  private final WallClock wall;
   private final OutboxChannel channel;
   private final LongSupplier random;
   private final Runnable wake;
@@ -128,7 +131,6 @@ final class Sender {
   }
 
   void handleAnswer(Now now, StoredMessage.Answer answer) {
-    wall.handleReceiverTime(now, answer.clockMillis());
     if (!carrier.handleAnswer(now, answer)) {
       renewCarrier(now);
     }

@@ -16,14 +16,19 @@ final class SeriesClock {
   /** Clocks that are this close confirm each other. */
   private static final long AGREEMENT_MILLIS = 60_000;
 
+  /** What is known of the time off. Until it is known, the age is only a lower bound. */
+  private enum Phase {
+    /** The wall clock has gone backwards, or is not set. */
+    HELD,
+    /** The peers know no better, so messages may leave. A later date still counts. */
+    ASSUMED,
+    KNOWN
+  }
+
   private final long series;
   private final long startNanos;
 
-  /**
-   * False if the wall clock has gone backwards or is not set, so that the age is only a lower
-   * bound.
-   */
-  private boolean known;
+  private Phase phase;
 
   private long startAgeMillis;
 
@@ -42,7 +47,7 @@ final class SeriesClock {
     this.originMillis = mark.clockMillis() - mark.ageMillis();
     this.startAgeMillis = Math.max(mark.ageMillis(), clockMillis - originMillis);
     this.markedAgeMillis = mark.ageMillis();
-    this.known = known;
+    this.phase = known ? Phase.KNOWN : Phase.HELD;
   }
 
   static SeriesClock begin(Now now, long clockMillis, long series) {
@@ -55,8 +60,8 @@ final class SeriesClock {
     return new SeriesClock(now, clockMillis, mark, hasRun);
   }
 
-  boolean isKnown() {
-    return known;
+  boolean isHeld() {
+    return phase == Phase.HELD;
   }
 
   long ageMillis(Now now) {
@@ -68,23 +73,27 @@ final class SeriesClock {
   }
 
   /**
-   * If the peers confirm a time before the mark, the mark was wrong, and no time off is counted.
+   * Peers can also confirm that the time off cannot be found out: they agree with a clock before
+   * the mark, or have no date, like the mark and this node.
    */
   void handlePeerTime(Now now, long peerMillis) {
     learnTime(now, peerMillis);
-    if (!known
-        && WallClock.isSet(peerMillis)
-        && Math.abs(peerMillis - now.epochMillis()) <= AGREEMENT_MILLIS) {
-      known = true;
-      originMillis = now.epochMillis() - ageMillis(now);
+    boolean confirms =
+        WallClock.isSet(peerMillis)
+            ? Math.abs(peerMillis - now.epochMillis()) <= AGREEMENT_MILLIS
+            : !WallClock.isSet(originMillis + startAgeMillis);
+    if (phase == Phase.HELD && confirms) {
+      phase = Phase.ASSUMED;
     }
   }
 
-  /** The time is of use unless it lies before the mark, too. */
+  /** A date is of use unless it lies before the mark, too. */
   private void learnTime(Now now, long clockMillis) {
-    if (!known && clockMillis - originMillis >= startAgeMillis) {
+    if (phase != Phase.KNOWN
+        && WallClock.isSet(clockMillis)
+        && clockMillis - originMillis >= startAgeMillis) {
       startAgeMillis += Math.max(0, clockMillis - originMillis - ageMillis(now));
-      known = true;
+      phase = Phase.KNOWN;
     }
   }
 
@@ -94,7 +103,7 @@ final class SeriesClock {
     if (wasSet) {
       startClockMillis = clockMillis - runningMillis(now);
       learnTime(now, clockMillis);
-      if (isKnown()) {
+      if (phase == Phase.KNOWN) {
         originMillis = clockMillis - ageMillis(now);
       }
     }

@@ -23,11 +23,6 @@ final class WallClock {
     return epochMillis >= PLAUSIBLE_MILLIS;
   }
 
-  /** Returns a clock for one receiver, whose time must not affect the messages for others. */
-  WallClock forReceiver() {
-    return new WallClock(members);
-  }
-
   void handleReceiverTime(Now now, long epochMillis) {
     told = new Now(now.nanos(), epochMillis);
   }

@@ -26,17 +26,11 @@ import org.jspecify.annotations.Nullable;
 final class BodyFiles {
   private static final Pattern NAME = Pattern.compile("bodies-([1-9]\\d{0,17})(\\.damaged)?");
 
-  /** A body counts as damaged after so many failures, each after a successful write. */
-  private static final int MAX_FAILURES = 5;
-
   private final Storage storage;
   private final int fileBytes;
 
   /** The size of each file. */
   private final Map<Long, Long> sizes = new TreeMap<>();
-
-  /** How often reading has failed at each place. */
-  private final Map<Place, Integer> failures = new HashMap<>();
 
   private long newest;
 
@@ -113,21 +107,12 @@ final class BodyFiles {
       if (storage.size(name) >= 0) {
         try (StorageFile file = storage.open(name, Storage.Mode.READ)) {
           for (Place place : inOne) {
-            readUnlessGivenUp(file, place).ifPresent(body -> bodies.put(place, body));
+            read(file, place).ifPresent(body -> bodies.put(place, body));
           }
         }
       }
     }
     return bodies;
-  }
-
-  private Optional<byte[]> readUnlessGivenUp(StorageFile file, Place place) throws IOException {
-    try {
-      return failures.getOrDefault(place, 0) < MAX_FAILURES ? read(file, place) : Optional.empty();
-    } catch (IOException e) {
-      failures.merge(place, 1, Integer::sum);
-      throw e;
-    }
   }
 
   private static Optional<byte[]> read(StorageFile file, Place place) throws IOException {
@@ -152,7 +137,6 @@ final class BodyFiles {
       if (!used.contains(file) && !isGrowing(file)) {
         storage.delete(name(file));
         sizes.remove(file);
-        failures.keySet().removeIf(place -> place.file() == file);
       }
     }
   }

@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,9 @@ public final class OutboxDisk implements OutboxStore {
       new Problems.Cause(Problem.Kind.DISK, "outbox-damaged");
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** After so many retries, a body is damaged if it cannot be read right after a write. */
+  private static final int READ_RETRIES = 120;
+
   /** Runs tasks one at a time, where they may block. */
   public interface Worker {
     void runAfter(Duration delay, Runnable task);
@@ -64,6 +68,7 @@ public final class OutboxDisk implements OutboxStore {
   private final OutboxFiles files;
   private final Requests requests = new Requests();
   private final Worker worker;
+  private final AtomicLong retries = new AtomicLong();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private Consumer<BiConsumer<SwarmCore, Now>> inputs = input -> {};
   private boolean damaged;
@@ -126,7 +131,7 @@ public final class OutboxDisk implements OutboxStore {
 
   @Override
   public void take(List<LetterId> ids, Consumer<Map<LetterId, Value>> done) {
-    requests.add(new Taking(ids, done));
+    requests.add(new Taking(ids, done, retries.get()));
     schedule();
   }
 
@@ -168,6 +173,7 @@ public final class OutboxDisk implements OutboxStore {
           RETRY,
           () -> {
             retrying = false;
+            retries.incrementAndGet();
             schedule();
           });
     }
@@ -258,7 +264,7 @@ public final class OutboxDisk implements OutboxStore {
 
   private List<Change.Status> marksOf(Taking taking) {
     return pendingOf(taking).stream()
-        .filter(row -> !row.mayHaveArrived())
+        .filter(row -> !row.mayHaveArrived() || isLastTry(taking))
         .map(row -> new Change.Status(row.letter().id(), State.PENDING, true))
         .toList();
   }
@@ -276,17 +282,30 @@ public final class OutboxDisk implements OutboxStore {
 
   private void read(Taking taking) throws IOException {
     List<Row> rows = pendingOf(taking);
-    Map<Place, byte[]> read = files.readBodies(rows);
+    Map<Place, byte[]> read =
+        isLastTry(taking) ? files.salvageBodies(rows) : files.readBodies(rows);
     Map<LetterId, Value> bodies = new HashMap<>();
     for (Row row : rows) {
-      byte[] body = read.get(row.place());
+      Value body = decode(read.get(row.place()));
       if (body == null) {
         occurred(DAMAGED, "the body of the message " + row.letter().id() + " is damaged");
       } else {
-        bodies.put(row.letter().id(), ValueCodec.fromExactTerm(OutboxCodec.toTerm(body)));
+        bodies.put(row.letter().id(), body);
       }
     }
     inputs.accept((core, now) -> taking.done().accept(bodies));
+  }
+
+  private boolean isLastTry(Taking taking) {
+    return retries.get() - taking.retriesBefore() >= READ_RETRIES;
+  }
+
+  private static @Nullable Value decode(byte @Nullable [] body) {
+    try {
+      return body == null ? null : ValueCodec.fromExactTerm(OutboxCodec.toTerm(body));
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
   }
 
   private void answer(

@@ -11,6 +11,7 @@ import dev.starling.swarm.internal.outbox.Change.Place;
 import dev.starling.swarm.internal.outbox.Change.Row;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,19 @@ final class OutboxFiles {
 
   Map<Place, byte[]> readBodies(List<Row> rows) throws IOException {
     return bodies.read(rows.stream().map(Row::place).toList());
+  }
+
+  /** Returns the bodies that can be read, and leaves out the others. */
+  Map<Place, byte[]> salvageBodies(List<Row> rows) {
+    Map<Place, byte[]> readable = new HashMap<>();
+    for (Row row : rows) {
+      try {
+        readable.putAll(readBodies(List.of(row)));
+      } catch (IOException e) {
+        // The caller reports it as damaged.
+      }
+    }
+    return readable;
   }
 
   /** Frees some of the space of messages that have ended. */

@@ -21,8 +21,8 @@ final class Requests {
   /** A new message. */
   record Addition(Letter letter, Value body, ClockMark clock, Stored done) {}
 
-  /** Messages that are about to leave. */
-  record Taking(List<LetterId> ids, Consumer<Map<LetterId, Value>> done) {}
+  /** Messages that are about to leave, and how often the store had retried when it was asked. */
+  record Taking(List<LetterId> ids, Consumer<Map<LetterId, Value>> done, long retriesBefore) {}
 
   /** The work of one sync. */
   record Round(
