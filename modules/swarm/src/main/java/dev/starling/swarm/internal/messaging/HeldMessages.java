@@ -8,6 +8,7 @@ import dev.starling.swarm.internal.host.ClientInbox;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,10 @@ final class HeldMessages implements ClientInbox {
   private final LongSupplier nanoClock;
   private final LongAdder unhandled;
   private final Consumer<Boolean> stalls;
+
+  /** Stored messages take turns with the others, also for a client that reads one at a time. */
+  private boolean storedWasDeletedLast;
+
   private long added;
   private long lastStoredNumber = Long.MIN_VALUE;
   private boolean reportedStall;
@@ -196,16 +201,24 @@ final class HeldMessages implements ClientInbox {
   private synchronized List<Entry> list(int limit, Predicate<Held> shown) {
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
-    for (Shelf shelf : List.of(critical, stored, others)) {
-      for (Held held : shelf.byId.values()) {
-        if (entries.size() >= limit || bytes >= MAX_READ_BYTES) {
-          return entries;
-        }
-        Entry entry = held.toEntry();
-        if (shown.test(held)) {
-          entries.add(entry);
-          bytes += held.bytes;
-        }
+    Iterator<Held> first = critical.byId.values().iterator();
+    Iterator<Held> backlog = stored.byId.values().iterator();
+    Iterator<Held> fresh = others.byId.values().iterator();
+    boolean freshTurn = storedWasDeletedLast;
+    while (entries.size() < limit
+        && bytes < MAX_READ_BYTES
+        && (first.hasNext() || backlog.hasNext() || fresh.hasNext())) {
+      Held held;
+      if (first.hasNext()) {
+        held = first.next();
+      } else {
+        held = !backlog.hasNext() || (freshTurn && fresh.hasNext()) ? fresh.next() : backlog.next();
+        freshTurn = !freshTurn;
+      }
+      Entry entry = held.toEntry();
+      if (shown.test(held)) {
+        entries.add(entry);
+        bytes += held.bytes;
       }
     }
     return entries;
@@ -230,6 +243,7 @@ final class HeldMessages implements ClientInbox {
       return true;
     }
     held = stored.remove(id);
+    storedWasDeletedLast = held != null;
     if (held != null && held.delivery != null) {
       return held.delivery.handled();
     }

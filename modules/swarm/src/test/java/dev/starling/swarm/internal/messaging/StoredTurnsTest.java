@@ -11,11 +11,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredTurnsTest {
-  @Test
-  void aBacklogTakesTurnsWithOtherMessagesAndIsNotAcknowledgedAsCritical() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBacklogTakesTurnsWithOtherMessagesAndIsNotAcknowledgedAsCritical(boolean byClient) {
     Queue<Runnable> tasks = new ArrayDeque<>();
     List<Long> acknowledged = new ArrayList<>();
     MessageInbox.Outcomes outcomes =
@@ -32,7 +34,10 @@ class StoredTurnsTest {
         new MessageInbox(tasks::add, 1 << 20, outcomes, Duration.ofDays(1), () -> 0);
     Handlers stored = inbox.takeStored(() -> 0, Runnable::run, (message, verdict) -> {});
     List<Long> handled = new ArrayList<>();
-    inbox.subscribe(message -> handled.add(message.number()));
+    HeldMessages held = byClient ? inbox.hold(stalled -> {}) : null;
+    if (held == null) {
+      inbox.subscribe(message -> handled.add(message.number()));
+    }
     for (long number = 1; number <= 3; number++) {
       stored.offer(message(number, Priority.CRITICAL), 1);
     }
@@ -40,7 +45,12 @@ class StoredTurnsTest {
     inbox.add(message(5, Priority.LOW));
     inbox.add(message(6, Priority.CRITICAL));
 
-    tasks.remove().run();
+    List.copyOf(tasks).forEach(Runnable::run);
+    for (int left = 6; held != null && left > 0; left--) {
+      var entry = held.read(1).get(0);
+      handled.add(entry.message().number());
+      held.delete(entry.id());
+    }
     assertEquals(List.of(6L, 1L, 4L, 2L, 5L, 3L), handled);
     assertEquals(List.of(6L), acknowledged);
   }
