@@ -170,7 +170,8 @@ public final class Journal implements AutoCloseable {
 
   /**
    * Passes all appended records to the operating system, without waiting for the disk. They then
-   * survive the death of the process, but not a power failure or a later failure of this journal.
+   * survive the death of the process and a later failed write, but not a power failure or a disk
+   * that fails to sync.
    *
    * @throws JournalException as {@link #sync} does
    */
@@ -179,6 +180,7 @@ public final class Journal implements AutoCloseable {
     try {
       target.flush();
       target.checkName(storage);
+      target.keepFlushed();
     } catch (IOException e) {
       throw fail(target, e);
     }

@@ -17,6 +17,10 @@ final class RecordWriter implements Closeable {
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
   private long writtenBytes;
   private long syncedBytes;
+
+  /** The end of the unsynced records that a failed write must not take back. */
+  private long keptBytes;
+
   private int records;
 
   /**
@@ -111,11 +115,21 @@ final class RecordWriter implements Closeable {
     }
   }
 
+  /** What was flushed so far stays in the file if a later write fails. */
+  void keepFlushed() {
+    keptBytes = writtenBytes;
+  }
+
   /** Writes all bytes to the disk. */
   void force() throws IOException {
     flush();
     if (syncedBytes < writtenBytes) {
-      file.force();
+      try {
+        file.force();
+      } catch (IOException e) {
+        keptBytes = 0; // A second attempt could report success for lost pages.
+        throw e;
+      }
       syncedBytes = writtenBytes;
     }
   }
@@ -146,12 +160,15 @@ final class RecordWriter implements Closeable {
   }
 
   /**
-   * Closes the file after a failure. Truncates it to the bytes that were synced, if possible, and
-   * writes nothing.
+   * Closes the file after a failure. Truncates it to the bytes that were synced or kept, if
+   * possible, and writes nothing.
    */
   void abandon() {
     try (StorageFile closing = file) {
-      closing.truncate(syncedBytes);
+      closing.truncate(Math.max(syncedBytes, keptBytes));
+      if (keptBytes > syncedBytes) {
+        closing.force();
+      }
     } catch (IOException e) {
       // The file keeps its length; recovery finds the last valid record.
     }
