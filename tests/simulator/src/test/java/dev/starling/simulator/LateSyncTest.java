@@ -3,6 +3,7 @@ package dev.starling.simulator;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
@@ -63,8 +64,29 @@ class LateSyncTest {
   @Test
   void releasesSurveysAndHandoversSyncIt() {
     assertSyncedBy((overlay, now) -> overlay.copies().hurryOwnWrites(now));
-    assertSyncedBy((overlay, now) -> overlay.copies().beginSurvey().ask("b", false));
+    assertSyncedBy((overlay, now) -> overlay.copies().beginSurvey().ask(now, "b", false));
     assertSyncedBy(TacticalOverlay::markForHandover);
+  }
+
+  @Test
+  void handoverDoesNotCountACasualConfirmation() {
+    assertSyncedBy(
+        (overlay, now) -> {
+          overlay.markForHandover(now);
+          assertFalse(overlay.isDataHeldBy("b"));
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ONE", "MAJORITY", "ALL"})
+  void ackWaitsUntilTheMemberWasToldToSync(Ack ack) {
+    survivals(
+        data -> {
+          DataWorld.Outcome outcome = new DataWorld.Outcome();
+          data.input("a", (core, now) -> core.overlay().awaitAck(now, ack, ofSeconds(1), outcome));
+          assertFalse(outcome.acknowledged);
+          data.await("the answer", () -> outcome.acknowledged);
+        });
   }
 
   @Test

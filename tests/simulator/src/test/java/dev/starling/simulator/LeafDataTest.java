@@ -13,7 +13,9 @@ import dev.starling.crdt.Replica;
 import dev.starling.swarm.Lease;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,6 +175,81 @@ class LeafDataTest {
   }
 
   @Test
+  void removalOfACounterCoversAMemberThatTheLeafHasNeverSeen() {
+    Star star = star(1, "a");
+    var unused = star.swarm.node("t0").counter("c").add(100);
+    star.swarm.advance(AT_ONCE);
+    star.swarm.cut("t0", "a");
+    star.swarm.advance(ofMinutes(2));
+    star.withLeaves(1, SYNC).swarm.start("t1");
+    star.swarm.advance(ofSeconds(10));
+    var unusedRemoval = star.swarm.node("t1").counter("c").remove();
+    unused = star.swarm.node("t0").counter("c").add(1);
+    star.swarm.healAll();
+    star.swarm.advance(ofMinutes(2));
+    assertEquals(1, star.swarm.node("a").counter("c").value());
+  }
+
+  @Test
+  void entryThatIsRenewedInTimeStaysVisibleBetweenTurns() {
+    Star star = star(1, "a");
+    for (int second = 0; second < 100; second++) {
+      var unused = star.map("a").put("k", "v", ofSeconds(5));
+      star.swarm.advance(ofSeconds(1));
+      assertTrue(second < TURN.toSeconds() || star.has("t0", "k"), "second " + second);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"t0", "t2", "t4"})
+  void baseFindsTheOnlyLeafThatCanConfirm(String awake) {
+    Star star = star(5, "a");
+    star.leaves.stream().filter(leaf -> !leaf.equals(awake)).forEach(star.swarm::stop);
+    assertTrue(isConfirmed(star, "a", Ack.ONE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void standbyLinkRepeatsNothingForALockOrAStop(boolean stops) throws InterruptedException {
+    Star star = star(1, "a", "b");
+    new Random(1).longs(1_000).forEach(key -> star.put("a", Long.toHexString(key)));
+    star.swarm.advance(TURN);
+    var standby = star.swarm.link("t0", "b");
+    long before = standby.bytes();
+    if (stops) {
+      assertTrue(star.swarm.node("t0").leave().isComplete());
+    } else {
+      star.swarm.node("t0").lock("n").acquire(AT_ONCE).close();
+    }
+    star.swarm.advance(AT_ONCE);
+    long bytes = standby.bytes() - before;
+    assertTrue(bytes < 8_000, bytes + " bytes, enough for the keys");
+  }
+
+  @Test
+  void leafRetiresNothingThatTheBaseHoldsBackForAnAbsentMember() {
+    Star star = star(2, "a");
+    star.put("t1", "first");
+    star.swarm.advance(AT_ONCE);
+    star.swarm.kill("t0");
+    star.swarm.kill("t1");
+    star.swarm.advance(ofMinutes(2));
+    star.swarm.configure(
+        "t1",
+        builder ->
+            builder
+                .leaf(true)
+                .discovery("epmd", Map.of("hosts", "a"))
+                .replicaRetention(ofMinutes(1)));
+    star.swarm.start("t1");
+    star.swarm.advance(ofSeconds(10));
+    star.put("t1", "second");
+    star.swarm.advance(ofMinutes(10));
+    var vector = star.swarm.node("a").overlay().snapshot().store().vector();
+    assertEquals(List.of(1L, 1L), List.copyOf(vector.toMap().values()));
+  }
+
+  @Test
   void baseLeavesNoWillToALeaf() {
     Star star = star(1, "a");
     var unused = star.swarm.node("a").counter("c").add(3);
@@ -184,13 +261,13 @@ class LeafDataTest {
   }
 
   @Test
-  void entryExpiresOnTimeWithoutARemovalByEachLeaf() {
+  void entryExpiresWithinATurnWithoutARemovalByEachLeaf() {
     Star star = star(4, "a");
     var unused = star.map("a").put("k", "v", ofSeconds(40));
     star.swarm.advance(ofSeconds(39));
     star.leaves.forEach(leaf -> assertTrue(star.has(leaf, "k")));
 
-    star.swarm.advance(ofSeconds(4));
+    star.swarm.advance(TURN);
     star.leaves.forEach(leaf -> assertFalse(star.has(leaf, "k")));
     star.swarm.advance(ofMinutes(1));
     assertEquals(List.of("a"), writers(star, "a"));

@@ -60,7 +60,12 @@ final class CatchUp {
     askedNanos = step ? now.nanos() : askedNanos;
     for (String node : keepers.connected()) {
       Completeness copy = survey.copyOf(node);
-      survey.ask(node, copy == Completeness.LOADING ? step : again && copy != Completeness.WHOLE);
+      survey.ask(
+          now, node, copy == Completeness.LOADING ? step : again && copy != Completeness.WHOLE);
+    }
+    Commander commander = link.commanderForErrands();
+    if (link.needsErrands()) {
+      return commander != null && isCaughtUpByErrand(now, commander);
     }
     if (!keepers.isAllHeard(survey::isCaughtUpWith)) {
       return now.nanos() - sinceNanos >= graceNanos() && isProven(now, own) && !awaitsPredecessor();
@@ -68,7 +73,7 @@ final class CatchUp {
     if (isProven(now, own)) {
       return true;
     }
-    Commander commander = link.commanderForErrands();
+
     if (commander == null) {
       if (again) {
         link.probe(now);
@@ -77,10 +82,14 @@ final class CatchUp {
           link.expectsErrands() && now.nanos() - sinceNanos < 2 * mandate.leaseNanos();
       return !awaitsNext && keepers.isQuorum(true, node -> has(node, Completeness.PARTIAL));
     }
+    return isCaughtUpByErrand(now, commander);
+  }
+
+  private boolean isCaughtUpByErrand(Now now, Commander commander) {
     errand = errand == null ? new Errand(link, ids.getAsLong(), null) : errand;
     errand.ask(now, commander);
     VersionVector found = errand.result();
-    return found != null && survey.obtain(commander.node(), found);
+    return found != null && survey.obtain(now, commander.node(), found);
   }
 
   private boolean isProven(Now now, Completeness own) {

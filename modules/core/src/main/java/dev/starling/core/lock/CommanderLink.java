@@ -99,9 +99,26 @@ final class CommanderLink {
   /** Returns the commander if it is another node, and can ask the voters for this one. */
   @Nullable Commander commanderForErrands() {
     Commander commander = mandate.commander();
-    return expectsErrands() && commander != null && commander.node().equals(stamping)
+    return commander != null
+            && (needsErrands() || (expectsErrands() && commander.node().equals(stamping)))
         ? commander
         : null;
+  }
+
+  /**
+   * Returns whether only the commander can tell what is safe. Without voters, the members that a
+   * node hears suffice, but a leaf hears only its bases. A commander that is too old for errands
+   * leaves it no choice.
+   */
+  boolean needsErrands() {
+    if (!peers.isLeaf() || mandate.hasVoters()) {
+      return false;
+    }
+    Commander commander = mandate.commander();
+    return commander == null
+        || !peers.supports(commander.node(), Feature.LOCKS)
+        || peers.supports(commander.node(), Feature.LEAVES)
+        || commander.node().equals(stamping);
   }
 
   /** Returns whether the last commander did errands, and this node has not taken its place. */

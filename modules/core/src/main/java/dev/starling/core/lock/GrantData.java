@@ -212,11 +212,15 @@ final class GrantData {
     if (!writes.isEmpty()) {
       copies.hurryOwnWrites(now);
     }
-    if (keepers.keep(now, writes)) {
+    if (isKnownSafe(now, writes)) {
       return false;
     }
     connect(now);
     return writers.add(new Writer(writes, now.nanos(), waits, to));
+  }
+
+  private boolean isKnownSafe(Now now, VersionVector writes) {
+    return link.needsErrands() ? writes.isEmpty() : keepers.keep(now, writes);
   }
 
   /** Sends the writes of another node to the voters. Returns whether they are safe. */
@@ -265,7 +269,7 @@ final class GrantData {
     writers.removeIf(writer -> !writer.waits().getAsBoolean());
     for (Writer first = writers.peek(); first != null; first = writers.peek()) {
       VersionVector writes = copies.withoutRefused(first.writes());
-      boolean safe = keepers.keep(now, writes) || isSafeByErrand(now, first, writes);
+      boolean safe = isKnownSafe(now, writes) || isSafeByErrand(now, first, writes);
       if (!safe && now.nanos() - first.sinceNanos() < RELEASE_LEASES * mandate.leaseNanos()) {
         copies.hurryOwnWrites(now);
         return;
@@ -287,7 +291,7 @@ final class GrantData {
       return false;
     }
     long untilNanos = writer.sinceNanos() + mandate.leaseNanos() / 5 - now.nanos();
-    if (untilNanos > 0 && keepers.isQuorum(true, keepers::hears)) {
+    if (untilNanos > 0 && !link.needsErrands() && keepers.isQuorum(true, keepers::hears)) {
       alarm.setWithin(now, untilNanos);
     } else {
       errand =

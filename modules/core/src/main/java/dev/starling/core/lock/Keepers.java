@@ -34,7 +34,7 @@ final class Keepers {
 
   /** Returns whether these writes would survive the end of this node. */
   boolean keep(Now now, VersionVector writes) {
-    Predicate<String> has = node -> copies.isConfirmedBy(node, writes);
+    Predicate<String> has = node -> copies.isKeptBy(node, writes);
     return writes.isEmpty()
         || (copies.has(writes)
             && isQuorum(true, has)

@@ -106,7 +106,7 @@ final class OwnCopy {
     askedNanos = again ? now.nanos() : askedNanos;
     for (String voter : mandate.voterNames()) {
       if (copies.isSource(voter)) {
-        running.ask(voter, again && running.copyOf(voter) == null && keepers.hears(voter));
+        running.ask(now, voter, again && running.copyOf(voter) == null && keepers.hears(voter));
       }
     }
     if (keepers.isEverySeat(running::isCaughtUpWith)) {

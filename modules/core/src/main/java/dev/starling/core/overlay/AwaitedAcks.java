@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The callers that wait until other nodes have the writes of this one.
@@ -35,6 +36,9 @@ final class AwaitedAcks {
 
   /** So many leaves are asked at a time if only leaves can confirm a write. */
   private static final int ASKED_LEAVES = 3;
+
+  /** Further leaves are asked after each such time without an answer. */
+  private static final long ROUND_NANOS = 1_000_000_000;
 
   private static final Duration LONGEST = Duration.ofDays(365);
 
@@ -73,6 +77,9 @@ final class AwaitedAcks {
 
   /** The members that completed the last majority; empty if that was not quick. */
   private List<String> quickest = List.of();
+
+  /** When to ask further leaves; null if there are none. */
+  private @Nullable Long nextRoundNanos;
 
   private long calls;
   private boolean left;
@@ -128,16 +135,14 @@ final class AwaitedAcks {
     }
     List<Waiter> done = new ArrayList<>();
     for (Set<Waiter> waiters : byAck.values()) {
-      Waiter latest = null;
       for (Waiter waiter : waiters) {
         if (!isAcknowledged(now, waiter)) {
+          if (waiter.ack != Ack.LOCAL) {
+            synchronizer.askToSync(now, counting(waiter.ack), waiter.changes);
+          }
           break;
         }
         done.add(waiter);
-        latest = waiter;
-      }
-      if (latest != null && latest.ack != Ack.LOCAL) {
-        synchronizer.askToSync(now, confirmers(latest), latest.changes);
       }
     }
     Waiter last = null;
@@ -159,7 +164,7 @@ final class AwaitedAcks {
 
   private List<String> confirmers(Waiter waiter) {
     List<String> found = counting(waiter.ack);
-    found.removeIf(node -> !peers.hasConfirmed(node, waiter.changes));
+    found.removeIf(node -> !peers.keeps(node, waiter.changes));
     return found;
   }
 
@@ -171,10 +176,11 @@ final class AwaitedAcks {
       boolean all = quickest.isEmpty() || isAwaited(Ack.ALL);
       synchronizer.hurryOwnWrites(now, all ? peers.keepers() : quickest);
     }
+    nextRoundNanos = null;
     if (isAwaited(Ack.ONE)) {
       synchronizer.hurryOwnWrites(now, synchronizer.directTargets());
       if (synchronizer.directTargets().stream().noneMatch(this::canKeep)) {
-        synchronizer.hurryOwnWrites(now, members.isLeaf() ? peers.keepers() : lastHeardLeaves());
+        synchronizer.hurryOwnWrites(now, members.isLeaf() ? peers.keepers() : chooseLeaves(now));
       }
     }
   }
@@ -183,16 +189,22 @@ final class AwaitedAcks {
     return members.isReachable(node) && members.mayWrite(node);
   }
 
-  private List<String> lastHeardLeaves() {
+  /** Returns the leaves that were heard last, and plans the next round. */
+  private List<String> chooseLeaves(Now now) {
     Map<String, Long> silences = new LinkedHashMap<>();
     for (String node : peers.names()) {
       if (members.isLeaf(node) && canKeep(node)) {
-        silences.put(node, members.silentNanos(node));
+        silences.put(node, members.unheardNanos(node));
       }
+    }
+    long sinceNanos = byAck.getOrDefault(Ack.ONE, Set.of()).iterator().next().sinceNanos;
+    long rounds = 1 + (now.nanos() - sinceNanos) / ROUND_NANOS;
+    if (rounds * ASKED_LEAVES < silences.size()) {
+      nextRoundNanos = sinceNanos + rounds * ROUND_NANOS;
     }
     return silences.entrySet().stream()
         .sorted(Map.Entry.comparingByValue())
-        .limit(ASKED_LEAVES)
+        .limit(rounds * ASKED_LEAVES)
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -208,7 +220,7 @@ final class AwaitedAcks {
     if (!isStored(waiter)) {
       return false;
     }
-    Predicate<String> has = node -> peers.hasConfirmed(node, waiter.changes);
+    Predicate<String> has = node -> peers.keeps(node, waiter.changes);
     // Nobody would accept the write from a member without the right to write.
     Predicate<String> keeps = node -> has.test(node) && members.mayWrite(node);
     return switch (waiter.ack) {
@@ -282,7 +294,10 @@ final class AwaitedAcks {
   }
 
   long untilNextNanos(Now now) {
-    return Math.min(untilSlowNanos(now), untilDeadlineNanos(now));
+    long until = Math.min(untilSlowNanos(now), untilDeadlineNanos(now));
+    return nextRoundNanos != null && isAwaited(Ack.ONE)
+        ? Math.min(until, nextRoundNanos - now.nanos())
+        : until;
   }
 
   private long untilDeadlineNanos(Now now) {

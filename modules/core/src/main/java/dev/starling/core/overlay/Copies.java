@@ -3,7 +3,6 @@ package dev.starling.core.overlay;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.peer.OverlayMembers;
-import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.peer.SyncPeers;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.overlay.store.Tenure;
@@ -23,7 +22,6 @@ public final class Copies {
   private final OverlayReplica replica;
   private final SyncPeers peers;
   private final Synchronizer synchronizer;
-  private final OverlayOutput output;
   private final OverlayMembers members;
   private final Majority majority;
 
@@ -35,13 +33,11 @@ public final class Copies {
       OverlayReplica replica,
       SyncPeers peers,
       Synchronizer synchronizer,
-      OverlayOutput output,
       OverlayMembers members,
       Majority majority) {
     this.replica = replica;
     this.peers = peers;
     this.synchronizer = synchronizer;
-    this.output = output;
     this.members = members;
     this.majority = majority;
   }
@@ -98,6 +94,11 @@ public final class Copies {
     return peers.hasConfirmed(member, changes);
   }
 
+  /** Returns whether it also syncs them to its disk without delay, as it does once hurried. */
+  public boolean isKeptBy(String member, VersionVector changes) {
+    return peers.keeps(member, changes);
+  }
+
   /** Sends the writes of this node without a pause, and has them acknowledged at once. */
   public void hurryOwnWrites(Now now) {
     synchronizer.hurryOwnWrites(now, peers.keepers());
@@ -140,7 +141,7 @@ public final class Copies {
 
   /** Returns a survey that gets answers until {@link #endSurvey}. */
   public Survey beginSurvey() {
-    Survey survey = new Survey(++lastSurvey, replica, output, members);
+    Survey survey = new Survey(++lastSurvey, replica, synchronizer::requestState, members);
     surveys.add(survey);
     return survey;
   }

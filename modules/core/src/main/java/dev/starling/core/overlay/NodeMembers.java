@@ -41,7 +41,9 @@ public final class NodeMembers implements OverlayMembers {
 
   @Override
   public boolean areMembersComplete(Now now) {
-    return peers.twinRefusal() == null
+    // A leaf does not learn of members that were down when it started.
+    return !isLeaf()
+        && peers.twinRefusal() == null
         && members.snapshot(now).stream()
             .allMatch(
                 member ->
@@ -69,6 +71,11 @@ public final class NodeMembers implements OverlayMembers {
   @Override
   public long silentNanos(String node) {
     return peers.overdueNanos(node);
+  }
+
+  @Override
+  public long unheardNanos(String node) {
+    return peers.silentNanos(node);
   }
 
   @Override

@@ -4,8 +4,8 @@ import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
-import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.store.OverlayReplica;
+import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,26 +19,31 @@ import org.jspecify.annotations.Nullable;
  * has more than this node starts the usual repair.
  */
 public final class Survey {
+  /** Asks a member for its state. */
+  interface Requests {
+    void send(Now now, String member, OverlayMessage.StateRequest request);
+  }
+
   private final long number;
   private final OverlayReplica replica;
-  private final OverlayOutput output;
+  private final Requests requests;
   private final OverlayMembers members;
   private final Set<String> asked = new HashSet<>();
   private final Map<String, OverlayMessage.State> answers = new HashMap<>();
   private final Set<String> caughtUp = new HashSet<>();
   private final Set<String> hurried = new HashSet<>();
 
-  Survey(long number, OverlayReplica replica, OverlayOutput output, OverlayMembers members) {
+  Survey(long number, OverlayReplica replica, Requests requests, OverlayMembers members) {
     this.number = number;
     this.replica = replica;
-    this.output = output;
+    this.requests = requests;
     this.members = members;
   }
 
   /** Asks a member once on each connection, and otherwise only {@code again}. */
-  public void ask(String member, boolean again) {
+  public void ask(Now now, String member, boolean again) {
     if (asked.add(member) || again) {
-      output.send(member, new OverlayMessage.StateRequest(number));
+      requests.send(now, member, new OverlayMessage.StateRequest(number));
     }
   }
 
@@ -46,10 +51,10 @@ public final class Survey {
    * Returns whether this node has changes that a member has found for it. If not, a leaf asks for
    * them, since it would get them only in its next turn.
    */
-  public boolean obtain(String member, VersionVector found) {
+  public boolean obtain(Now now, String member, VersionVector found) {
     boolean has = replica.vector().covers(found);
     if (!has && members.isLeaf() && hurried.add(member)) {
-      output.send(member, new OverlayMessage.StateRequest());
+      requests.send(now, member, new OverlayMessage.StateRequest());
     }
     return has;
   }

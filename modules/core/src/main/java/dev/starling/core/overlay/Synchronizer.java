@@ -331,7 +331,13 @@ final class Synchronizer {
   /** See {@link DeltaSender#hurryAll}. */
   void hurryAll(Now now, VersionVector wanted) {
     replica.sync();
-    deltas.hurryAll(now, wanted);
+    suppliers.prepareHandover(now);
+    deltas.hurryAll(now, wanted, suppliers::awaitsState);
+  }
+
+  /** See {@link VectorSender#request}. */
+  void requestState(Now now, String node, OverlayMessage.StateRequest request) {
+    vectors.request(now, node, request);
   }
 
   /** See {@link DeltaSender#askToSync}. */
@@ -455,7 +461,7 @@ final class Synchronizer {
 
   /** This node has merged a store that did not come from a member. */
   void handleMerged(Now now) {
-    deltas.hurryAll(now, replica.vector());
+    deltas.hurryAll(now, replica.vector(), peer -> false);
     deltas.handleMerged(now);
     changed(now);
   }

@@ -135,7 +135,7 @@ public final class TacticalOverlay implements Protocol {
             peers,
             (now, values) -> write(now, values, true, WriteCallback.IGNORED));
     this.acks = new AwaitedAcks(replica, peers, synchronizer, members, majority);
-    this.copies = new Copies(replica, peers, synchronizer, output, members, majority);
+    this.copies = new Copies(replica, peers, synchronizer, members, majority);
     this.members = members;
     this.majority = majority;
   }
@@ -308,10 +308,12 @@ public final class TacticalOverlay implements Protocol {
    * without the right to write, from which no other node would accept the data.
    */
   public boolean isDataHeldBy(String member) {
+    VersionVector all = replica.staged().vector();
     return members.mayWrite(member)
         && !members.isLeaf(member)
-        && ((handover != null && peers.hasConfirmed(member, handover))
-            || peers.hasConfirmed(member, replica.staged().vector()));
+        && ((handover != null && all.covers(handover))
+            ? peers.keeps(member, handover)
+            : peers.hasConfirmed(member, all));
   }
 
   /** Serves those who wait for other nodes. Must be called at the end of each input. */

@@ -178,7 +178,7 @@ public final class Counters {
       if (index.countersOf(holder).contains(counter) && exists(counter, holder)) {
         Tally other = Tally.parse(holder);
         CounterShare share = share(counter, holder);
-        if (other == null || !members.isListed(other.node())) {
+        if (other == null || !mayStillAdd(holder, other)) {
           changes.put(ShareIndex.shareKey(counter, holder), null);
         } else if (!share.isRemoved() || packed(counter).find(holder) != null) {
           changes.put(ShareIndex.shareKey(counter, holder), share.canceled().toStored());
@@ -186,6 +186,11 @@ public final class Counters {
       }
     }
     return changes;
+  }
+
+  /** A leaf does not learn of members that were down when it started. */
+  private boolean mayStillAdd(String holder, Tally other) {
+    return members.isListed(other.node()) || (members.isLeaf() && isAbsent(holder));
   }
 
   private @Nullable String heirOf(String holder) {

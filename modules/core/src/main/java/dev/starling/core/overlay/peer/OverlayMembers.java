@@ -103,4 +103,9 @@ public interface OverlayMembers {
   default @Nullable LeafPace leafPace(String node) {
     return null;
   }
+
+  /** Same as {@link #silentNanos}, but includes the agreed pause between the pings of a leaf. */
+  default long unheardNanos(String node) {
+    return silentNanos(node);
+  }
 }

@@ -38,6 +38,7 @@ public final class SyncPeer {
   private long theirVectorNanos;
   private VersionVector expectedVector = VersionVector.EMPTY;
   private VersionVector confirmedVector = VersionVector.EMPTY;
+  private VersionVector syncingVector = VersionVector.EMPTY;
 
   public SyncPeer(
       String node, Relation relation, boolean fetches, boolean follows, long syncNanos) {
@@ -166,5 +167,15 @@ public final class SyncPeer {
     for (Delta.Span span : spans) {
       confirmedVector = confirmedVector.with(span.replica(), span.upTo());
     }
+  }
+
+  /** Returns what was sent to it before the last request to sync that it has answered. */
+  public VersionVector syncingVector() {
+    return syncingVector;
+  }
+
+  /** It has answered a request to sync these changes to its disk. */
+  public void confirmSyncing(VersionVector changes) {
+    syncingVector = changes;
   }
 }

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The connected members that share the state. */
@@ -120,5 +121,22 @@ public final class SyncPeers {
   public boolean hasConfirmed(String member, VersionVector changes) {
     SyncPeer peer = peers.get(member);
     return peer != null && peer.isKnown() && peer.confirmedVector().covers(changes);
+  }
+
+  /** Returns whether a member has confirmed these changes, and does not put off their sync. */
+  public boolean keeps(String member, List<Dot> changes) {
+    return hasConfirmed(member, changes)
+        && isSyncing(member, syncing -> Vectors.containsAll(syncing, changes));
+  }
+
+  /** The same for all changes of a vector. */
+  public boolean keeps(String member, VersionVector changes) {
+    return hasConfirmed(member, changes) && isSyncing(member, syncing -> syncing.covers(changes));
+  }
+
+  private boolean isSyncing(String member, Predicate<VersionVector> suffices) {
+    SyncPeer peer = peers.get(member);
+    return peer != null
+        && (!peer.follows() || !canAskToSync(peer) || suffices.test(peer.syncingVector()));
   }
 }

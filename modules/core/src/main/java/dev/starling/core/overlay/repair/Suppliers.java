@@ -35,6 +35,9 @@ public final class Suppliers {
   /** The node that this one has last named to each leaf or base. */
   private final Map<SyncPeer, String> told = new HashMap<>();
 
+  /** On a leaf that leaves: when it has asked each standby base for its state. */
+  private final Map<SyncPeer, Long> askedNanos = new HashMap<>();
+
   /** On a leaf: its supplier. */
   private @Nullable SyncPeer chosen;
 
@@ -65,7 +68,24 @@ public final class Suppliers {
   public void handleDisconnected(SyncPeer peer) {
     named.remove(peer);
     told.remove(peer);
+    askedNanos.remove(peer);
     chosen = chosen == peer ? null : chosen;
+  }
+
+  /** Asks the standby bases what they have, since their last states may be many turns old. */
+  public void prepareHandover(Now now) {
+    for (SyncPeer peer : List.copyOf(peers.all())) {
+      if (peer.isBase() && peer != chosen && askedNanos.putIfAbsent(peer, now.nanos()) == null) {
+        vectors.request(now, peer.node(), new OverlayMessage.StateRequest());
+        deltas.hurryOwnWrites(now, List.of(peer.node()));
+      }
+    }
+  }
+
+  /** Returns whether a base has not yet answered {@link #prepareHandover}. */
+  public boolean awaitsState(SyncPeer peer) {
+    Long asked = askedNanos.get(peer);
+    return asked != null && peer.theirVectorNanos() - asked < 0;
   }
 
   /** Connections, health or rights may have changed. */

@@ -299,6 +299,18 @@ public final class VectorSender {
     send(now, node, full, 0);
   }
 
+  /**
+   * Requests a state. A leaf or base then sends all that this node seems to lack, so the news go
+   * first.
+   */
+  public void request(Now now, String node, OverlayMessage.StateRequest request) {
+    SyncPeer peer = peers.get(node);
+    if (peer != null && peer.isLeafLink()) {
+      send(now, node, false);
+    }
+    output.send(node, request);
+  }
+
   /** Answers a request for the complete vector. */
   public void answer(Now now, String node, OverlayMessage.StateRequest request) {
     send(now, node, true, request.survey());

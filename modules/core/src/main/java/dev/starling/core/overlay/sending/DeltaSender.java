@@ -268,12 +268,14 @@ public final class DeltaSender {
     List<Dot> written = replica.lastOwnChanges();
     for (String node : nodes) {
       Recipient to = recipients.get(node);
-      if (to == null || to.isUrgent()) {
+      if (to == null) {
         continue;
       }
       if (!Vectors.containsAll(to.peer.expectedVector(), written)) {
-        to.hurry();
-        sendTo(now, to);
+        if (!to.isUrgent()) {
+          to.hurry();
+          sendTo(now, to);
+        }
       } else if (!written.stream().allMatch(to.sent::willConfirm) || mayBeUnsynced(to, written)) {
         prompt(now, to);
       }
@@ -284,7 +286,10 @@ public final class DeltaSender {
   public void askToSync(Now now, Collection<String> nodes, List<Dot> changes) {
     for (String node : nodes) {
       Recipient to = recipients.get(node);
-      if (to != null && mayBeUnsynced(to, changes)) {
+      if (to != null
+          && mayBeUnsynced(to, changes)
+          && Vectors.containsAll(to.peer.expectedVector(), changes)
+          && peers.hasConfirmed(node, changes)) {
         prompt(now, to);
       }
     }
@@ -294,16 +299,21 @@ public final class DeltaSender {
     return !Vectors.containsAll(to.sent.syncedVector(), changes) && peers.canAskToSync(to.peer);
   }
 
-  /** Hurries all that they lack to the members that lack {@code wanted}, except to leaves. */
-  public void hurryAll(Now now, VersionVector wanted) {
+  /**
+   * Hurries all that they lack to the members that lack {@code wanted}, except to leaves and the
+   * {@code spared}.
+   */
+  public void hurryAll(Now now, VersionVector wanted, Predicate<SyncPeer> spared) {
     for (SyncPeer peer : peers.all()) {
       Recipient to = recipient(peer);
-      if (!to.isStreaming() || peer.isLeaf()) {
+      if (!peer.isKnown() || peer.isLeaf() || spared.test(peer)) {
         continue;
       }
       if (!to.peer.expectedVector().covers(wanted)) {
-        to.hurryAll();
-        sendTo(now, to);
+        if (to.isStreaming()) {
+          to.hurryAll();
+          sendTo(now, to);
+        }
       } else if (!to.sent.confirmedOrPrompted().covers(wanted)
           || (peers.canAskToSync(peer) && !to.sent.syncedVector().covers(wanted))) {
         prompt(now, to);

@@ -151,6 +151,7 @@ final class Recipient {
 
   /** It has asked for a part of a snapshot. */
   void takeSnapshot() {
+    sent.forgetUnansweredSyncs();
     stopIn(Phase.WAITING);
   }
 

@@ -14,7 +14,7 @@ final class SentDeltas {
   /** Older deltas are confirmed by a later one, or by the next version vector of the member. */
   private static final int MAX_UNACKNOWLEDGED = 2_048;
 
-  private record Sent(long number, List<Delta.Span> spans) {}
+  private record Sent(long number, List<Delta.Span> spans, VersionVector synced) {}
 
   private final SyncPeer peer;
   private final Queue<Sent> unacknowledged = new ArrayDeque<>(2);
@@ -74,6 +74,11 @@ final class SentDeltas {
     return syncedVector;
   }
 
+  /** The member may have lost messages, so open requests to sync must be repeated. */
+  void forgetUnansweredSyncs() {
+    syncedVector = peer.syncingVector();
+  }
+
   /** Returns the number of the next message with changes, and remembers what it contains. */
   long numberFor(Delta<?, ?> delta, boolean atOnce) {
     if (atOnce) {
@@ -86,7 +91,7 @@ final class SentDeltas {
     if (unacknowledged.size() == MAX_UNACKNOWLEDGED) {
       unacknowledged.remove();
     }
-    unacknowledged.add(new Sent(++number, delta.spans()));
+    unacknowledged.add(new Sent(++number, delta.spans(), syncedVector));
     return number;
   }
 
@@ -121,6 +126,9 @@ final class SentDeltas {
   private void answered(long answer, boolean applied) {
     while (!unacknowledged.isEmpty() && unacknowledged.element().number() <= answer) {
       Sent sent = unacknowledged.remove();
+      if (sent.number() > restarted) {
+        peer.confirmSyncing(sent.synced());
+      }
       if (applied && sent.number() == answer) {
         peer.confirm(sent.spans());
       }

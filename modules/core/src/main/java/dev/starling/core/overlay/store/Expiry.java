@@ -121,8 +121,8 @@ public final class Expiry {
   }
 
   /**
-   * This node is a leaf, which hears of changes up to that much later. It hides the expired entries
-   * of others for so long before it removes them, or every leaf would repeat every removal.
+   * This node is a leaf, which hears of changes up to that much later. It shows the expired entries
+   * of others for so long before it removes them, since a renewal may be waiting for its turn.
    */
   public void setLag(long nanos) {
     lagNanos = nanos > OTHERS_NANOS / 2 ? nanos + OTHERS_NANOS : 0;
@@ -338,7 +338,7 @@ public final class Expiry {
           deadline.keptUntilNanos = deadline.dueNanos + deadline.delayNanos + lagNanos;
         }
         if (deadline.keptUntilNanos - now.nanos() > 0) {
-          setHidden(deadline, true);
+          setHidden(deadline, deadline.estimated);
           deadline.removalNanos = deadline.keptUntilNanos;
           byRemoval.add(deadline);
           continue;
