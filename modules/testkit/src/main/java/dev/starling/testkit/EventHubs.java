@@ -7,7 +7,6 @@ import dev.starling.core.message.StoredMessage;
 import dev.starling.core.outbox.Handlers;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.swarm.Outbox;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.label.Labels;
@@ -66,7 +65,7 @@ final class EventHubs {
     final ShardGroups shards;
     final Labels labels;
     final Topics topics;
-    final Outbox outbox;
+    final OutboxView outbox;
     private final SimulatedProcess process;
     private final Runnable forget;
     private boolean hasWarned;
@@ -235,7 +234,7 @@ final class EventHubs {
     return listeners(process).inbox;
   }
 
-  Outbox outboxOf(SimulatedProcess process) {
+  OutboxView outboxOf(SimulatedProcess process) {
     return listeners(process).outbox;
   }
 

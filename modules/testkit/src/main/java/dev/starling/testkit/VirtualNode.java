@@ -333,7 +333,12 @@ public final class VirtualNode implements Swarm {
       return Handover.COMPLETE;
     }
     hubs.locksOf(process).giveUpOwn();
-    Shutdown shutdown = new Shutdown(process, hubs.tasksOf(process)::end);
+    Shutdown shutdown =
+        new Shutdown(
+            process,
+            hubs.tasksOf(process)::end,
+            () ->
+                process.isEverythingStored() && hubs.outboxOf(process).awaitStored(Duration.ZERO));
     while (!shutdown.isOver()
         && !process.isPaused()
         && !process.isHandling()
@@ -344,15 +349,17 @@ public final class VirtualNode implements Swarm {
   }
 
   /**
-   * Shuts the node down cleanly. Has no effect if it does not run. With voters, open leases or
-   * shards this is {@link #leave}; otherwise it takes no virtual time.
+   * Shuts the node down cleanly. Has no effect if it does not run. On a configured node, and with
+   * voters, open leases or shards this is {@link #leave}; otherwise it takes no virtual time.
    */
   @Override
   public void close() {
     SimulatedProcess process = world.process(name);
     if (process != null
         && !process.isPaused()
-        && !(process.core().topology().voterNames().isEmpty() && process.core().locks().isIdle())) {
+        && (process.isConfigured()
+            || !process.core().topology().voterNames().isEmpty()
+            || !process.core().locks().isIdle())) {
       leave();
     } else if (process != null) {
       hubs.tasksOf(process).end();

@@ -122,9 +122,10 @@ public final class VirtualSwarm {
   }
 
   /**
-   * Puts a node behind a router with NAT: it can dial others, but dials to it time out. A node
-   * whose name has the same host, as {@code a@192.168.8.100} and {@code b@192.168.8.100}, has the
-   * same private address behind another router, and reaches its own host instead.
+   * Puts a node behind a router with NAT: it can dial others, but dials to it time out, and no
+   * gossip passes. Another such node whose name has the same host, as {@code a@192.168.8.100} and
+   * {@code b@192.168.8.100}, has the same private address behind another router, and reaches its
+   * own host instead.
    */
   public void nat(String node) {
     world.nat(known(node));
@@ -183,9 +184,13 @@ public final class VirtualSwarm {
     world.kill(known(node));
   }
 
-  /** Kills the process of a node, and lets its disk lose what was not synced. */
+  /**
+   * Switches the host of a node off until its next start. Unlike {@link #kill}, that tells the
+   * others nothing, and its disk loses what was not synced.
+   */
   public void cutPower(String node) {
-    world.cutPower(known(node));
+    world.switchOff(known(node));
+    stopCheckingHealth();
   }
 
   /** Shuts a node down cleanly: it announces its departure first. See {@link VirtualNode#close}. */

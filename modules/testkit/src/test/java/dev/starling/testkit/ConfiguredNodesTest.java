@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The settings of a real builder, routers and disks in the test kit. */
 class ConfiguredNodesTest {
@@ -129,7 +131,9 @@ class ConfiguredNodesTest {
   })
   void aRouterLetsDialsOutButNotIn(boolean nat, String hidden, String failure) {
     seed("a@10.0.0.1", hidden);
-    swarm.add(hidden);
+    seed(hidden, hidden);
+    swarm.nat("a@10.0.0.1");
+    swarm.add("base");
     if (nat) {
       swarm.nat(hidden);
     } else {
@@ -143,8 +147,8 @@ class ConfiguredNodesTest {
     String problems = swarm.node("a@10.0.0.1").problems().toString();
     assertTrue(problems.contains(failure), problems);
     assertEquals(nat, modem.bytes() == 0);
-    swarm.node(hidden).connect("a@10.0.0.1").toCompletableFuture().join();
-    assertEquals(Set.of("a@10.0.0.1"), neighbors(hidden));
+    swarm.node(hidden).connect("base").toCompletableFuture().join();
+    assertEquals(Set.of("base"), neighbors(hidden));
   }
 
   @Test
@@ -162,6 +166,51 @@ class ConfiguredNodesTest {
     assertEquals(3, swarm.node("disk").counter("trips").value());
     assertEquals(0, swarm.node("memory").counter("trips").value());
     assertFalse(Files.exists(folder.resolve("data")));
+  }
+
+  @Test
+  void noGossipPassesNat() {
+    swarm.add("base", "truck");
+    swarm.nat("truck");
+    startAll();
+
+    assertEquals(Set.of(), neighbors("truck"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHostWithoutPowerIsSilentAndResetsItsOldConnectionsLater(boolean shaped) {
+    swarm.add("base");
+    seed("truck", "base");
+    if (shaped) {
+      swarm.link("truck").rate(1_000_000);
+    }
+    startAll();
+
+    swarm.cutPower("base");
+    swarm.advance(Duration.ofSeconds(10));
+    assertEquals(NodeStatus.SUSPECT, swarm.world().health("truck", "base").orElseThrow().status());
+    swarm.start("base");
+
+    assertTrue(swarm.advanceUntil(swarm::isFullyConnected, Duration.ofSeconds(10)));
+  }
+
+  @Test
+  void aCleanStopWaitsForOrdersAndTheDisk() {
+    swarm.add("base", "truck");
+    swarm.configure("truck", builder -> builder.dataDirectory(Path.of("data")));
+    swarm.link("truck").roundTrip(Duration.ofMillis(200));
+    startAll();
+    swarm.node("base").comms().onMessage(message -> {});
+    swarm.world().disks().slowDown("truck", Duration.ofSeconds(1));
+
+    var order = order("truck", "base");
+    swarm.node("truck").outbox().send("depot@hq", Value.of("later"), Duration.ofDays(1));
+    swarm.leave("truck");
+    swarm.start("truck");
+
+    assertEquals(SendOutcome.DELIVERED, order.join());
+    assertEquals(1, swarm.node("truck").outbox().pending().size());
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.StateJournal;
 import dev.starling.swarm.internal.outbox.OutboxDisk;
 import dev.starling.swarm.internal.outbox.OutboxLimits;
+import dev.starling.testkit.disk.PowerCut;
 import dev.starling.testkit.disk.VirtualDisk;
 import java.io.IOException;
 import java.time.Duration;
@@ -99,7 +100,7 @@ public final class Disks {
 
   /** Starts the outbox of a new process, and returns its store; null if it has no disk. */
   public @Nullable OutboxDisk startOutbox(SimulatedProcess process, Handlers handlers) {
-    OutboxDisk store = outboxes.remove(process.host());
+    OutboxDisk store = outboxes.get(process.host());
     OutboxManager outbox = process.core().outbox();
     if (store == null) {
       outbox.start(process.now(), null, OutboxStore.Kept.NOTHING, handlers);
@@ -108,6 +109,18 @@ public final class Disks {
       store.start(outbox, process.now(), handlers, input -> process.input(answer, input));
     }
     return store;
+  }
+
+  /** Writes the last outcomes of a node that stops cleanly. */
+  void closeOutbox(String node) {
+    OutboxDisk store = outboxes.remove(node);
+    try {
+      if (store != null) {
+        store.close();
+      }
+    } catch (IOException | PowerCut e) {
+      world.log("outbox not closed", node);
+    }
   }
 
   /** Returns the folder of a node's outbox. A power cut within an operation ends its process. */

@@ -32,7 +32,10 @@ final class Heartbeats {
     }
     if (!process.isPaused()) {
       for (String other : world.nodes()) {
-        if (!world.network().wire(process.host, other).isCut()) {
+        Routers routers = world.network().routers;
+        if (!world.network().wire(process.host, other).isCut()
+            && !routers.hasNat(process.host)
+            && !routers.hasNat(other)) {
           datagram(other, process.node);
         }
       }

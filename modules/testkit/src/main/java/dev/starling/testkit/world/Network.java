@@ -5,6 +5,7 @@ import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.DialFailure;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ final class Network {
   private final SplittableRandom random;
   private final Map<String, Map<String, Wire>> wires = new HashMap<>();
   private final Set<Wire.Lane> stalled = new LinkedHashSet<>();
+  private final Set<String> withoutPower = new HashSet<>();
   final Codec codec = new Codec();
   final Regions regions = new Regions(this);
   final Routers routers = new Routers();
@@ -51,12 +53,25 @@ final class Network {
   }
 
   private Wire newWire(String from, String to) {
-    return new Wire(
-        world.eventQueue(),
-        world.turnsOf(to),
-        random,
-        bottlenecks.path(from, to),
-        () -> wire(to, from));
+    Wire wire =
+        new Wire(
+            world.eventQueue(),
+            world.turnsOf(to),
+            random,
+            bottlenecks.path(from, to),
+            () -> wire(to, from));
+    wire.setEndsWithoutPower(endsWithoutPower(from, to));
+    return wire;
+  }
+
+  private int endsWithoutPower(String from, String to) {
+    return (withoutPower.contains(from) ? 1 : 0) + (withoutPower.contains(to) ? 1 : 0);
+  }
+
+  void setPower(String host, boolean on) {
+    if (on ? withoutPower.remove(host) : withoutPower.add(host)) {
+      forEachWire((from, to) -> wire(from, to).setEndsWithoutPower(endsWithoutPower(from, to)));
+    }
   }
 
   /** Passes the sender and the receiver of each link that has been used. */
@@ -569,6 +584,9 @@ final class Network {
 
   private void arrive(
       VirtualConnection connection, SimulatedProcess from, SimulatedProcess to, Codec.Frame frame) {
+    if (to.hasLostPower && connection.isOpenAt(from)) {
+      refuseFrame(connection, from, to);
+    }
     if (connection.isReset() || to.isDead()) {
       return;
     }
@@ -632,9 +650,14 @@ final class Network {
    * kernel does.
    */
   void closeConnectionsOf(SimulatedProcess dead) {
+    dead.hasLostPower = withoutPower.contains(dead.host);
     for (VirtualConnection connection : List.copyOf(dead.connections.values())) {
       connection.setOpenAt(dead, false);
-      sendClose(dead, connection);
+      if (dead.hasLostPower) {
+        connection.from(dead).dropUnderWay();
+      } else {
+        sendClose(dead, connection);
+      }
     }
     dead.connections.clear();
     for (VirtualDial dial : dead.dials.values()) {

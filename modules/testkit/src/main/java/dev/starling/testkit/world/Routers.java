@@ -20,10 +20,14 @@ final class Routers {
     incoming.put(host, verdict);
   }
 
+  boolean hasNat(String host) {
+    return incoming.get(host) == Verdict.DROPPED;
+  }
+
   Verdict judge(String from, String to) {
     Verdict verdict = incoming.getOrDefault(to, Verdict.PASSES);
     int at = to.indexOf('@');
-    return verdict == Verdict.DROPPED && at >= 0 && from.endsWith(to.substring(at))
+    return hasNat(to) && hasNat(from) && at >= 0 && from.endsWith(to.substring(at))
         ? Verdict.REACHES_OWN_HOST
         : verdict;
   }

@@ -3,6 +3,7 @@ package dev.starling.testkit.world;
 import dev.starling.core.lifecycle.Lifecycle;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Takes a process through the steps of {@link Lifecycle}, as {@code Swarm.close} does. */
@@ -20,6 +21,11 @@ public final class Shutdown {
    * @param endTasks ends the tasks that the process runs as the commander
    */
   public Shutdown(SimulatedProcess process, Runnable endTasks) {
+    this(process, endTasks, () -> true);
+  }
+
+  /** Also waits until what the program has handed over is on disk. */
+  public Shutdown(SimulatedProcess process, Runnable endTasks, BooleanSupplier isStored) {
     this.process = process;
     this.world = process.world();
     this.startNanos = world.nowNanos();
@@ -37,7 +43,10 @@ public final class Shutdown {
                 core.lifecycle().handleTasksEnded(now);
                 core.lifecycle().handleLastWrite(now);
               });
-          when(Lifecycle::isHandoverOver, timeout.toNanos(), this::finish);
+          when(
+              lifecycle -> lifecycle.isHandoverOver() && isStored.getAsBoolean(),
+              timeout.toNanos(),
+              this::finish);
         });
   }
 
@@ -63,6 +72,9 @@ public final class Shutdown {
 
   private void finish() {
     process.input(CoreInput.HANDOVER, (core, now) -> missed = core.lifecycle().finish(now));
+    if (process.isConfigured()) {
+      world.disks().closeOutbox(process.host);
+    }
     world.leave(process.host);
   }
 

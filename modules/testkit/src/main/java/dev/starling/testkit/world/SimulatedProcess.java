@@ -56,6 +56,9 @@ public final class SimulatedProcess implements Transport {
   /** Incoming connection attempts that this process has not accepted yet. */
   final Queue<VirtualDial> pendingDials = new ArrayDeque<>();
 
+  /** Whether it has ended without closing its connections. */
+  boolean hasLostPower;
+
   private final World world;
   private final @Nullable NodeSetup setup;
   private final CoreConfig config;
@@ -160,7 +163,8 @@ public final class SimulatedProcess implements Transport {
         : setup.settings().deployment().leaveTimeout();
   }
 
-  boolean isConfigured() {
+  /** Returns whether its settings come from a builder. */
+  public boolean isConfigured() {
     return setup != null;
   }
 
@@ -219,7 +223,7 @@ public final class SimulatedProcess implements Transport {
   }
 
   /** Returns whether everything that the process has written is on disk. */
-  boolean isEverythingStored() {
+  public boolean isEverythingStored() {
     return journal == null || (journal.isIdle() && !core.storage().isFailing());
   }
 

@@ -39,6 +39,7 @@ final class Wire {
   private int headerBytes = FRAME_HEADER_BYTES;
   private boolean detailed;
   private boolean cut;
+  private int endsWithoutPower;
   private boolean rejects;
   private long cuts;
 
@@ -83,7 +84,7 @@ final class Wire {
   }
 
   boolean isCut() {
-    return cut;
+    return cut || endsWithoutPower > 0;
   }
 
   /** Returns how many times the link was cut. */
@@ -114,6 +115,12 @@ final class Wire {
 
   boolean rejects() {
     return rejects;
+  }
+
+  /** While a host has no power, its wires are cut, whether or not they are healed meanwhile. */
+  void setEndsWithoutPower(int count) {
+    endsWithoutPower = count;
+    List.copyOf(waiting).forEach(Lane::flush);
   }
 
   void heal() {
@@ -151,7 +158,7 @@ final class Wire {
       out.close();
       in.close();
     } else {
-      dial.answered = !cut && !back().cut;
+      dial.answered = !isCut() && !back().isCut();
       send(
           () -> {
             dial.answered = true;
@@ -177,7 +184,7 @@ final class Wire {
   private void carry(List<Bottleneck> hops, int passed, int bytes, Runnable arrival) {
     if (passed < hops.size()) {
       hops.get(passed).carry(this, bytes, () -> carry(hops, passed + 1, bytes, arrival));
-    } else if (!cut) {
+    } else if (!isCut()) {
       long nanos = eventQueue.nowNanos() + delayNanos() + random.nextLong(SPREAD_NANOS);
       for (Bottleneck hop : hops) {
         nanos += hop.jitterNanos();
@@ -232,7 +239,7 @@ final class Wire {
 
     /** Returns whether the sender's kernel would know that its packets do not arrive. */
     boolean isStuck(boolean isPeerHeard) {
-      return (cut && !held.isEmpty()) || (stream != null && stream.isStuck(isPeerHeard));
+      return (isCut() && !held.isEmpty()) || (stream != null && stream.isStuck(isPeerHeard));
     }
 
     /** Returns the bytes that the sender's kernel has not accepted yet. */
@@ -274,6 +281,12 @@ final class Wire {
       }
     }
 
+    /** The sender has lost its power, and repeats nothing. */
+    void dropUnderWay() {
+      held.clear();
+      abort();
+    }
+
     /** Delays all frames until {@link #resume}. */
     void stall() {
       stalled = true;
@@ -285,7 +298,7 @@ final class Wire {
     }
 
     private boolean isBlocked() {
-      return stalled || (cut && !isShaped());
+      return stalled || (isCut() && !isShaped());
     }
 
     private void flush() {

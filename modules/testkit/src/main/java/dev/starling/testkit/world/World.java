@@ -109,7 +109,10 @@ public final class World {
     setups.add(node, change);
   }
 
-  /** Drops all dials to a node. Those from the same host name reach the dialer's own host. */
+  /**
+   * Drops all dials to a node. Those from a node with NAT and the same host name reach the dialer's
+   * own host.
+   */
   public void nat(String node) {
     network.routers.set(node, Routers.Verdict.DROPPED);
   }
@@ -398,6 +401,7 @@ public final class World {
 
   private void startProcess(String name, StateJournal.Image image) {
     NodeSetup setup = setups.forStart(name);
+    network.setPower(name, true);
     Disks.Content disk;
     try {
       disk = disks.open(name, image);
@@ -495,6 +499,12 @@ public final class World {
   public void cutPower(String node) {
     kill(node);
     disks.cutPower(node);
+  }
+
+  /** Same as {@link #cutPower}, but the host also falls silent until the node starts again. */
+  public void switchOff(String node) {
+    network.setPower(node, false);
+    cutPower(node);
   }
 
   /** Shuts a node down cleanly. Has no effect on a suspended process. */

@@ -80,10 +80,7 @@ final class RandomFleet {
       case 2 -> outage(name, fleet.neighbors(name), seconds);
       case 3 -> reboot("kill", name, fleet.swarm::kill, seconds);
       case 4 -> reboot("leave", name, fleet.swarm::leave, seconds);
-      default -> {
-        outage(name, fleet.neighbors(name), seconds); // A host without power closes no socket.
-        reboot("power cut", name, fleet.swarm::cutPower, seconds);
-      }
+      default -> reboot("power cut", name, fleet.swarm::cutPower, seconds);
     }
     int pause = random.nextInt(1, 60);
     if (second + pause < FAULTS_UNTIL_SECOND) {
@@ -92,7 +89,7 @@ final class RandomFleet {
   }
 
   private void outage(String name, List<String> others, int seconds) {
-    fleet.log("--- cut " + name + " from " + others + " until " + (second + seconds));
+    fleet.log("--- cut " + name + " from " + others + " for " + seconds + " s");
     others.forEach(other -> fleet.cut(name, other));
     after(seconds, () -> others.forEach(other -> fleet.heal(name, other)));
   }

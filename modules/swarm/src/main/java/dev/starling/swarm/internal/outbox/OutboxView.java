@@ -153,12 +153,16 @@ public final class OutboxView implements Outbox {
     return result;
   }
 
-  /** Waits until the disk has answered all calls of {@link #send}, but no longer than a time. */
-  public void awaitStored(Duration most) {
+  /**
+   * Waits until the disk has answered all calls of {@link #send}, but no longer than a time.
+   * Returns whether it has.
+   */
+  public boolean awaitStored(Duration most) {
     try {
-      var unused = unstored.awaitEmpty(most.toNanos());
+      return unstored.awaitEmpty(most.toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      return false;
     }
   }
 
