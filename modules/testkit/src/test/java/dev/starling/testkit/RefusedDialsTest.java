@@ -8,6 +8,7 @@ import dev.starling.core.api.SwarmEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ class RefusedDialsTest {
     swarm.add("base", ONE, TWO);
     List.of(ONE, TWO).forEach(router);
     for (String node : List.of("base", ONE, TWO)) {
+      swarm.configure(node, builder -> builder.discovery("epmd", Map.of("hosts", "base")));
       swarm.start(node);
       swarm
           .node(node)

@@ -16,7 +16,7 @@ final class FleetTables {
   private static final int NARROW_BITS = 9_600;
   private static final int MAX_AGE_SECONDS = 40;
   private static final int SECONDS_OF_MONTH = 30 * 86_400;
-  private static final List<Integer> SIZES = List.of(1, 2, 3, 5, 7, 10, 15, 20, 30, 40, 60, 100);
+  private static final List<Integer> SIZES = List.of(1, 2, 3, 5, 7, 10, 15, 20, 30, 40, 60);
   private static final Vehicle QUIET = Vehicle.leaf(10, 30_000);
 
   private final int samples;

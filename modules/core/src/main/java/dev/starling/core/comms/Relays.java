@@ -12,12 +12,14 @@ import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -131,6 +133,9 @@ final class Relays {
   /** When a connection of a full mesh last ended; null if none has. */
   private @Nullable Long lossNanos;
 
+  /** The {@link Routes#newsVersion} of the last digest to each neighbor. */
+  private final Map<String, Long> toldNews = new HashMap<>();
+
   /** When a neighbor on a crowded channel was last asked; null if none was. */
   private @Nullable Long askedCrowdedNanos;
 
@@ -225,6 +230,7 @@ final class Relays {
     routes.handleDisconnected(node);
     forwarding.handleDisconnected(node);
     uninformed.remove(node);
+    toldNews.remove(node);
     askers.remove(node);
     holders.remove(node);
     unanswered.remove(node);
@@ -298,6 +304,8 @@ final class Relays {
     boolean asking = ask(now);
     routes.all().values().forEach(route -> monitoring.reachableVia(now, route));
     boolean more = !uninformed.isEmpty() || asking || !routes.all().isEmpty() || outdated;
+    // Nothing reports that late answers have become timely.
+    more |= !isCrowd() && peers.all().stream().anyMatch(peer -> answersLate(now, peer));
     active = more || !askers.isEmpty();
     nextNanos = now.nanos() + (more ? INTERVAL_NANOS : RTT_INTERVAL_NANOS);
     long untilAskNanos = untilAfterLossNanos(now, ASK_AFTER_LOSS_NANOS);
@@ -424,6 +432,13 @@ final class Relays {
     return links;
   }
 
+  private boolean answersLate(Now now, CommsPeer peer) {
+    return answers(peer)
+        && getsLists(peer.node)
+        && peer.gauge.isMeasured()
+        && !members.hasAnsweredRecently(now, peer.node);
+  }
+
   private static boolean isNeighbor(CommsPeer peer) {
     return peer.connected && peer.kind == PeerKind.STARLING && peer.incarnation != 0;
   }
@@ -439,6 +454,10 @@ final class Relays {
         CommsPeer peer = peers.get(node);
         if (peer != null && isNeighbor(peer) && needsDigest(node)) {
           effects.send(node, routes.digest());
+          // A stretched ping may be half a minute away, too late for the only path to a node.
+          if (!Objects.equals(toldNews.put(node, routes.newsVersion()), routes.newsVersion())) {
+            scheduler.hurryDigest(node);
+          }
           informed++;
         }
       }

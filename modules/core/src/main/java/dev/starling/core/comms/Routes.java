@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -52,6 +53,7 @@ final class Routes {
   private long listNanos;
   private boolean hasUnannouncedLinks;
   private long version;
+  private long newsVersion;
   private LinkHashes hashes;
 
   /**
@@ -97,6 +99,11 @@ final class Routes {
 
   CommsMessage.LinksDigest digest() {
     return new CommsMessage.LinksDigest(version, hashes.all());
+  }
+
+  /** Returns the last version of the list that named a process which the one before did not. */
+  long newsVersion() {
+    return newsVersion;
   }
 
   /** A neighbor announced its current version. Returns whether to request its links. */
@@ -348,6 +355,12 @@ final class Routes {
     }
     if (!isRenewalDue(nowNanos - listNanos, renewed)) {
       return false;
+    }
+    Map<String, Long> creations = new HashMap<>();
+    list.forEach(link -> creations.put(link.node(), link.creation()));
+    if (renewed.stream()
+        .anyMatch(link -> !Objects.equals(creations.get(link.node()), link.creation()))) {
+      newsVersion = version + 1;
     }
     list = List.copyOf(renewed);
     listNanos = nowNanos;

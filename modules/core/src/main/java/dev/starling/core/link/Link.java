@@ -94,12 +94,18 @@ final class Link {
       if (digest != null) {
         return;
       }
-    } else if (digest != null
-        && (message instanceof SessionMessage.Ping || message instanceof SessionMessage.Pong)) {
+    } else if (message instanceof SessionMessage.Ping || message instanceof SessionMessage.Pong) {
+      sendDigest();
+    }
+    write(message);
+  }
+
+  /** Writes the digest that waits for a ping, if there is one. */
+  void sendDigest() {
+    if (digest != null) {
       write(digest);
       digest = null;
     }
-    write(message);
   }
 
   private void write(Message message) {
@@ -282,11 +288,11 @@ final class Link {
 
   /**
    * Returns whether the link neither probes nor announces queues with marks of their own. Among
-   * many leaves on one channel, one always has a short queue, and the marks of all would turn it
+   * many nodes on one channel, one always has a short queue, and the marks of all would turn it
    * into a jam.
    */
   boolean sparesMarks(Now now) {
-    return peer.isLeafLink() && !path.usage.isBacklogged(now.nanos());
+    return (peer.isLeafLink() || path.isCrowded()) && !path.usage.isBacklogged(now.nanos());
   }
 
   private void markIfDue(Now now) {

@@ -302,6 +302,14 @@ public final class LinkScheduler implements Protocol, Links {
   }
 
   @Override
+  public void hurryDigest(String node) {
+    Link link = links.get(node);
+    if (link != null) {
+      link.sendDigest();
+    }
+  }
+
+  @Override
   public boolean isCrowded(String node) {
     Link link = links.get(node);
     return link != null && link.path.isCrowded();

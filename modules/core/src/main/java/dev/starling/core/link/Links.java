@@ -38,6 +38,9 @@ public interface Links {
     return pingNanos;
   }
 
+  /** Sends a digest of links now that would wait for the next ping on a crowded channel. */
+  default void hurryDigest(String node) {}
+
   /** Returns whether a link shares a crowded channel. */
   default boolean isCrowded(String node) {
     return false;

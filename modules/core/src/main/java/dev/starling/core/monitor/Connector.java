@@ -1,5 +1,6 @@
 package dev.starling.core.monitor;
 
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
@@ -15,6 +16,7 @@ import dev.starling.core.port.Protocol;
 import dev.starling.core.port.SlownessView;
 import dev.starling.core.problem.Problems;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -66,8 +68,11 @@ public final class Connector implements Protocol {
   static final long LONGEST_PAUSE_NANOS = 60_000_000_000L;
   static final long LONGEST_PAUSE_OF_REMEMBERED_NANOS = 300_000_000_000L;
 
-  /** A base that is back does not dial its leaves, so one without any base must ask often. */
-  static final long LONGEST_PAUSE_OF_LONE_LEAF_NANOS = 10_000_000_000L;
+  /**
+   * A base that is back dials neither leaves nor nodes behind NAT, so one without any base must ask
+   * often.
+   */
+  static final long LONGEST_PAUSE_OF_LONE_NODE_NANOS = 10_000_000_000L;
 
   static final long STEADY_NANOS = 1_000_000_000L;
 
@@ -375,6 +380,14 @@ public final class Connector implements Protocol {
       }
       case LEFT -> handleLeft(now, node);
     }
+    if (selection.isAlone()) {
+      List.copyOf(candidates.unconnected()).stream()
+          .filter(
+              each ->
+                  isSoughtByLoneNode(each)
+                      && each.nextDialNanos - now.nanos() > LONGEST_PAUSE_OF_LONE_NODE_NANOS)
+          .forEach(each -> pause(now, each));
+    }
   }
 
   /**
@@ -539,6 +552,9 @@ public final class Connector implements Protocol {
         candidate.nextDialNanos =
             now.nanos() + Math.min(backoff.untilAllowedNanos(now), JAM_LOOK_NANOS);
         queue.update(candidate);
+      } else if (waitsForTurn(now, candidate)) {
+        candidate.nextDialNanos = now.nanos() + JAM_LOOK_NANOS;
+        queue.update(candidate);
       } else if (!candidates.dropIfUnwanted(now, candidate)) {
         enter(candidate, Candidate.State.DIALING);
         candidate.urgent = false;
@@ -603,10 +619,28 @@ public final class Connector implements Protocol {
   }
 
   /**
-   * A lone node cannot tell a jam from suspended peers, so it holds back only dials that timed out.
+   * A lone node cannot tell a jam from suspended peers or from an outage, so it holds back only
+   * dials that timed out, and not those to its sentinels. A configured node that no relay reaches
+   * may know nobody, and depends on being dialed.
    */
   private boolean mayPassJam(Candidate candidate) {
-    return candidate.passesJam || (selection.isAlone() && !candidate.isOutOfReach());
+    boolean isMissed = candidate.sightedForever && !members.isLive(candidate.node);
+    return candidate.passesJam
+        || (selection.isAlone() && candidate.sentinel)
+        || ((selection.isAlone() || isMissed) && !candidate.isOutOfReach());
+  }
+
+  private boolean waitsForTurn(Now now, Candidate candidate) {
+    if (candidate.sightedForever || candidate.passesJam || !backoff.hasTurns(candidates.size())) {
+      return false;
+    }
+    boolean hasLostRelay =
+        candidate.lastFailure == null
+            && members.snapshot(now).stream()
+                .anyMatch(
+                    each ->
+                        each.node().equals(candidate.node) && each.status() == NodeStatus.SUSPECT);
+    return !backoff.takeTurn(now, selection.isAlone() || hasLostRelay ? 1 : candidates.size());
   }
 
   private Candidate add(Now now, String node) {
@@ -640,14 +674,18 @@ public final class Connector implements Protocol {
     int doublings = Math.min(candidate.attempts++, 16);
     long longestNanos =
         candidate.remembered ? LONGEST_PAUSE_OF_REMEMBERED_NANOS : LONGEST_PAUSE_NANOS;
-    if (peers.isLeaf()
-        && selection.isAlone()
-        && !peers.isLeaf(candidate.node)
-        && candidate.lastFailure != DialFailure.REJECTED) {
-      longestNanos = LONGEST_PAUSE_OF_LONE_LEAF_NANOS;
+    if (isSoughtByLoneNode(candidate)) {
+      longestNanos = LONGEST_PAUSE_OF_LONE_NODE_NANOS;
     }
     long pauseNanos = Math.min(FIRST_PAUSE_NANOS << doublings, longestNanos);
     candidate.nextDialNanos = now.nanos() + pauseNanos / 2 + random.nextLong(pauseNanos / 2 + 1);
     queue.update(candidate);
+  }
+
+  private boolean isSoughtByLoneNode(Candidate candidate) {
+    return (peers.isLeaf() || (candidate.sightedForever && candidates.size() <= WatchRing.MESH))
+        && selection.isAlone()
+        && !peers.isLeaf(candidate.node)
+        && candidate.lastFailure != DialFailure.REJECTED;
   }
 }

@@ -67,14 +67,17 @@ final class Deadlines {
         true);
   }
 
-  /** Returns these times with a longer interval. A verdict then still takes three missed pings. */
+  /**
+   * Returns these times with a longer interval. Suspicion then still takes three missed pings, and
+   * relays get as long again to contradict it.
+   */
   Deadlines stretched(double factor) {
     long addedNanos =
         Math.max(0, (long) Math.min(factor * intervalNanos, LONGEST_NANOS) - intervalNanos);
     return new Deadlines(
         intervalNanos + addedNanos,
         suspectAfterNanos + 3 * addedNanos,
-        downAfterNanos + 3 * addedNanos,
+        downAfterNanos + 6 * addedNanos,
         forgetAfterNanos,
         true);
   }

@@ -20,6 +20,14 @@ final class DialBackoff {
   /** Without further signs, the gap halves in this time. */
   private static final double HALF_LIFE_NANOS = 30e9;
 
+  /** All nodes of a shared channel together begin about one further connection in this time. */
+  private static final double TURN_NANOS = 3e9;
+
+  /** Fewer nodes than this can all dial at once. */
+  private static final int NODES_THAT_TAKE_TURNS = 4;
+
+  private record Turn(long sinceNanos, double shareOfMean) {}
+
   private final RandomGenerator random;
 
   /** The mean gap at the last sign; 0 if there is no jam. */
@@ -30,6 +38,11 @@ final class DialBackoff {
 
   private @Nullable String lastStalled;
   private long stalledNanos;
+
+  private boolean shared;
+
+  /** Null if no dial waits for its turn. */
+  private @Nullable Turn turn;
 
   DialBackoff(RandomGenerator random) {
     this.random = random;
@@ -78,6 +91,32 @@ final class DialBackoff {
   /** Returns 0 if a dial may begin. */
   long untilAllowedNanos(Now now) {
     return gapNanos == 0 ? 0 : Math.max(0, allowedNanos - now.nanos());
+  }
+
+  /** Sets whether most links of this node seem to share a narrow channel. */
+  void setShared(boolean next) {
+    shared = next;
+  }
+
+  /**
+   * Returns whether dials that only add to the mesh take turns. Otherwise all nodes would dial a
+   * newcomer at the same moment, and begin a jam before any could back off.
+   */
+  boolean hasTurns(int nodes) {
+    return shared && nodes >= NODES_THAT_TAKE_TURNS;
+  }
+
+  /** Returns whether such a dial may begin, if it has to leave room for so many nodes. */
+  boolean takeTurn(Now now, int nodes) {
+    if (turn == null) {
+      turn = new Turn(now.nanos(), random.nextDouble(2));
+    }
+    double meanNanos = Math.min(nodes * TURN_NANOS, LONGEST_GAP_NANOS);
+    if (now.nanos() - turn.sinceNanos() < turn.shareOfMean() * meanNanos) {
+      return false;
+    }
+    turn = null;
+    return true;
   }
 
   boolean isBackingOff(Now now) {

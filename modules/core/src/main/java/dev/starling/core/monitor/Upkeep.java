@@ -192,6 +192,9 @@ public final class Upkeep implements Protocol {
     if (2 * onNarrow.size() < monitor.connected().size() && wide.sharing(now) == 0) {
       dials.handleRoom();
     }
+    if (!monitor.connected().isEmpty()) {
+      dials.setShared(narrow.sharing(now) > 0 && 2 * onNarrow.size() > monitor.connected().size());
+    }
     report(now);
   }
 

@@ -60,4 +60,9 @@ public final class NodeOutput implements OverlayOutput {
   public boolean pings() {
     return true;
   }
+
+  @Override
+  public boolean isCrowded(String node) {
+    return links.isCrowded(node);
+  }
 }

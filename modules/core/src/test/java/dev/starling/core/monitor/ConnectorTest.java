@@ -73,6 +73,7 @@ class ConnectorTest {
   void pausesDoubleUpToAMinuteWithJitter() {
     for (int seed = 0; seed < 50; seed++) {
       bench = new ConnectorBench(seed);
+      bench.connected("c");
       bench.sighted(B, FOREVER);
       bench.advance();
       double upperSeconds = 0.5;

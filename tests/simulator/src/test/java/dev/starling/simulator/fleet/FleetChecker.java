@@ -4,7 +4,10 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * Holds the nodes to these rules. A path counts once it has worked for {@link #graceSeconds}.
@@ -21,12 +25,15 @@ import java.util.concurrent.CompletableFuture;
  *   <li>An order is confirmed once it has had a path for that long within its deadline.
  *   <li>An order is rejected only without a path, and not if its sender waits for the absent and
  *       has met the receiver.
- *   <li>A confirmed order was handled. A process handles those of one sender once and in order.
+ *   <li>A confirmed order was handled. A process handles those of one sender in order, and again
+ *       only if they are marked as redelivered.
  * </ul>
  */
 final class FleetChecker {
   /** For the pause between two dials, the handshake, and the reports of relays. */
   private static final int RECONNECT_SECONDS = 45;
+
+  private static final Pattern STRETCHED = Pattern.compile("suspect a silent node after (\\d+) s");
 
   private record Order(
       int id, Run sender, String to, double sent, CompletableFuture<SendOutcome> outcome) {}
@@ -49,6 +56,11 @@ final class FleetChecker {
   private final List<Order> orders = new ArrayList<>();
   private final Set<Integer> handled = new HashSet<>();
   private final Map<String, String> violations = new TreeMap<>();
+
+  /** The longest {@code suspect-after} that a crowded channel has caused, in each recent second. */
+  private final Deque<Integer> stretchedSeconds =
+      new ArrayDeque<>(Collections.nCopies(RECONNECT_SECONDS, 0));
+
   private boolean hasFaults;
 
   FleetChecker(Fleet fleet) {
@@ -59,11 +71,7 @@ final class FleetChecker {
     Run run = new Run(fleet.unit(name));
     runs.put(name, run);
     fleet.swarm.node(name).monitor().subscribe(event -> handleEvent(run, event));
-    fleet
-        .swarm
-        .node(name)
-        .comms()
-        .onMessage(message -> handleOrder(run, orders.get(message.body().as(Integer.class))));
+    fleet.swarm.node(name).comms().onMessage(message -> handleOrder(run, message));
   }
 
   void expectFaults() {
@@ -84,8 +92,11 @@ final class FleetChecker {
     }
   }
 
-  private void handleOrder(Run run, Order order) {
-    handled.add(order.id());
+  private void handleOrder(Run run, SwarmEvent.MessageReceived message) {
+    Order order = orders.get(message.body().as(Integer.class));
+    if (!handled.add(order.id()) && message.redelivered()) {
+      return;
+    }
     Integer last = run.lastHandled.put(order.sender(), order.id());
     if (last != null && last >= order.id()) {
       violate("sequence", describe(order) + " is handled after " + last);
@@ -113,6 +124,8 @@ final class FleetChecker {
 
   void checkEachSecond() {
     runs.keySet().removeIf(name -> !fleet.runs(name));
+    stretchedSeconds.remove();
+    stretchedSeconds.add(announcedSuspectSeconds());
     runs.forEach(
         (name, run) -> {
           run.open.removeIf(this::isSettled);
@@ -124,6 +137,15 @@ final class FleetChecker {
             }
           }
         });
+  }
+
+  private int announcedSuspectSeconds() {
+    return runs.keySet().stream()
+        .flatMap(name -> fleet.swarm.node(name).problems().stream())
+        .flatMap(problem -> STRETCHED.matcher(problem.text()).results())
+        .mapToInt(match -> Integer.parseInt(match.group(1)))
+        .max()
+        .orElse(0);
   }
 
   private boolean isSettled(Order order) {
@@ -151,8 +173,8 @@ final class FleetChecker {
 
   /** A connection that has died silently is replaced only after {@code suspect-after}. */
   private int graceSeconds(String a, String b) {
-    return RECONNECT_SECONDS
-        + Math.max(fleet.unit(a).suspectSeconds(), fleet.unit(b).suspectSeconds());
+    int configured = Math.max(fleet.unit(a).suspectSeconds(), fleet.unit(b).suspectSeconds());
+    return RECONNECT_SECONDS + Math.max(configured, Collections.max(stretchedSeconds));
   }
 
   private static String describe(Order order) {

@@ -14,7 +14,7 @@ final class RandomFleet {
   private static final int FAULTS_FROM_SECOND = 90;
   private static final int FAULTS_UNTIL_SECOND = 330;
   private static final int LONGEST_FAULT_SECONDS = 100;
-  private static final int LAST_SECOND = FAULTS_UNTIL_SECOND + LONGEST_FAULT_SECONDS + 130;
+  private static final int LAST_SECOND = FAULTS_UNTIL_SECOND + LONGEST_FAULT_SECONDS + 140;
 
   record Position(int km) {}
 

@@ -23,6 +23,11 @@ public interface OverlayOutput extends ProtocolEffects {
     send(node, message);
   }
 
+  /** Returns whether the link to a member shares a crowded channel. */
+  default boolean isCrowded(String node) {
+    return false;
+  }
+
   /** Returns whether the overlay is told of pings, with which its regular states can travel. */
   default boolean pings() {
     return false;

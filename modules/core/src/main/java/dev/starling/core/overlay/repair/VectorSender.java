@@ -214,7 +214,10 @@ public final class VectorSender {
     boolean treeChecked = false;
     for (SyncPeer peer : peers.all()) {
       boolean checksTree = !toldTo(peer).isOwed() && inTree.contains(peer.node());
-      if (!(checksTree && treeChecked) && isDue(peer)) {
+      if (output.isCrowded(peer.node()) && !toldTo(peer).isOwed()) {
+        // Each write would otherwise cost a packet for each pair of nodes on the channel.
+        toldTo(peer).awaitsPing |= isDue(peer);
+      } else if (!(checksTree && treeChecked) && isDue(peer)) {
         treeChecked |= checksTree;
         due.add(peer);
         if (due.size() == STATES_PER_INTERVAL) {
