@@ -95,7 +95,8 @@ class AdviceTest {
     Pattern flag = Pattern.compile("\".*(?<![\\w-])--[a-z]|\".*starling voters");
     // These are about other programs, or commands that need no running node.
     Pattern foreign =
-        Pattern.compile("starling (recover|restore)|--restore|--json|--sname|not distributed");
+        Pattern.compile(
+            "starling (recover|restore)|--restore|--json|--sname|--tun|not distributed");
     List<String> left = new ArrayList<>();
     for (String module : List.of("core", "swarm", "discovery", "erldist")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * restarts and power cuts of both nodes.
  *
  * <pre>{@code
- * String id = swarm.outbox().send("truck7@fleet", order, Duration.ofHours(24))
+ * String id = swarm.outbox().send("truck7@fleet", Value.of("return"), Duration.ofHours(24))
  *     .toCompletableFuture().join();
  * swarm.outbox().outcome(id).ifPresent(message -> System.out.println(message.state()));
  * }</pre>
