@@ -42,4 +42,15 @@ class ReturningBaseTest {
     swarm.kill("spare");
     assertFindsMain(swarm);
   }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aNeighborIsNoBase(long seed) {
+    VirtualSwarm swarm = waitingTruck(seed, "truck");
+    swarm.add("drone");
+    swarm.start("drone");
+    swarm.node("truck").connect("drone");
+    swarm.advance(Duration.ofMinutes(2));
+    assertFindsMain(swarm);
+  }
 }

@@ -167,4 +167,10 @@ final class Candidates {
     byName.remove(candidate.node);
     dropped.accept(candidate.node);
   }
+
+  /** Returns whether any node of a fixed list of hosts is connected. */
+  boolean isAnyHostConnected() {
+    return byName.values().stream()
+        .anyMatch(each -> each.sightedForever && each.state == Candidate.State.CONNECTED);
+  }
 }

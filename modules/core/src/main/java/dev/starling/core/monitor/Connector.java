@@ -72,7 +72,7 @@ public final class Connector implements Protocol {
    * A base that is back dials neither leaves nor nodes behind NAT, so one without any base must ask
    * often.
    */
-  static final long LONGEST_PAUSE_OF_LONE_NODE_NANOS = 10_000_000_000L;
+  static final long LONGEST_PAUSE_WITHOUT_BASE_NANOS = 10_000_000_000L;
 
   static final long STEADY_NANOS = 1_000_000_000L;
 
@@ -380,12 +380,12 @@ public final class Connector implements Protocol {
       }
       case LEFT -> handleLeft(now, node);
     }
-    if (selection.isAlone()) {
+    if (lacksBase()) {
       List.copyOf(candidates.unconnected()).stream()
           .filter(
               each ->
-                  isSoughtByLoneNode(each)
-                      && each.nextDialNanos - now.nanos() > LONGEST_PAUSE_OF_LONE_NODE_NANOS)
+                  isSoughtAsBase(each)
+                      && each.nextDialNanos - now.nanos() > LONGEST_PAUSE_WITHOUT_BASE_NANOS)
           .forEach(each -> pause(now, each));
     }
   }
@@ -674,18 +674,25 @@ public final class Connector implements Protocol {
     int doublings = Math.min(candidate.attempts++, 16);
     long longestNanos =
         candidate.remembered ? LONGEST_PAUSE_OF_REMEMBERED_NANOS : LONGEST_PAUSE_NANOS;
-    if (isSoughtByLoneNode(candidate)) {
-      longestNanos = LONGEST_PAUSE_OF_LONE_NODE_NANOS;
+    if (isSoughtAsBase(candidate)) {
+      longestNanos = LONGEST_PAUSE_WITHOUT_BASE_NANOS;
     }
     long pauseNanos = Math.min(FIRST_PAUSE_NANOS << doublings, longestNanos);
     candidate.nextDialNanos = now.nanos() + pauseNanos / 2 + random.nextLong(pauseNanos / 2 + 1);
     queue.update(candidate);
   }
 
-  private boolean isSoughtByLoneNode(Candidate candidate) {
-    return (peers.isLeaf() || (candidate.sightedForever && candidates.size() <= WatchRing.MESH))
-        && selection.isAlone()
+  /** Returns whether this node has a connection to none of the nodes that it was given. */
+  private boolean lacksBase() {
+    return peers.isLeaf()
+        ? selection.isAlone()
+        : candidates.size() <= WatchRing.MESH && !candidates.isAnyHostConnected();
+  }
+
+  private boolean isSoughtAsBase(Candidate candidate) {
+    return (peers.isLeaf() || candidate.sightedForever)
         && !peers.isLeaf(candidate.node)
-        && candidate.lastFailure != DialFailure.REJECTED;
+        && candidate.lastFailure != DialFailure.REJECTED
+        && lacksBase();
   }
 }
