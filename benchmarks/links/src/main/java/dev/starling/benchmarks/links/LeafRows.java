@@ -30,7 +30,7 @@ final class LeafRows {
     int minutes = pingSeconds < 60 ? 2 : 5;
     TimeUnit.NANOSECONDS.sleep(95 * SECOND / divisor);
     long before = session.network.bytes();
-    TimeUnit.NANOSECONDS.sleep(minutes * 60 * SECOND / divisor);
+    TimeUnit.NANOSECONDS.sleep(60 * SECOND * minutes / divisor);
     if (session.base().ask("healthy") != 1 || truck.ask("healthy") != 1) {
       throw new IOException("the idle link has not lasted");
     }

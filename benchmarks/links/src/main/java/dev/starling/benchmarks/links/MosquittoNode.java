@@ -142,7 +142,10 @@ final class MosquittoNode implements Node {
     return switch (command) {
       case "start" -> start(arguments);
       case "close" -> close();
-      case "leaf" -> keepAliveSeconds = Integer.parseInt(arguments.get(0));
+      case "leaf" -> {
+        keepAliveSeconds = Integer.parseInt(arguments.get(0));
+        yield 0;
+      }
       case "store" -> store(Integer.parseInt(arguments.get(0)));
       case "heap" -> residentBytes();
       case "healthy" -> bridged ? 1 : 0;
