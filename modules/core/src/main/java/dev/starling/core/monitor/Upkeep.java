@@ -284,7 +284,13 @@ public final class Upkeep implements Protocol {
   }
 
   private void offer(Now now, MonitoredNode member, Crowd crowd, boolean jammed) {
-    member.pings.setJammed(jammed);
+    // Further pings would keep a very narrow link too full to be measured.
+    boolean startsJammed =
+        agreements.containsKey(member.node)
+            && links.lineBytesPerSecond(member.node) == 0
+            && member.pings.currentRttNanos(now.nanos()) >= JAM_NANOS
+            && !monitor.votesWith(member.node);
+    member.pings.setJammed(jammed || startsJammed);
     Agreement agreement = agreements.get(member.node);
     if (agreement == null) {
       return;
