@@ -429,6 +429,11 @@ public final class Connector implements Protocol {
     if (failure == DialFailure.STALLED && !slowness.isLagging()) {
       backoff.handleStalled(now, node);
     }
+    if (failure != DialFailure.STALLED
+        && failure != DialFailure.SUPERSEDED
+        && !members.isLive(node)) {
+      backoff.giveTurnBack(now, node);
+    }
     retryLater(now, node, failure, detail);
     if (!peers.isConnected(node) && failure != DialFailure.SUPERSEDED) {
       listener.handleNotReached(now, node, failure, dialedNanos);
@@ -631,7 +636,10 @@ public final class Connector implements Protocol {
   }
 
   private boolean waitsForTurn(Now now, Candidate candidate) {
-    if (candidate.sightedForever || candidate.passesJam || !backoff.hasTurns(candidates.size())) {
+    if (candidate.sightedForever
+        || candidate.passesJam
+        || !candidate.isWanted(now.nanos())
+        || !backoff.hasTurns(candidates.size())) {
       return false;
     }
     boolean hasLostRelay =
@@ -640,7 +648,8 @@ public final class Connector implements Protocol {
                 .anyMatch(
                     each ->
                         each.node().equals(candidate.node) && each.status() == NodeStatus.SUSPECT);
-    return !backoff.takeTurn(now, selection.isAlone() || hasLostRelay ? 1 : candidates.size());
+    return !backoff.takeTurn(
+        now, candidate.node, selection.isAlone() || hasLostRelay ? 1 : candidates.size());
   }
 
   private Candidate add(Now now, String node) {

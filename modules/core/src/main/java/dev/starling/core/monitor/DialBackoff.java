@@ -44,6 +44,8 @@ final class DialBackoff {
   /** Null if no dial waits for its turn. */
   private @Nullable Turn turn;
 
+  private @Nullable String hadTurn;
+
   DialBackoff(RandomGenerator random) {
     this.random = random;
   }
@@ -107,7 +109,7 @@ final class DialBackoff {
   }
 
   /** Returns whether such a dial may begin, if it has to leave room for so many nodes. */
-  boolean takeTurn(Now now, int nodes) {
+  boolean takeTurn(Now now, String node, int nodes) {
     if (turn == null) {
       turn = new Turn(now.nanos(), random.nextDouble(2));
     }
@@ -116,7 +118,18 @@ final class DialBackoff {
       return false;
     }
     turn = null;
+    hadTurn = node;
     return true;
+  }
+
+  /**
+   * A dial has met an absent node. That costs the channel little, so the next one need not wait.
+   */
+  void giveTurnBack(Now now, String node) {
+    if (node.equals(hadTurn)) {
+      hadTurn = null;
+      turn = new Turn(now.nanos(), 0);
+    }
   }
 
   boolean isBackingOff(Now now) {

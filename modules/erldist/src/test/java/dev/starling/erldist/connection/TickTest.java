@@ -39,12 +39,20 @@ class TickTest {
 
   @Test
   void aConnectionThatMayBeSilentOutlastsOthers() throws IOException {
-    try (TestNode node = TestNode.start("m@127.0.0.1", o -> o.tickTime(Duration.ofSeconds(2)));
+    RecordingHandler handler =
+        new RecordingHandler() {
+          @Override
+          public void connected(Connection connection) {
+            if (connection.peer().node().equals(PEER)) {
+              ((PacedConnection) connection).allowSilence(Duration.ofHours(1));
+            }
+            super.connected(connection);
+          }
+        };
+    try (TestNode node =
+            TestNode.startWithHandler("m@127.0.0.1", handler, o -> o.tickTime(TICK_TIME));
         RawPeer unused = RawPeer.connect(node, PEER)) {
       node.handler.awaitEvents("connected " + PEER);
-      node.onLoop(
-          () ->
-              ((PacedConnection) node.endpoint.connection(PEER)).allowSilence(Duration.ofHours(1)));
       try (RawPeer later = RawPeer.connect(node, "q@127.0.0.1")) {
         later.expectClosed();
       }

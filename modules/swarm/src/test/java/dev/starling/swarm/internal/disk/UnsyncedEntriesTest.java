@@ -8,7 +8,8 @@ import dev.starling.swarm.Fsync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,20 +18,20 @@ class UnsyncedEntriesTest {
   @TempDir Path directory;
 
   @Test
-  void entryReachesTheFileAtOnceButCountsAsStoredOnlyAfterASync() throws IOException {
-    AtomicInteger results = new AtomicInteger();
+  void entryReachesTheFileAtOnceButCountsAsStoredOnlyAfterASync()
+      throws IOException, InterruptedException {
+    Semaphore results = new Semaphore(0);
     try (DiskJournal journal = DiskJournal.open(directory, Fsync.ALWAYS, 1)) {
-      journal.start(input -> results.incrementAndGet());
+      journal.start(input -> results.release());
       long before = bytes();
 
       journal.addUnsynced(1, new StateJournal.IncarnationChanged(2));
       journal.drain();
       assertTrue(bytes() > before);
-      assertEquals(0, results.get());
+      assertEquals(0, results.availablePermits());
 
       journal.sync(1);
-      journal.drain();
-      assertEquals(1, results.get());
+      assertTrue(results.tryAcquire(1, TimeUnit.MINUTES));
     }
   }
 
