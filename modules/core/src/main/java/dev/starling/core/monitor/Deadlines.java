@@ -121,7 +121,10 @@ final class Deadlines {
           : forgetAfterNanos - (nowNanos - member.downSinceNanos());
     }
     long untilVerdict =
-        (member.status() == NodeStatus.HEALTHY ? suspectAfterNanos : downAfterNanos) - silentNanos;
+        (member.status() == NodeStatus.HEALTHY
+                ? suspectAfterNanos
+                : downAfterNanos + member.silence.graceNanos())
+            - silentNanos;
     long wait = Math.min(untilVerdict, untilProbeNanos(member, nowNanos));
     if (member.contact() == Contact.ANSWERING) {
       wait = Math.min(wait, untilUnansweredNanos(member, nowNanos));

@@ -81,6 +81,7 @@ public final class NodeMonitor implements Protocol {
   private final Membership membership;
   private final IndirectProbes probes;
   private final IndirectHealth indirect;
+  private long relayedDownAfterNanos;
   private long lastSequence;
   private long refusedMembers;
 
@@ -385,6 +386,11 @@ public final class NodeMonitor implements Protocol {
     listener.handlePace(node, membership.pace(node));
   }
 
+  /** News through relays are as slow as the most stretched link. Zero if none is stretched. */
+  void setRelayedDownAfter(long nanos) {
+    relayedDownAfterNanos = nanos;
+  }
+
   /** Returns the times of the settings of this node. */
   Deadlines deadlines() {
     return deadlines;
@@ -522,7 +528,10 @@ public final class NodeMonitor implements Protocol {
       declareDown(now, member, refusal);
       return;
     }
-    if (silentNanos >= member.deadlines().downAfterNanos) {
+    if (member.via() != null && member.status() == NodeStatus.SUSPECT) {
+      member.silence.grant(relayedDownAfterNanos - member.deadlines().downAfterNanos);
+    }
+    if (silentNanos >= member.deadlines().downAfterNanos + member.silence.graceNanos()) {
       declareDown(now, member, DownReason.TIMEOUT);
       return;
     }

@@ -32,6 +32,9 @@ final class Silence {
 
   private long nextProbeNanos;
 
+  /** How much longer than {@code down-after} this silence may last. */
+  private long graceNanos;
+
   Silence(Now now) {
     sinceNanos = now.nanos();
     lastSignNanos = now.nanos();
@@ -61,6 +64,14 @@ final class Silence {
     nextProbeNanos = nanos;
   }
 
+  long graceNanos() {
+    return graceNanos;
+  }
+
+  void grant(long nanos) {
+    graceNanos = Math.max(graceNanos, nanos);
+  }
+
   void beginAt(long nanos) {
     sinceNanos = nanos;
   }
@@ -75,6 +86,7 @@ final class Silence {
     lastSignNanos = now.nanos();
     sinceNanos = now.nanos();
     alerted &= isHearsay;
+    graceNanos = 0;
   }
 
   void seen(Now now) {

@@ -334,6 +334,7 @@ public final class Upkeep implements Protocol {
         slowest = pace;
       }
     }
+    monitor.setRelayedDownAfter(slowest == null ? 0 : slowest.downAfterNanos);
     if (slowest == null) {
       problems.solved(CROWDED, SUBJECT);
       return;

@@ -402,7 +402,10 @@ public final class HealthChecker implements Observer {
       }
       check(
           peer.status == NodeStatus.DOWN
-              || peer.latestSignNanos >= earliestNanos - stretchNanos(peer.node),
+              || peer.latestSignNanos
+                  >= earliestNanos
+                      - stretchNanos(peer.node)
+                      - self.core().monitor().members().graceNanos(peer.node),
           "%s is %s, but has sent nothing recently",
           peer.node,
           peer.status);
