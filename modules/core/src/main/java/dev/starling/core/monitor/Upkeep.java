@@ -185,7 +185,7 @@ public final class Upkeep implements Protocol {
     }
     judge(now, narrow, onNarrow, NARROW_QUEUE_NANOS, BUDGET);
     if (!onWide.isEmpty() && capacity(onWide) < MEASURABLE_BYTES_PER_SECOND) {
-      judge(now, wide, onWide, NARROW_QUEUE_NANOS, 2 * BUDGET);
+      judge(now, wide, onWide, NARROW_QUEUE_NANOS, 1.5 * BUDGET);
     } else {
       judge(now, wide, onWide, WIDE_QUEUE_NANOS, 3 * BUDGET);
     }
