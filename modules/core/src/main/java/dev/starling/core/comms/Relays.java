@@ -399,7 +399,8 @@ final class Relays {
     List<String> chosen = new ArrayList<>(wanted);
     if (chosen.removeIf(scheduler::isCrowded)
         && (askedCrowdedNanos == null
-            || now.nanos() - askedCrowdedNanos >= CROWDED_REQUESTS.gapNanos(neighbors))) {
+            || now.nanos() - askedCrowdedNanos
+                >= CROWDED_REQUESTS.gapNanos(neighbors + routes.all().size()))) {
       Set<String> used = routes.all().values().stream().map(Route::via).collect(Collectors.toSet());
       wanted.stream()
           .filter(scheduler::isCrowded)

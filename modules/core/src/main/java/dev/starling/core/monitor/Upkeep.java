@@ -72,6 +72,9 @@ public final class Upkeep implements Protocol {
 
   private static final int LINKS_OF_A_FLEET = 3;
 
+  /** The measurements of one channel differ by up to this factor. */
+  private static final double SCATTER = 3;
+
   private static final long LOOK_NANOS = 1_000_000_000;
 
   /** A link that has become wider shows that only to a new measurement. */
@@ -171,15 +174,18 @@ public final class Upkeep implements Protocol {
       return;
     }
     lookedNanos = now.nanos();
-    List<MonitoredNode> onNarrow = new ArrayList<>();
-    List<MonitoredNode> onWide = new ArrayList<>();
+    List<MonitoredNode> far = new ArrayList<>();
     for (MonitoredNode member : monitor.connected()) {
       if (member.pings.currentRttNanos(now.nanos()) <= LOCAL_NANOS) {
         offer(now, member, Crowd.NONE, false);
       } else {
-        (capacity(member) < NARROW_BYTES_PER_SECOND ? onNarrow : onWide).add(member);
+        far.add(member);
       }
     }
+    double border = far.isEmpty() ? 0 : border(capacity(far));
+    List<MonitoredNode> onNarrow = new ArrayList<>();
+    List<MonitoredNode> onWide = new ArrayList<>();
+    far.forEach(member -> (capacity(member) < border ? onNarrow : onWide).add(member));
     if (onWide.size() >= LINKS_OF_A_FLEET && mostWait(now, onWide, OUTDATING_NANOS)) {
       onWide.forEach(member -> links.forgetLine(member.node));
     }
@@ -196,6 +202,16 @@ public final class Upkeep implements Protocol {
       dials.setShared(narrow.sharing(now) > 0 && 2 * onNarrow.size() > monitor.connected().size());
     }
     report(now);
+  }
+
+  /**
+   * Keeps the border between narrow and wide away from the typical link, or it would divide a
+   * channel.
+   */
+  private static double border(double median) {
+    return median < NARROW_BYTES_PER_SECOND
+        ? Math.max(NARROW_BYTES_PER_SECOND, SCATTER * median)
+        : Math.min(NARROW_BYTES_PER_SECOND, median / SCATTER);
   }
 
   private double capacity(List<MonitoredNode> members) {
