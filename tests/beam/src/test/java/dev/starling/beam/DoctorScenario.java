@@ -143,7 +143,9 @@ final class DoctorScenario {
   private void startNode(List<String> program, String options) throws IOException {
     String line = "node --name " + node + " --strategy none --http 127.0.0.1:4040 " + options;
     on(far, program, line).inheritIO().start();
-    Await.until("the node runs", BOUND, () -> run(far, "ss -ltn").contains(":4040 "));
+    // The HTTP port is bound first, long before the node on a busy machine.
+    String port = options.contains("--epmd none") ? ":9100 " : ":4369 ";
+    Await.until("the node runs", BOUND, () -> run(far, "ss -ltn").contains(port));
   }
 
   private static List<String> starling() {
