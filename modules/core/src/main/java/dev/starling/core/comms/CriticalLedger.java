@@ -5,7 +5,6 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,11 +23,15 @@ public final class CriticalLedger {
   /** One subject for all of them, so that they do not crowd out other problems. */
   private static final String UNKNOWN_NAMES = "unknown nodes";
 
+  private static final class Count {
+    int messages;
+  }
+
   private final Problems problems;
   private final AwaitedNames awaited;
 
   /** By receiver. The queues bound it. */
-  private final Map<String, Integer> unconfirmed = new HashMap<>();
+  private final Map<String, Count> unconfirmed = new HashMap<>();
 
   /** The texts for the losses of the present input, by receiver. */
   private final Map<String, String> untold = new LinkedHashMap<>();
@@ -42,9 +45,12 @@ public final class CriticalLedger {
 
   /** Notes a message, and returns the callback to use in place of {@code last}. */
   Completion track(String node, Completion last) {
-    unconfirmed.merge(node, 1, Integer::sum);
+    Count count = unconfirmed.computeIfAbsent(node, none -> new Count());
+    count.messages++;
     return outcome -> {
-      unconfirmed.computeIfPresent(node, (same, count) -> count == 1 ? null : count - 1);
+      if (--count.messages == 0) {
+        unconfirmed.remove(node);
+      }
       handleOutcome(node, 1, outcome);
       last.complete(outcome);
     };
@@ -86,6 +92,9 @@ public final class CriticalLedger {
   }
 
   void report(Now now) {
+    if (untold.isEmpty()) {
+      return;
+    }
     untold.forEach((node, text) -> problems.occurred(now, LOST, node, 1, text));
     untold.clear();
   }
@@ -97,6 +106,8 @@ public final class CriticalLedger {
 
   /** Returns the number of messages without an outcome, by receiver. Topics count their own. */
   public Map<String, Integer> unconfirmed() {
-    return Collections.unmodifiableMap(unconfirmed);
+    Map<String, Integer> counts = new HashMap<>();
+    unconfirmed.forEach((node, count) -> counts.put(node, count.messages));
+    return counts;
   }
 }
