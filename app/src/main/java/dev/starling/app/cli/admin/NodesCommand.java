@@ -83,12 +83,11 @@ public final class NodesCommand extends AppCommand {
         new ArrayList<>(
             List.of("NODE", "KIND", "STATUS", "LAST", "AVG", "P50", "P99", "LOSS", "SEEN"));
     boolean hasCommits = nodes.valueStream().anyMatch(node -> node.hasNonNull("commit"));
-    boolean hasTags = nodes.valueStream().anyMatch(node -> !node.path("tags").isEmpty());
-    if (hasTags) {
-      headings.add("TAGS");
-    }
     if (hasCommits) {
       headings.add("COMMIT");
+    }
+    if (nodes.valueStream().anyMatch(node -> !node.path("tags").isEmpty())) {
+      headings.add("TAGS");
     }
     TextTable table = new TextTable(ansi(), headings.toArray(String[]::new));
     long now = System.currentTimeMillis();
@@ -106,12 +105,10 @@ public final class NodesCommand extends AppCommand {
                   millis(node.path("p99RttMs")),
                   "%.0f %%".formatted(node.path("loss").asDouble() * 100),
                   ago(now - node.path("lastSeenMs").asLong())));
-      if (hasTags) {
-        cells.add(TagFilter.text(node.path("tags")));
-      }
       if (hasCommits) {
         cells.add(node.hasNonNull("commit") ? node.path("commit").asString() : "-");
       }
+      cells.add(TagFilter.text(node.path("tags")));
       table.row(cells.toArray(String[]::new));
       table.paint(2, Colors.of(status));
     }
