@@ -46,7 +46,8 @@ class ReturningBaseTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void aNeighborIsNoBase(long seed) {
-    VirtualSwarm swarm = waitingTruck(seed, "truck");
+    VirtualSwarm swarm = waitingTruck(seed, "truck", "main");
+    swarm.kill("main");
     swarm.add("drone");
     swarm.start("drone");
     swarm.node("truck").connect("drone");

@@ -73,6 +73,7 @@ final class Candidate {
   /** Whether it is dialed without pause; see {@link Outages}. */
   boolean sentinel;
 
+  boolean wasConnected;
   long connectedNanos;
   long nextDialNanos;
   @Nullable DialFailure lastFailure;

@@ -326,6 +326,7 @@ public final class Connector implements Protocol {
     queue.handleTried(now.nanos(), candidate);
     enter(candidate, Candidate.State.CONNECTED);
     queue.handleConnected(now.nanos(), candidate);
+    candidate.wasConnected = true;
     candidate.connectedNanos = now.nanos();
     candidate.nextDialNanos = now.nanos();
     candidate.urgent = false;
@@ -702,6 +703,7 @@ public final class Connector implements Protocol {
     return (peers.isLeaf() || candidate.sightedForever)
         && !peers.isLeaf(candidate.node)
         && candidate.lastFailure != DialFailure.REJECTED
+        && (candidate.wasConnected || selection.isAlone())
         && lacksBase();
   }
 }

@@ -74,7 +74,6 @@ class ConnectorTest {
     for (int seed = 0; seed < 50; seed++) {
       bench = new ConnectorBench(seed);
       bench.connected("c");
-      bench.sighted("c", FOREVER);
       bench.sighted(B, FOREVER);
       bench.advance();
       double upperSeconds = 0.5;
