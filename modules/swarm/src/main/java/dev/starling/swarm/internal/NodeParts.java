@@ -274,7 +274,7 @@ final class NodeParts {
 
   private void emit(SwarmEvent event) {
     if (event instanceof SwarmEvent.MessageReceived message) {
-      inbox.add(message);
+      inbox.add(message, node.eventLoop());
     }
     if (event instanceof SwarmEvent.NodeUp up) {
       connector.handleJoined(up.node());

@@ -63,6 +63,9 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
 
   private @Nullable StoredMessages stored;
 
+  /** Only for the thread that adds messages. */
+  private boolean wakeScheduled;
+
   /** Receives the outcome of critical messages, given by their numbers. */
   public interface Outcomes {
     /** All handlers have returned. */
@@ -193,6 +196,17 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
 
   /** Adds a received message. */
   public void add(MessageReceived message) {
+    add(message, Runnable::run);
+  }
+
+  /**
+   * Adds one of many messages that arrive in a row. Call it on one thread only.
+   *
+   * @param afterRow wakes the handlers of critical messages, on that thread. They are faster than
+   *     the arrivals, so they would otherwise sleep, and acknowledge, after every few messages.
+   *     Other messages do not wait for it, because their queue could overflow
+   */
+  public void add(MessageReceived message, Executor afterRow) {
     synchronized (this) {
       if (held != null) {
         held.add(message);
@@ -202,7 +216,16 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
         unhandled.increment();
       }
     }
-    wake();
+    if (message.priority() != Priority.CRITICAL) {
+      wake();
+    } else if (!wakeScheduled) {
+      wakeScheduled = true;
+      afterRow.execute(
+          () -> {
+            wakeScheduled = false;
+            wake();
+          });
+    }
   }
 
   private synchronized boolean offerToHandlers(Waiting waiting) {
