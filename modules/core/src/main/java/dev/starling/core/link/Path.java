@@ -184,7 +184,7 @@ final class Path {
    */
   void letDrain(Now now, long ofFullLinksNanos) {
     long nanos = drainNanos(now);
-    if (nanos == 0 || !mayProbe() || (crowded && !isPartOfQueue(now))) {
+    if (nanos == 0 || !mayProbe()) {
       return;
     }
     if (!isPartOfQueue(now)) {

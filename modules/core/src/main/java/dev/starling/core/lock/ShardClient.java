@@ -317,7 +317,11 @@ public final class ShardClient {
   }
 
   int owned() {
-    return claims.values().stream().mapToInt(ShardClaim::ownedCount).sum();
+    int owned = 0;
+    for (ShardClaim claim : claims.values()) {
+      owned += claim.ownedCount();
+    }
+    return owned;
   }
 
   /** Returns whether no task may run, and no handover is worth waiting for. */

@@ -138,7 +138,7 @@ final class AwaitedAcks {
       for (Waiter waiter : waiters) {
         if (!isAcknowledged(now, waiter)) {
           if (waiter.ack != Ack.LOCAL) {
-            synchronizer.askToSync(now, counting(waiter.ack), waiter.changes);
+            synchronizer.askToSync(now, waiter.changes, node -> counts(waiter.ack, node));
           }
           break;
         }
@@ -157,14 +157,18 @@ final class AwaitedAcks {
     done.forEach(waiter -> waiter.callback.acknowledged());
   }
 
-  /** Returns the connected members whose confirmation counts. */
-  private List<String> counting(Ack ack) {
-    return ack == Ack.ONE ? new ArrayList<>(peers.names()) : peers.keepers();
+  /** Returns whether the confirmation of a connected member counts. */
+  private boolean counts(Ack ack, String node) {
+    return ack == Ack.ONE || !members.isLeaf(node);
   }
 
   private List<String> confirmers(Waiter waiter) {
-    List<String> found = counting(waiter.ack);
-    found.removeIf(node -> !peers.keeps(node, waiter.changes));
+    List<String> found = new ArrayList<>();
+    for (String node : peers.names()) {
+      if (counts(waiter.ack, node) && peers.keeps(node, waiter.changes)) {
+        found.add(node);
+      }
+    }
     return found;
   }
 
@@ -273,7 +277,7 @@ final class AwaitedAcks {
     }
     return confirmers(late).size()
         + " of "
-        + counting(late.ack).size()
+        + peers.names().stream().filter(node -> counts(late.ack, node)).count()
         + " connected members confirmed the write"
         + time
         + ", too few for "

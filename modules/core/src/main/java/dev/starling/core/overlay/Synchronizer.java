@@ -29,6 +29,7 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -341,8 +342,8 @@ final class Synchronizer {
   }
 
   /** See {@link DeltaSender#askToSync}. */
-  void askToSync(Now now, Collection<String> nodes, List<Dot> changes) {
-    deltas.askToSync(now, nodes, changes);
+  void askToSync(Now now, List<Dot> changes, Predicate<String> counts) {
+    deltas.askToSync(now, changes, counts);
   }
 
   /** Sends all remaining changes to all members, since this node leaves. */

@@ -2,6 +2,7 @@ package dev.starling.core.overlay.peer;
 
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import java.util.List;
 
@@ -101,6 +102,10 @@ public final class SyncPeer {
    */
   public VersionVector confirmedVector() {
     return confirmedVector;
+  }
+
+  public boolean hasConfirmed(List<Dot> changes) {
+    return isKnown() && Vectors.containsAll(confirmedVector, changes);
   }
 
   /** Returns whether it has sent its version vector. No changes are sent to it before. */

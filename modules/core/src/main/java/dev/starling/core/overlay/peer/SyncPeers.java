@@ -114,7 +114,7 @@ public final class SyncPeers {
   /** Returns whether a connected member has confirmed these changes. */
   public boolean hasConfirmed(String member, List<Dot> changes) {
     SyncPeer peer = peers.get(member);
-    return peer != null && peer.isKnown() && Vectors.containsAll(peer.confirmedVector(), changes);
+    return peer != null && peer.hasConfirmed(changes);
   }
 
   /** Returns whether a connected member has confirmed all changes of a vector. */

@@ -276,21 +276,20 @@ public final class DeltaSender {
           to.hurry();
           sendTo(now, to);
         }
-      } else if (!written.stream().allMatch(to.sent::willConfirm) || mayBeUnsynced(to, written)) {
+      } else if (!to.sent.willConfirm(written) || mayBeUnsynced(to, written)) {
         prompt(now, to);
       }
     }
   }
 
-  /** Has these members sync changes that they have confirmed while nobody was waiting for them. */
-  public void askToSync(Now now, Collection<String> nodes, List<Dot> changes) {
-    for (String node : nodes) {
-      Recipient to = recipients.get(node);
-      if (to != null
-          && mayBeUnsynced(to, changes)
-          && Vectors.containsAll(to.peer.expectedVector(), changes)
-          && peers.hasConfirmed(node, changes)) {
-        prompt(now, to);
+  /** Has members sync changes that they have confirmed while nobody was waiting for them. */
+  public void askToSync(Now now, List<Dot> changes, Predicate<String> counts) {
+    for (SyncPeer peer : peers.all()) {
+      if (peer.hasConfirmed(changes)
+          && counts.test(peer.node())
+          && Vectors.containsAll(peer.expectedVector(), changes)
+          && mayBeUnsynced(recipient(peer), changes)) {
+        prompt(now, recipient(peer));
       }
     }
   }

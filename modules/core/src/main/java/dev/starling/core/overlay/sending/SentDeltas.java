@@ -60,9 +60,14 @@ final class SentDeltas {
     return isAnswered(awaited);
   }
 
-  /** Returns whether it has confirmed a change, or was asked to do that at once. */
-  boolean willConfirm(Dot change) {
-    return promptedVector.contains(change) || peer.confirmedVector().contains(change);
+  /** Returns whether it has confirmed each change, or was asked to do that at once. */
+  boolean willConfirm(List<Dot> changes) {
+    for (Dot change : changes) {
+      if (!promptedVector.contains(change) && !peer.confirmedVector().contains(change)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns all changes that it {@link #willConfirm}. */
