@@ -85,9 +85,11 @@ final class DataWorld {
   }
 
   final World world;
+  private final long seed;
   private final Map<String, Totals> reported = new HashMap<>();
 
   DataWorld(long seed, OverlayConfig overlay, Quorum quorum, boolean disks) {
+    this.seed = seed;
     world =
         new World(
             new WorldSettings(
@@ -153,7 +155,7 @@ final class DataWorld {
   }
 
   void await(String what, BooleanSupplier condition) {
-    assertTrue(world.advanceUntil(condition, PATIENCE), what);
+    assertTrue(world.advanceUntil(condition, PATIENCE), "seed " + seed + ": " + what);
   }
 
   void awaitEqual() {

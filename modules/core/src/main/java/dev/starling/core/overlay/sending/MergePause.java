@@ -41,6 +41,9 @@ final class MergePause {
     /** Number of consecutive deltas that had only one change, although changes were frequent. */
     private int singleChanges;
 
+    /** Whether it has got a delta with changes. Only then is {@link #sentNanos} a time. */
+    private boolean sent;
+
     private long sentNanos;
 
     /** For a leaf, its first turn since it has begun to lack changes. */
@@ -79,7 +82,7 @@ final class MergePause {
     if (to.keepsToTurns() && !to.hasMore()) {
       return history.turnNanos - now.nanos();
     }
-    if (to.sent.isEmpty() || to.hasMore() || history.unsentChanges >= MANY_CHANGES) {
+    if (!history.sent || to.hasMore() || history.unsentChanges >= MANY_CHANGES) {
       return 0;
     }
     if (to.isUrgent()) {
@@ -98,6 +101,7 @@ final class MergePause {
   /** Records that this node has sent the member a delta with its unsent changes. */
   void sent(Now now, Recipient to) {
     History history = to.history;
+    history.sent = true;
     history.sentNanos = now.nanos();
     history.singleChanges =
         history.unsentChanges == 1 && isBusy(now)

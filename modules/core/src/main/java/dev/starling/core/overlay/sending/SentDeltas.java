@@ -44,10 +44,6 @@ final class SentDeltas {
     this.peer = peer;
   }
 
-  boolean isEmpty() {
-    return number == 0;
-  }
-
   long unanswered() {
     return number - acknowledged;
   }
