@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -62,9 +63,9 @@ public final class Doctor {
     this.findings = findings;
   }
 
-  /** Lists the nodes that discovery finds. Takes 6 s. */
+  /** Lists the nodes that discovery finds. Takes at least 6 s. */
   public void examineDiscovery() throws InterruptedException {
-    await(() -> false);
+    search(() -> false);
     reportStrategies();
     List<NodeHealth> found = swarm.monitor().all();
     for (NodeHealth node : found) {
@@ -96,7 +97,7 @@ public final class Doctor {
    */
   public void examine(NodeName node) throws InterruptedException {
     checkName(node);
-    boolean found = await(() -> isConnected(node) || isFailing(node));
+    boolean found = search(() -> isConnected(node) || isFailing(node));
     checkAddress(node);
     reportStrategies();
     if (found) {
@@ -314,6 +315,15 @@ public final class Doctor {
 
   private boolean isConnected(NodeName node) {
     return swarm.monitor().health(node.toString()).filter(NodeHealth::connected).isPresent();
+  }
+
+  /** Same as {@link #await}, but first waits up to as long for a slow strategy to answer. */
+  private boolean search(BooleanSupplier condition) throws InterruptedException {
+    if (swarm instanceof SwarmNode real) {
+      Future<Void> first = real.firstSearch();
+      await(() -> first.isDone() || condition.getAsBoolean());
+    }
+    return await(condition);
   }
 
   /** Waits for a condition for as long as discovery needs. Returns whether it holds. */

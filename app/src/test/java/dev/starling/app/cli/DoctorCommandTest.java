@@ -183,4 +183,21 @@ class DoctorCommandTest {
         out.lines().anyMatch(it -> it.startsWith("WRONG  " + subject) && it.contains(advice)), out);
     assertFalse(out.contains("firewall") || out.contains("multicast"), out);
   }
+
+  @Test
+  void waitsForATailscaleThatAnswersLate(@TempDir Path directory) throws IOException {
+    FakeCommand tailscale = new FakeCommand(directory);
+    tailscale.answers(StatusJson.running().toString().replace("\"TUN\": true", "\"TUN\": false"));
+    tailscale.behaves("sleep 7; cat '" + directory + "/answer.json'");
+
+    String out =
+        doctor(
+                gossipPort,
+                "--cookie=right",
+                "--strategy=tailscale",
+                "--tailscale-cli=" + tailscale.executable())
+            .out();
+
+    assertTrue(out.contains("userspace networking"), out);
+  }
 }

@@ -64,6 +64,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -187,6 +188,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   /** Returns a source of {@link BareNodes}, which still works after this node is closed. */
   public Supplier<ErlNode> bareNodes() {
     return new BareNodes(settings, parts.node);
+  }
+
+  /** Returns a future that completes when each strategy has the result of its first search. */
+  public Future<Void> firstSearch() {
+    return parts.loop.when(core -> !core.discovery().isSearching());
   }
 
   /** Returns what the running strategies know of the network. */
