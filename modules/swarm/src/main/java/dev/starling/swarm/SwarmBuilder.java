@@ -277,7 +277,7 @@ public final class SwarmBuilder {
   /**
    * Whether this node is a leaf, such as a vehicle behind a mobile router. A leaf connects only to
    * its bases: the nodes that discovery finds, and those given to {@link Swarm#connect}. It reaches
-   * other nodes through them, nobody dials it, and it never commands or votes. The bases need no
+   * other nodes through them, needs no open port, and never commands or votes. The bases need no
    * setting: they keep to its {@link #pingInterval}, {@link #suspectAfter}, {@link #downAfter} and
    * {@link #syncInterval}. Default: false.
    */

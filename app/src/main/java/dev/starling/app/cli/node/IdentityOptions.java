@@ -96,7 +96,7 @@ public final class IdentityOptions {
   @Option(
       names = "--leaf",
       description =
-          "Connect only to the given nodes, the bases, and reach others through them. Nobody dials a leaf,"
+          "Connect only to the given nodes, the bases, and reach others through them. A leaf needs no open port,"
               + " it never commands or votes, and its bases keep to its intervals.")
   private boolean leaf;
 

@@ -11,7 +11,7 @@ export const TERMS = {
   observer: ["Observer", "Receives all shared state, but neither votes nor becomes commander."],
   relay: ["Relay", "Preferred to forward messages between other nodes. Otherwise like a wingmate."],
   auto: ["Auto", "Removes an assigned role. The swarm then decides the role of the node."],
-  leaf: ["Leaf", "Connects only to its bases, at its own pace. Nobody dials it, and it never commands."],
+  leaf: ["Leaf", "Connects only to its bases, at its own pace. It needs no open port, and never commands."],
   role: ["Role", "The function of a node in the swarm: commander, wingmate, observer or relay."],
   term: ["Term", "A number that increases with each new commander, usually the time of its election. It distinguishes requests of a previous commander from those of the current one."],
   token: ["Fencing token", "Term, birth and name of a commander. A protected resource remembers the highest token it has seen and refuses lower ones. (Not related to the access token of this page.)"],
