@@ -120,6 +120,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private void run() {
     RateLimit budget = new RateLimit(DATAGRAMS_PER_SECOND, System.nanoTime());
     nextHeartbeatNanos = System.nanoTime();
+    lastHeartbeatNanos = nextHeartbeatNanos - HeartbeatPace.MAX_PAUSE_NANOS;
     try (selector) {
       while (!closed) {
         long now = System.nanoTime();

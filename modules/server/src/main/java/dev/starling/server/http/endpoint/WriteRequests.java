@@ -132,7 +132,7 @@ final class WriteRequests {
       for (int read = in.read(piece);
           read >= 0 && ignored < MAX_IGNORED_BYTES;
           read = in.read(piece)) {
-        if (System.nanoTime() > end) {
+        if (System.nanoTime() - end > 0) {
           throw new ApiError(
               HttpStatus.REQUEST_TIMEOUT,
               "The body took longer than %s s.".formatted(BODY_TIMEOUT.toSeconds()));
