@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
@@ -163,6 +164,30 @@ class CrowdedChannelTest {
     swarm.world().stop("u4");
     swarm.advance(ofSeconds(75));
     assertEquals(7, downs.size(), downs.toString());
+  }
+
+  @Test
+  void theTimeoutOfCrowdedLeavesIsNotThatOfARelayedMember() {
+    radio(4, 9_600);
+    swarm.add("office", "relay");
+    swarm.cut("u0", "office");
+    for (String leaf : List.of("u1", "u2", "u3")) {
+      swarm.configure(leaf, builder -> builder.leaf(true).downAfter(ofMinutes(60)));
+      swarm.nodes().stream()
+          .filter(other -> !other.equals("u0"))
+          .forEach(other -> swarm.cut(leaf, other));
+    }
+    start(10);
+    swarm.advance(ofMinutes(3));
+    assertTrue(problems().contains("channel-crowded"), problems().toString());
+    assertEquals(
+        NodeStatus.HEALTHY, swarm.node("u0").monitor().health("office").orElseThrow().status());
+
+    swarm.stop("office");
+    swarm.advance(ofMinutes(4));
+
+    assertEquals(
+        NodeStatus.DOWN, swarm.node("u0").monitor().health("office").orElseThrow().status());
   }
 
   @Test

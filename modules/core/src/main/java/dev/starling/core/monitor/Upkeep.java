@@ -343,14 +343,17 @@ public final class Upkeep implements Protocol {
 
   private void report(Now now) {
     Deadlines slowest = null;
+    long addedNanos = 0;
     for (MonitoredNode member : monitor.connected()) {
       Deadlines pace = member.deadlines();
       if (pace.intervalNanos >= 2 * usual(member).intervalNanos
           && (slowest == null || pace.intervalNanos > slowest.intervalNanos)) {
         slowest = pace;
+        addedNanos = pace.downAfterNanos - usual(member).downAfterNanos;
       }
     }
-    monitor.setRelayedDownAfter(slowest == null ? 0 : slowest.downAfterNanos);
+    monitor.setRelayedDownAfter(
+        slowest == null ? 0 : monitor.deadlines().downAfterNanos + addedNanos);
     if (slowest == null) {
       problems.solved(CROWDED, SUBJECT);
       return;
