@@ -42,7 +42,9 @@ public final class NodesCommand extends AppCommand {
     }
     out.flush();
     if (!json.isSet()) {
-      printProblems(client.client().get("/api/v1/node").path("problems"));
+      JsonNode asked = client.client().get("/api/v1/node");
+      printOwnCommit(asked, nodes);
+      printProblems(asked.path("problems"));
     }
     return ExitCode.DONE;
   }
@@ -59,6 +61,19 @@ public final class NodesCommand extends AppCommand {
     return JsonNodeFactory.instance
         .arrayNode()
         .addAll(all.valueStream().filter(node -> filter.matches(node.path("tags"))).toList());
+  }
+
+  /** The table lacks the node that was asked, which an upgrade could therefore overlook. */
+  private void printOwnCommit(JsonNode asked, JsonNode nodes) {
+    JsonNode own = asked.path("commit");
+    if (own.isString()
+        && nodes
+            .valueStream()
+            .anyMatch(node -> node.hasNonNull("commit") && !own.equals(node.get("commit")))) {
+      err()
+          .println(
+              Printable.of("builds differ: the node that was asked runs commit " + own.asString()));
+    }
   }
 
   /** Prints problems to standard error, so that standard output has only the table. */
