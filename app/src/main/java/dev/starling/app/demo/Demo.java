@@ -187,6 +187,8 @@ public final class Demo {
           wasReplicated = true;
           int entities = Agreement.expectedEntities(jvmNodes);
           report.note("every JVM node shows all %d entities".formatted(entities));
+          report.note(
+              "open %s for a dashboard; Ctrl-C stops the demo".formatted(jvmNodes.get(0).url()));
         }
       } while (!isOver(beginNanos, timeLimit()));
     }
