@@ -24,3 +24,6 @@ s/^class ElixirProcessesBeamTest {/& static { System.setProperty("dev.starling.e
   s/\b\(SwarmLockProvider\)\b/dev.starling.spring.internal.locks.&/g
   s/\b\(BundleKeys\|DiscoverySettings\|Settings\|TagSettings\|TypedProperties\)\b/dev.starling.spring.internal.settings.&/g
 }
+
+# Shards have two leases to move after a crash. The next fault must not begin within them, or it adds to that gap.
+s/^ *step\.run(new Stage(.*/& if (options.devices \&\& step == Step.CRASH) Thread.sleep(options.leaseMillis);/
