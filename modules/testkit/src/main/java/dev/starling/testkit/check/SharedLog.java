@@ -48,8 +48,8 @@ public final class SharedLog {
     /** The virtual time at which the value expires; {@link Long#MAX_VALUE} if never. */
     final long endNanos;
 
-    /** The operations on the same key that the writer had received. */
-    final Set<Operation> seen = new HashSet<>();
+    /** The operations on the same key that the writer had received, and not seen replaced. */
+    final Set<Operation> replaced = new HashSet<>();
 
     /** Its dot, and those under which its writer has repeated it. */
     final List<Dot> dots = new ArrayList<>();
@@ -168,9 +168,11 @@ public final class SharedLog {
     VersionVector before = vector(process);
     for (Operation earlier : operations) {
       if (earlier.key.equals(operation.key) && earlier.isIn(before)) {
-        operation.seen.add(earlier);
+        operation.replaced.add(earlier);
       }
     }
+    List.copyOf(operation.replaced)
+        .forEach(earlier -> operation.replaced.removeAll(earlier.replaced));
     // Listeners are called during the action, and look for the operation.
     operation.dots.add(new Dot(self, before.get(self) + 1));
     operations.add(operation);
@@ -226,7 +228,7 @@ public final class SharedLog {
         expiring.add(operation.key);
       }
       if (operation.isIn(vector)) {
-        replaced.addAll(operation.seen);
+        replaced.addAll(operation.replaced);
       }
     }
     Map<OverlayKey, @Nullable Value> expected = new LinkedHashMap<>();
