@@ -33,6 +33,7 @@ final class OutboxChecker {
     long latestEndMillis = Long.MAX_VALUE;
     @Nullable String id;
     boolean canceled;
+    boolean cancelFailed;
     boolean refused;
     private @Nullable OutboxMessage told;
     private int handled;
@@ -85,6 +86,8 @@ final class OutboxChecker {
     if (order.handled++ > 0) {
       count("repeats");
       require(message.redelivered(), "a repeat is not marked", order);
+    } else if (order.cancelFailed && message.redelivered()) {
+      count("sent again after a failed cancel");
     } else if (order.id != null) {
       Integer last = lastFirstHandled.put(List.of(order.from, node), order.number);
       require(last == null || last < order.number, "handled after order " + last, order);

@@ -157,7 +157,10 @@ final class OutboxScenario {
       Order order = pick(checker.orders.subList(Math.max(0, size - 10), size));
       if (order.id != null) {
         order.canceled = true;
-        var unused = outboxOf(order.from).cancel(order.id);
+        var unused =
+            outboxOf(order.from)
+                .cancel(order.id)
+                .whenComplete((outcome, failure) -> order.cancelFailed |= failure != null);
       }
     }
   }
