@@ -202,9 +202,9 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   /**
    * Adds one of many messages that arrive in a row. Call it on one thread only.
    *
-   * @param afterRow wakes the handlers of critical messages, on that thread. They are faster than
-   *     the arrivals, so they would otherwise sleep, and acknowledge, after every few messages.
-   *     Other messages do not wait for it, because their queue could overflow
+   * @param afterRow wakes the handlers for critical messages behind the first, on that thread. They
+   *     are faster than the arrivals, so they would otherwise sleep, and acknowledge, after every
+   *     few messages. Other messages do not wait for it, because their queue could overflow
    */
   public void add(MessageReceived message, Executor afterRow) {
     synchronized (this) {
@@ -219,6 +219,7 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
     if (message.priority() != Priority.CRITICAL) {
       wake();
     } else if (!wakeScheduled) {
+      wake();
       wakeScheduled = true;
       afterRow.execute(
           () -> {

@@ -33,14 +33,14 @@ class MessageInboxTest {
   }
 
   @Test
-  void onlyCriticalMessagesWaitForTheEndOfTheirRow() {
+  void onlyFurtherCriticalMessagesWaitForTheEndOfTheirRow() {
     MessageInbox inbox =
         new MessageInbox(Runnable::run, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> 0);
     inbox.subscribe(message -> heard.add(message.number()));
     inbox.add(new MessageReceived(0, 1, "b", Priority.HIGH, false, Value.of("x")), later::add);
     inbox.add(new MessageReceived(0, 2, "b", Priority.CRITICAL, false, Value.of("x")), later::add);
     inbox.add(new MessageReceived(0, 3, "b", Priority.CRITICAL, false, Value.of("x")), later::add);
-    assertEquals(List.of(1L), heard);
+    assertEquals(List.of(1L, 2L), heard);
     assertEquals(1, later.size());
     later.remove().run();
     assertEquals(List.of(1L, 2L, 3L), heard);
