@@ -50,17 +50,21 @@ part_processes() { run_processes 'dev/starling/beam/*Test,!*BeamTest,!*NetworkTe
 part_deployments() { [ "$beam" = false ] || run_module tests/deployment; }
 
 part_upgrades() {
-  local first second last
-  if ! first=$(scripts/released.sh first) || ! second=$(scripts/released.sh second) || ! last=$(scripts/released.sh last); then
+  local first second third last
+  if ! first=$(scripts/released.sh first) || ! second=$(scripts/released.sh second) ||
+    ! third=$(scripts/released.sh third) || ! last=$(scripts/released.sh last); then
     missing "upgrades from earlier releases, because scripts/released.sh could not build them; see above"
   elif [ "$beam" = true ]; then
     run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,*DeploymentTest#*UpgradeFromTheLastRelease' \
       "-Dstarling.previous=$last"
+    run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*,*DeploymentTest#*UpgradeFromTheLastRelease' \
+      "-Dstarling.previous=$third"
     run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#noLockIsLost*,*DeploymentTest#*UpgradeFromTheLastRelease' \
       "-Dstarling.previous=$second"
     run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*' \
       "-Dstarling.previous=$first"
     scripts/released-programs.sh last || status=1
+    scripts/released-programs.sh third || status=1
     scripts/released-programs.sh second || status=1
   fi
 }

@@ -11,9 +11,10 @@ root=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 export LC_ALL=C.UTF-8
 
 parts="starter guides examples package nodes"
-refuse() { say "usage: scripts/released-programs.sh second|last [PART...]; the parts are: $parts"; exit 2; }
+refuse() { say "usage: scripts/released-programs.sh second|third|last [PART...]; the parts are: $parts"; exit 2; }
 case ${1:-} in
   second) commit=$(sed -n 2p "$root/tests/compat/releases.txt") ;;
+  third) commit=$(sed -n 3p "$root/tests/compat/releases.txt") ;;
   last) commit=$(tail -n 1 "$root/tests/compat/releases.txt") ;;
   *) refuse ;;
 esac

@@ -10,8 +10,9 @@ root=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 case "$#:${1:-}" in
   1:first) commit=$(head -n 1 "$root/tests/compat/releases.txt") ;;
   1:second) commit=$(sed -n 2p "$root/tests/compat/releases.txt") ;;
+  1:third) commit=$(sed -n 3p "$root/tests/compat/releases.txt") ;;
   1:last) commit=$(tail -n 1 "$root/tests/compat/releases.txt") ;;
-  *) say "usage: scripts/released.sh first|second|last"; exit 2 ;;
+  *) say "usage: scripts/released.sh first|second|third|last"; exit 2 ;;
 esac
 dir=${XDG_CACHE_HOME:-$HOME/.cache}/starling/releases/$commit
 

@@ -34,13 +34,14 @@ released_starter() {
 }
 
 check_applications() {
-  local netty jackson second last
+  local netty jackson second third last
   netty="s:<properties>:&<netty.version>$(property netty.version)</netty.version>:"
   applications applications-4 "$netty"
   # The dependencies that the guide names for Spring Boot 3.5.
   jackson=$(sed -n '/JacksonCodec. needs/,/^## /{/^ *</p}' "$root/docs/guides/spring-boot.md" | tr -d '\n')
   applications applications-3 "$older;$netty;s:<dependencies>:&$jackson:"
   second=$(released_starter 2)
+  third=$(released_starter 3)
   last=$(released_starter '$')
   for name in applications-4 applications-3; do
     say "checking $name"
@@ -50,6 +51,8 @@ check_applications() {
   done
   check applications-4 Pods
   check applications-4 Upgrade "$second" --without-deputies
+  rm "$work/applications-4/upgrade.ledger"
+  check applications-4 Upgrade "$third"
   rm "$work/applications-4/upgrade.ledger"
   check applications-4 Upgrade "$last"
 }

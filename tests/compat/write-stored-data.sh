@@ -93,6 +93,8 @@ stop TERM b
 record a expected.json "${paths[@]}"
 locks=false
 if call a GET locks >/dev/null 2>&1; then locks=true; fi
+outbox=false
+if call a GET outbox >/dev/null 2>&1; then outbox=true; fi
 large=false
 if curl -fsS --noproxy '*' "http://127.0.0.1:${port[a]}/metrics" | grep lock_table_used >/dev/null; then large=true; fi
 [ $collections = false ] || java -jar "$jar" backup backup --url "http://127.0.0.1:${port[a]}"
@@ -167,4 +169,32 @@ class Exit {
 JAVA
   java -cp "$jar" "$work/Exit.java" 2>>"$work/log"
 fi
-find . -name lock -delete
+
+# With a clock in 2090, the pending messages do not expire while the files age.
+if [ $outbox = true ]; then
+  mkdir orders
+  paths=(outbox)
+  # order TEXT [LIFETIME_MS]: a stores it for b.
+  order() {
+    paths+=("outbox/$(call a POST outbox "{\"to\":\"b@127.0.0.1\",\"body\":\"$1\",\"lifetimeMs\":${2:-604800000}}" | cut -d '"' -f 4)")
+  }
+  start_in_2090 a orders/clean
+  start_in_2090 b orders/receiver --inbox
+  order delivered
+  await shows b inbox delivered
+  call b DELETE "inbox/$(call b GET inbox | sed 's/.*"id":"\([^"]*\)".*/\1/')"
+  await shows a "${paths[-1]}" delivered
+  order unconfirmed
+  await shows b inbox unconfirmed
+  stop KILL a b
+  start_in_2090 a orders/clean
+  order canceled
+  call a DELETE "${paths[-1]}" >/dev/null
+  order expired 1
+  await shows a "${paths[-1]}" expired
+  order 'Größe ✓'
+  record a orders/expected.json "${paths[@]}"
+  cp -r orders/clean orders/killed
+  stop TERM a
+fi
+find . \( -name lock -o -name reserve \) -delete

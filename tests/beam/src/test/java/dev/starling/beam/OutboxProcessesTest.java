@@ -80,6 +80,33 @@ class OutboxProcessesTest {
         3, epmd, TRUCK, () -> start(TRUCK, earlier.next(), epmd, Ports.free(), BASE));
   }
 
+  /** Needs the fourth release or a later one. Each base leaves pending orders to the next. */
+  @Test
+  @Tag("upgrade")
+  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
+  void pendingOrdersGoToThisReleaseAndBack() throws Exception {
+    String earlier = System.getProperty("starling.previous");
+    Epmd epmd = keep(Epmd.start());
+    StarlingProcess base = startBase(earlier, epmd, TRUCK);
+    send(base, ORDERS_PER_KILL);
+    Taker truck = start(TRUCK, true, epmd, Ports.free(), BASE);
+    awaitHalfOfTheLastOrders();
+    truck.close();
+    send(base, ORDERS_PER_KILL);
+    base.process().destroy();
+    base.process().onExit().join();
+
+    base = startBase(epmd, TRUCK);
+    truck = start(TRUCK, true, epmd, Ports.free(), BASE);
+    awaitHalfOfTheLastOrders();
+    truck.close();
+    send(base, ORDERS_PER_KILL);
+    kill(base);
+
+    start(TRUCK, false, epmd, Ports.free(), BASE);
+    assertAllHandledInOrder(startBase(earlier, epmd, TRUCK));
+  }
+
   /** The base and the truck each have an EPMD that knows only the relay. */
   @ParameterizedTest
   @CsvSource({"true, false", "false, true", "true, true"})
@@ -196,8 +223,13 @@ class OutboxProcessesTest {
   }
 
   private StarlingProcess startBase(Epmd epmd, String seed) throws IOException {
+    return startBase(System.getProperty("java.class.path"), epmd, seed);
+  }
+
+  private StarlingProcess startBase(String classPath, Epmd epmd, String seed) throws IOException {
     return keep(
-        StarlingProcess.start(
+        StarlingProcess.startFrom(
+            classPath,
             BASE,
             OrderTaker.COOKIE,
             epmd.port(),

@@ -51,6 +51,20 @@ public final class StarlingProcess implements AutoCloseable {
       throws IOException {
     List<String> command = new ArrayList<>(prefix);
     command.addAll(command(name, cookie, options));
+    return startOnLoopback(command, name, epmdPort);
+  }
+
+  /** Starts the node of another build. */
+  static StarlingProcess startFrom(
+      String classPath, String name, String cookie, int epmdPort, String... options)
+      throws IOException {
+    List<String> command = command(name, cookie, options);
+    command.set(command.indexOf("-cp") + 1, classPath);
+    return startOnLoopback(command, name, epmdPort);
+  }
+
+  private static StarlingProcess startOnLoopback(List<String> command, String name, int epmdPort)
+      throws IOException {
     String http = "127.0.0.1:" + Ports.free();
     command.addAll(List.of("--http", http));
     ProcessBuilder builder = new ProcessBuilder(command);

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -55,7 +56,10 @@ class StoredDataTest {
     "410604cf, killed",
     "e4c1ad21, clean",
     "e4c1ad21, killed",
-    "e4c1ad21, hook"
+    "e4c1ad21, hook",
+    "7993c67b, clean",
+    "7993c67b, killed",
+    "7993c67b, hook"
   })
   void aDataDirectoryOpensWholeAndAcceptsWrites(String build, String name) throws Exception {
     Path directory = copy(build, name);
@@ -107,7 +111,7 @@ class StoredDataTest {
 
   /** The voters had clocks in 2090, so the next term is higher only if they remember their vote. */
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21"})
+  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21", "7993c67b"})
   void votersRememberTheirVoteAndAnEntryThatExpires(String build) throws Exception {
     Token last = token(build);
     assertTrue(last.term() > System.currentTimeMillis());
@@ -138,7 +142,13 @@ class StoredDataTest {
 
   /** One voter stays away, so only the stored set of voters can name it. */
   @ParameterizedTest
-  @CsvSource({"410604cf, seats", "e4c1ad21, seats", "e4c1ad21, large"})
+  @CsvSource({
+    "410604cf, seats",
+    "e4c1ad21, seats",
+    "e4c1ad21, large",
+    "7993c67b, seats",
+    "7993c67b, large"
+  })
   void votersRememberTheirSeatsAndTheLocks(String build, String swarm) throws Exception {
     JsonNode stored = JSON.readTree(STORED.resolve(build).resolve(swarm + "/expected.json"));
     try (Nodes nodes = new Nodes()) {
@@ -173,7 +183,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21"})
+  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21", "7993c67b"})
   void aBackupIsRestoredWhole(String build) throws Exception {
     try (Nodes nodes = new Nodes()) {
       SwarmServer node = nodes.start("new", settings -> settings);
@@ -186,7 +196,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21"})
+  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21", "7993c67b"})
   void aFenceKeepsItsToken(String build) throws Exception {
     Token last = token(build);
     Token earlier = new Token(last.term() - 1, last.birth(), last.node());
@@ -197,6 +207,33 @@ class StoredDataTest {
     fence.run(last, () -> admitted.add(last));
 
     assertEquals(List.of(last), admitted);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7993c67b, clean", "7993c67b, killed"})
+  void anOutboxKeepsItsOutcomesAndDeliversWhatIsPending(String build, String name)
+      throws Exception {
+    JsonNode stored = JSON.readTree(STORED.resolve(build).resolve("orders/expected.json"));
+    assertEquals(6, stored.size());
+    Path sender = copy(build, "orders/" + name);
+    Path receiver = copy(build, "orders/receiver");
+    try (Nodes nodes = new Nodes()) {
+      SwarmServer base = nodes.start("a", it -> it.dataDirectory(sender));
+      for (String path : stored.propertyNames()) {
+        assertEquals(stored.get(path), JSON.readTree(Nodes.get(base, "/api/v1/" + path)));
+      }
+
+      List<String> handled = new CopyOnWriteArrayList<>();
+      Map<String, String> hosts = Map.of("hosts", "a@127.0.0.1");
+      Swarm truck =
+          nodes.start("b", it -> it.dataDirectory(receiver).discovery("epmd", hosts)).swarm();
+      truck
+          .comms()
+          .onMessage(
+              it -> handled.add(it.body().as(String.class) + (it.redelivered() ? " again" : "")));
+      Nodes.await("an empty outbox", () -> base.swarm().outbox().pending().isEmpty());
+      assertEquals(List.of("unconfirmed again", "Größe ✓"), handled);
+    }
   }
 
   private static Token token(String build) throws IOException {
