@@ -234,6 +234,31 @@ tests:
       - eval_time: 65m
         alertname: StarlingOutboxDamaged
 
+  - name: stored messages expire while a node runs, or before its first scrape
+    interval: 1m
+    input_series:
+      - series: starling_outbox_expired_total{job="fleet", instance="a"}
+        values: 0x70 1x70
+      - series: starling_outbox_expired_total{job="fleet", instance="b"}
+        values: 3x140
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: StarlingOutboxExpired
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet, instance: b}
+            exp_annotations:
+              summary: Stored messages of b have expired.
+              runbook: docs/operations/alerts.md#starlingoutboxexpired
+      - eval_time: 75m
+        alertname: StarlingOutboxExpired
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet, instance: a}
+            exp_annotations:
+              summary: Stored messages of a have expired.
+              runbook: docs/operations/alerts.md#starlingoutboxexpired
+      - eval_time: 135m
+        alertname: StarlingOutboxExpired
+
   - name: an outbox fills while its receiver stays away
     interval: 1m
     input_series:

@@ -172,6 +172,16 @@ groups:
           summary: A message has waited in the outbox of {{ $labels.instance }} for three days.
           runbook: docs/operations/alerts.md#starlingoutboxwaiting
 
+      - alert: StarlingOutboxExpired
+        expr: |
+          increase(starling_outbox_expired_total[1h]) > 0
+            or (starling_outbox_expired_total > 0 unless starling_outbox_expired_total offset 1h)
+        labels:
+          severity: warning
+        annotations:
+          summary: Stored messages of {{ $labels.instance }} have expired.
+          runbook: docs/operations/alerts.md#starlingoutboxexpired
+
       - alert: StarlingOutboxDamaged
         expr: starling_outbox_damaged_total > 0 unless starling_outbox_damaged_total == starling_outbox_damaged_total offset 1h
         labels:

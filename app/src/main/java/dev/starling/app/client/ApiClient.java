@@ -111,7 +111,13 @@ public final class ApiClient {
   /** Same as {@link #send}, and also returns the headers. */
   public Response request(String method, String path, byte[] json)
       throws NotReachableException, ApiException {
-    Map<String, String> headers = new LinkedHashMap<>();
+    return request(method, path, json, Map.of());
+  }
+
+  /** Same as {@link #request(String, String, byte[])}, with more headers in printable ASCII. */
+  public Response request(String method, String path, byte[] json, Map<String, String> more)
+      throws NotReachableException, ApiException {
+    Map<String, String> headers = new LinkedHashMap<>(more);
     headers.put("Accept", JSON);
     if (json.length > 0) {
       headers.put("Content-Type", JSON);

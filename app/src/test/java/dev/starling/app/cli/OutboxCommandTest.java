@@ -78,4 +78,36 @@ class OutboxCommandTest {
     assertTrue(run("outbox show none").err().contains("no such message"));
     assertEquals(new Run(0, "no message is pending\n", ""), run("outbox list"));
   }
+
+  @Test
+  void aRepeatWithAKeyPrintsTheFirstId() {
+    Run first = run("outbox send off@127.0.0.3 {\"a\":1,\"b\":2} --key k");
+    assertEquals(0, first.exitCode());
+    assertEquals(first, run("outbox send off@127.0.0.3 {\"b\":2,\"a\":1} --key k"));
+    assertTrue(run("outbox send off@127.0.0.3 2 --key k").err().contains(first.out().strip()));
+    assertEquals(ExitCode.USAGE, run("outbox send off@127.0.0.3 2 --key a\r\nb").exitCode());
+    assertEquals(ExitCode.USAGE, run("outbox send off@127.0.0.3 2 --key=").exitCode());
+    assertEquals(1, server.swarm().outbox().pending().size());
+  }
+
+  @Test
+  void listsExpiredMessagesInPages() throws Exception {
+    String first = run("outbox send off@127.0.0.3 1 --lifetime 1ms").out().strip();
+    String second = run("outbox send off@127.0.0.3 2 --lifetime 1ms").out().strip();
+    Await.until("both have expired", () -> server.swarm().outbox().pending().isEmpty());
+    Run page = run("outbox list --outcome expired --limit 1");
+    assertEquals(run("outbox show " + first).out(), page.out());
+    assertTrue(page.err().contains("--after='" + first + "'"), page.err());
+    assertEquals(
+        run("outbox show " + second), run("outbox list --outcome expired --after " + first));
+    assertEquals(new Run(0, "no message is damaged\n", ""), run("outbox list --outcome damaged"));
+    assertEquals(ExitCode.USAGE, run("outbox list --outcome lost").exitCode());
+  }
+
+  @Test
+  void aMisspelledReceiverGetsAWarning() {
+    Run sent = run("outbox send T@127.0.0.1 1");
+    assertEquals(0, sent.exitCode());
+    assertTrue(sent.err().contains("but t@127.0.0.1 is"), sent.err());
+  }
 }

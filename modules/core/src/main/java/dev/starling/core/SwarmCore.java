@@ -287,6 +287,7 @@ public final class SwarmCore implements Timed {
             config.comms(),
             comms.outbox(),
             peers,
+            monitor.members(),
             problems,
             overlay::othersClockMillis,
             random::nextLong);

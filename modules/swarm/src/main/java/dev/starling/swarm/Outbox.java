@@ -39,6 +39,20 @@ public interface Outbox {
    */
   CompletionStage<String> send(String node, Value message, Duration lifetime);
 
+  /**
+   * Like {@link #send(String, Value, Duration)}, but safe to repeat after any failure. A repeat
+   * with the same idempotency key stores nothing and returns the first id, for as long as its
+   * {@link #outcome} is readable, also after a restart. The message keeps its first lifetime.
+   *
+   * @param key 1 to 255 printable ASCII characters, without a space at either end
+   * @return fails with {@link OutboxException.Reason#BAD_VALUE} if the key belongs to a message
+   *     with another receiver or body
+   * @throws IllegalArgumentException if {@code node}, {@code lifetime} or {@code key} is not usable
+   */
+  default CompletionStage<String> send(String node, Value message, Duration lifetime, String key) {
+    throw new UnsupportedOperationException("this outbox has no idempotency keys");
+  }
+
   /** Returns the messages that have no outcome yet, the oldest first. */
   default List<OutboxMessage> pending() {
     return pending(Integer.MAX_VALUE);

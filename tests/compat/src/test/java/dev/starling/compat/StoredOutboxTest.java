@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.api.Value;
 import dev.starling.core.outbox.Handlers;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.Journal;
@@ -30,19 +32,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens outboxes of version 1. The base was killed with five orders: "delivered", "canceled",
- * "expired", "unconfirmed", which the truck has handled since, and "waiting". Its clock was in
- * 2090, so that the last two are held instead of expiring while the files age.
+ * Opens outboxes of each version. In version 1, the base was killed with five orders: "delivered",
+ * "canceled", "expired", "unconfirmed", which the truck has handled since, and "waiting". Its clock
+ * was in 2090, so that the last two are held instead of expiring while the files age.
  */
 class StoredOutboxTest {
-  private static final Path STORED = Path.of("src", "test", "resources", "stored", "outbox-1");
+  private static final Path STORED = Path.of("src", "test", "resources", "stored");
 
   @TempDir private Path folder;
 
   @Test
   void messagesAndOutcomesAreWhatTheirWriterHasShown() throws Exception {
-    Path directory = copy("base");
-    List<String> expected = Files.readAllLines(STORED.resolve("expected.txt"));
+    Path directory = copy("outbox-1/base");
+    List<String> expected = Files.readAllLines(STORED.resolve("outbox-1/expected.txt"));
     assertEquals(5, expected.size());
     try (Nodes nodes = new Nodes()) {
       Outbox outbox = nodes.start("base", node -> node.dataDirectory(directory)).swarm().outbox();
@@ -85,19 +87,36 @@ class StoredOutboxTest {
     world.add("base@yard", "truck@yard");
     world.skip(Duration.ofDays(23_001));
     for (String node : restored) {
-      world.disks().outboxFolder(node + "@yard").restore(filesOf(node));
+      world.disks().outboxFolder(node + "@yard").restore(filesOf("outbox-1/" + node));
     }
     world.healAll();
     world.advance(Duration.ofSeconds(10));
     return offered;
   }
 
+  /** Version 2 has a canceled and a pending order in its snapshot, and one more in its log. */
+  @Test
+  void storedKeysStillRecognizeTheirRepeats() throws Exception {
+    Path directory = copy("outbox-2/base");
+    List<String> ids = Files.readAllLines(STORED.resolve("outbox-2/ids.txt"));
+    try (Nodes nodes = new Nodes()) {
+      Outbox outbox = nodes.start("base", node -> node.dataDirectory(directory)).swarm().outbox();
+      for (int i = 0; i < 3; i++) {
+        Value stops = new Value.Sequence(List.of(Value.of(i), Value.of(2.5), Value.of(true)));
+        Value body = Value.map(Map.of("text", Value.of("Größe"), "stops", stops));
+        var repeat = outbox.send("truck@yard", body, Duration.ofDays(1), "order-" + i);
+        assertEquals(ids.get(i), repeat.toCompletableFuture().join());
+      }
+      assertEquals(ids.subList(1, 3), outbox.pending().stream().map(OutboxMessage::id).toList());
+    }
+  }
+
   @Test
   void aLaterVersionIsRefusedAndKept() throws Exception {
-    Path directory = copy("base");
+    Path directory = copy("outbox-1/base");
     DirectoryStorage storage = DirectoryStorage.at(directory.resolve("outbox"));
     try (Journal journal = Journal.open(storage, Options.DEFAULT).journal()) {
-      journal.append(new byte[] {2, 1});
+      journal.append(new byte[] {3, 1});
     }
     for (int attempt = 0; attempt < 2; attempt++) {
       try (Nodes nodes = new Nodes()) {

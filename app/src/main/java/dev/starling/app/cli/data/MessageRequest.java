@@ -4,6 +4,7 @@ import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OutcomeUnknownException;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** A request that sends a message, and so must not be repeated blindly. */
@@ -20,8 +21,15 @@ final class MessageRequest {
    */
   static JsonNode post(ApiClient client, String path, byte[] body)
       throws NotReachableException, ApiException {
+    return post(client, path, body, Map.of()).body();
+  }
+
+  /** Same as {@link #post(ApiClient, String, byte[])}, with headers in both directions. */
+  static ApiClient.Response post(
+      ApiClient client, String path, byte[] body, Map<String, String> headers)
+      throws NotReachableException, ApiException {
     try {
-      return client.send("POST", path, body);
+      return client.request("POST", path, body, headers);
     } catch (ApiException e) {
       if (e.status() == BAD_GATEWAY || e.status() == GATEWAY_TIMEOUT) {
         throw unknown("the answer has the status " + e.status());

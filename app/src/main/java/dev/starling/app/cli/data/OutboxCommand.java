@@ -3,21 +3,25 @@ package dev.starling.app.cli.data;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.CommandGroup;
-import dev.starling.app.cli.options.Count;
 import dev.starling.app.cli.options.DurationText;
+import dev.starling.app.cli.options.EnumNames;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.JsonArgument;
 import dev.starling.app.cli.options.JsonOption;
+import dev.starling.app.cli.options.PageOptions;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.TextTable;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
+import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.swarm.Outbox;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,6 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.util.RawValue;
 
@@ -35,7 +40,7 @@ import tools.jackson.databind.util.RawValue;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       OutboxCommand.Send.class,
-      OutboxCommand.Pending.class,
+      OutboxCommand.Listing.class,
       OutboxCommand.Show.class,
       OutboxCommand.Cancel.class
     })
@@ -43,6 +48,12 @@ public final class OutboxCommand extends CommandGroup {
   private static final String OUTBOX = "outbox";
   private static final String PATH = SharedCommand.path(OUTBOX);
   private static final String ID = "The id that outbox send has printed.";
+
+  private static final class OutcomeConverter extends EnumNames<State> {
+    OutcomeConverter() {
+      super(State.class);
+    }
+  }
 
   /** One request, whose answer is printed as JSON or as text. */
   abstract static class Request extends AppCommand {
@@ -91,6 +102,14 @@ public final class OutboxCommand extends CommandGroup {
     }
   }
 
+  /** Both came with the same release. The one before it would ignore them. */
+  private static void requireKeysAndPages(ApiClient node, String options)
+      throws NotReachableException, ApiException {
+    if (node.request("GET", PATH + "?limit=1", new byte[0]).header("Link").isEmpty()) {
+      throw new ApiException("the node runs an earlier release, whose outbox lacks " + options);
+    }
+  }
+
   private static boolean isDelivered(JsonNode message) {
     return message.path("outcome").asString().equals("delivered");
   }
@@ -125,9 +144,36 @@ public final class OutboxCommand extends CommandGroup {
         description = "How long the message is of use, at most 90d (default: 24h).")
     private Duration lifetime = Duration.ofDays(1);
 
+    @Option(
+        names = "--key",
+        paramLabel = "KEY",
+        description =
+            "An idempotency key: a repeat with the same key stores nothing, and prints the first id.")
+    private @Nullable String key;
+
     @Override
     JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
-      return MessageRequest.post(node, PATH, message().toString().getBytes(StandardCharsets.UTF_8));
+      byte[] message = message().toString().getBytes(StandardCharsets.UTF_8);
+      ApiClient.Response answer = MessageRequest.post(node, PATH, message, headers(node));
+      String warning = answer.header("Starling-Warning");
+      if (!warning.isEmpty()) {
+        err().println("starling: " + Printable.of(warning));
+        err().flush();
+      }
+      return answer.body();
+    }
+
+    private Map<String, String> headers(ApiClient node) throws NotReachableException, ApiException {
+      if (key == null) {
+        return Map.of();
+      }
+      if (!key.matches("[ -~]{1,255}") || !key.equals(key.strip())) {
+        throw new ParameterException(
+            commandLine(),
+            "--key: 1 to 255 printable ASCII characters, without a space at either end");
+      }
+      requireKeysAndPages(node, "--key");
+      return Map.of("Idempotency-Key", key);
     }
 
     private JsonNode message() {
@@ -153,24 +199,46 @@ public final class OutboxCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "list", description = "Lists the pending messages, the oldest first.")
-  static final class Pending extends Request {
+  @Command(
+      name = "list",
+      description = "Lists the pending messages, or those with an outcome, the oldest first.")
+  static final class Listing extends Request {
     @Option(
-        names = "--limit",
-        paramLabel = "N",
-        converter = Count.class,
-        description = "List at most this many (default: all).")
-    private @Nullable Integer limit;
+        names = "--outcome",
+        paramLabel = "OUTCOME",
+        converter = OutcomeConverter.class,
+        description = "pending, delivered, expired, canceled or damaged (default: pending).")
+    private @Nullable State outcome;
+
+    @Mixin private final PageOptions page = new PageOptions();
 
     @Override
     JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
-      return node.get(limit == null ? PATH : PATH + "?limit=" + limit);
+      if (outcome == null && !page.skipsEntries()) {
+        return node.get(PATH + "?limit=" + page.limit());
+      }
+      requireKeysAndPages(node, "--outcome, --prefix, --search and --after");
+      ArrayNode all = JsonNodeFactory.instance.arrayNode();
+      page.read(
+          node,
+          PATH + "?outcome=" + outcomeName(),
+          err(),
+          messages -> {
+            messages.forEach(all::add);
+            return messages.size();
+          });
+      return all;
+    }
+
+    private String outcomeName() {
+      return (outcome == null ? State.PENDING : outcome).name().toLowerCase(Locale.ROOT);
     }
 
     @Override
     void print(JsonNode answer) {
       if (answer.isEmpty()) {
-        out().println("no message is pending");
+        out()
+            .println(page.skipsEntries() ? "no message matches" : "no message is " + outcomeName());
       } else {
         printTable(answer);
       }

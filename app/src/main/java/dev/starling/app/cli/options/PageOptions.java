@@ -45,7 +45,17 @@ public final class PageOptions {
 
   /** Returns whether the user has asked for less than the whole list. */
   public boolean selectsAPart() {
-    return !prefix.isEmpty() || !search.isEmpty() || limit != null || after != null;
+    return skipsEntries() || limit != null;
+  }
+
+  /** Returns whether the user has asked for something else than the first entries. */
+  public boolean skipsEntries() {
+    return !prefix.isEmpty() || !search.isEmpty() || after != null;
+  }
+
+  /** Returns the most entries that the user wants. */
+  public int limit() {
+    return limit == null ? Integer.MAX_VALUE : limit;
   }
 
   /**
@@ -55,10 +65,11 @@ public final class PageOptions {
    */
   public void read(ApiClient api, String path, PrintWriter err, ToIntFunction<JsonNode> pages)
       throws NotReachableException, ApiException {
-    int left = limit == null ? Integer.MAX_VALUE : limit;
+    int left = limit();
     String position = after;
     do {
-      ApiClient.Response page = api.request("GET", path + query(left, position), new byte[0]);
+      String target = path + (path.contains("?") ? "&" : "?") + query(left, position);
+      ApiClient.Response page = api.request("GET", target, new byte[0]);
       String links = page.header("Link");
       if (links.isEmpty() && selectsAPart()) {
         throw new ApiException(
@@ -86,7 +97,7 @@ public final class PageOptions {
   }
 
   private String query(int left, @Nullable String position) {
-    return "?limit="
+    return "limit="
         + Math.min(left, PAGE_SIZE)
         + (prefix.isEmpty() ? "" : "&prefix=" + PathId.encode(prefix))
         + (search.isEmpty() ? "" : "&search=" + PathId.encode(search))

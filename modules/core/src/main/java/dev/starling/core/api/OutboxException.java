@@ -16,7 +16,10 @@ public final class OutboxException extends StarlingException {
     UNCERTAIN,
     /** The body is too large or nested too deeply. */
     TOO_LARGE,
-    /** The body contains text that is not valid Unicode. */
+    /**
+     * The body contains text that is not valid Unicode, or the idempotency key belongs to a message
+     * with another receiver or body.
+     */
     BAD_VALUE,
     /** This node lacks {@link Right#SEND}. */
     NOT_ALLOWED,

@@ -55,6 +55,7 @@ final class Backlog {
   private long lastNumber;
   private int unstored;
   private long delivered;
+  private long expiredCount;
 
   Backlog(Now now, String to, long series, OutboxStore store, WallClock wall) {
     this.to = to;
@@ -71,7 +72,8 @@ final class Backlog {
   }
 
   /** Stores a new message, which is pending from then on. Returns its id. */
-  LetterId add(Now now, Value body, long lifetimeMillis, OutboxStore.Stored done) {
+  LetterId add(
+      Now now, Value body, long lifetimeMillis, @Nullable LetterKey key, OutboxStore.Stored done) {
     markClock(now, own);
     ClockMark mark = own.clock.mark(now);
     Letter letter =
@@ -86,6 +88,7 @@ final class Backlog {
     store.add(
         letter,
         body,
+        key,
         mark,
         refusal -> {
           unstored--;
@@ -104,6 +107,13 @@ final class Backlog {
 
   long delivered() {
     return delivered;
+  }
+
+  /** Returns how many messages have expired since the last call. */
+  long takeExpiredCount() {
+    long count = expiredCount;
+    expiredCount = 0;
+    return count;
   }
 
   boolean isStoring() {
@@ -146,6 +156,7 @@ final class Backlog {
       }
     }
     delivered += state == State.DELIVERED ? 1 : 0;
+    expiredCount += state == State.EXPIRED && !message.hasEnded() ? 1 : 0;
     message.end(state);
     store.end(message.id(), state, mayHaveArrived);
   }

@@ -11,6 +11,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
 import dev.starling.core.message.StoredMessage;
+import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
@@ -58,6 +59,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
       CommsConfig config,
       OutboxChannel channel,
       PeerView peers,
+      MembershipView members,
       Problems problems,
       Function<Now, OptionalLong> membersClock,
       LongSupplier random) {
@@ -71,7 +73,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
             0);
     this.channel = channel;
     this.peers = peers;
-    this.problems = new OutboxProblems(problems);
+    this.problems = new OutboxProblems(self, members, problems);
     this.random = random;
     this.receptions = new Receptions(channel, Handlers.NONE, handled -> {}, random, 0);
   }
@@ -111,21 +113,29 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
    * @throws OutboxException if it is refused at once; {@code done} is not called then
    */
   public LetterId send(
-      Now now, String node, Value body, long lifetimeMillis, OutboxStore.Stored done) {
+      Now now,
+      String node,
+      Value body,
+      long lifetimeMillis,
+      @Nullable LetterKey key,
+      OutboxStore.Stored done) {
     admit(body);
     if (senders.size() >= MAX_RECEIVERS && !senders.containsKey(node)) {
       makeRoomForReceiver(now);
     }
-    return senderTo(now, node)
-        .backlog
-        .add(
+    Sender sender = senderTo(now, node);
+    LetterId id =
+        sender.backlog.add(
             now,
             body,
             lifetimeMillis,
+            key,
             refusal -> {
               awake.add(node);
               done.handle(refusal);
             });
+    problems.checkName(now, sender);
+    return id;
   }
 
   private void admit(Value body) {
@@ -137,6 +147,11 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
     } else if (!maySend()) {
       throw new OutboxException(Reason.NOT_ALLOWED, self + " lacks the right to send");
     }
+    checkBody(limits, body);
+  }
+
+  /** Throws an {@link OutboxException} unless a body is valid and within limits. Thread-safe. */
+  public static void checkBody(OverlayLimits limits, Value body) {
     try {
       limits.checkValue(body);
     } catch (OverlayException e) {
@@ -230,6 +245,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
     answer(now);
     receptions.closeAll();
     senders.values().forEach(sender -> sender.backlog.markClocks(now));
+    senders.values().forEach(sender -> problems.reportExpired(now, sender));
     closed = true;
   }
 

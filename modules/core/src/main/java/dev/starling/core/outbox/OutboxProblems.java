@@ -1,12 +1,24 @@
 package dev.starling.core.outbox;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reports why the messages for a receiver do not move, unless it is merely absent. */
+/**
+ * Reports messages that have expired, and why those for a receiver do not move, unless it is merely
+ * absent.
+ */
 final class OutboxProblems {
+  /** So many receivers get a problem of their own, so that a fleet does not flood the log. */
+  static final int MAX_NAMED = 32;
+
+  private static final String OTHERS = "other receivers";
+  private static final Problems.Cause EXPIRED =
+      new Problems.Cause(Problem.Kind.PEER, "outbox-expired");
   private static final Problems.Cause CLOCK =
       new Problems.Cause(Problem.Kind.CLOCK, "outbox-clock");
   private static final Problems.Cause STALLED =
@@ -25,15 +37,43 @@ final class OutboxProblems {
           + " back in the rights file, or cancel them";
 
   private final Problems problems;
+  private final NameProblems names;
 
-  OutboxProblems(Problems problems) {
+  /** How many messages have expired since the problem of a subject began. */
+  private final Map<String, Long> expired = new HashMap<>();
+
+  OutboxProblems(String self, MembershipView members, Problems problems) {
     this.problems = problems;
+    this.names = new NameProblems(self, members, problems);
+  }
+
+  void checkName(Now now, Sender sender) {
+    names.update(now, sender);
   }
 
   void update(Now now, Sender sender, boolean maySend) {
     String stalled = sender.stalledNanos(now) >= STALLED_NANOS ? UNHANDLED : null;
     show(now, STALLED, sender.to, sender.backlog.isEmpty() ? null : maySend ? stalled : FORBIDDEN);
     show(now, CLOCK, sender.to, sender.backlog.isHeld() ? HELD : null);
+    checkName(now, sender);
+    reportExpired(now, sender);
+  }
+
+  void reportExpired(Now now, Sender sender) {
+    long count = sender.backlog.takeExpiredCount();
+    if (count == 0) {
+      return;
+    }
+    expired.keySet().removeIf(subject -> !problems.has(EXPIRED, subject));
+    boolean named = expired.containsKey(sender.to) || expired.size() < MAX_NAMED;
+    String subject = named ? sender.to : OTHERS;
+    long total = expired.merge(subject, count, Long::sum);
+    String text =
+        (total == 1 ? "1 stored message has" : total + " stored messages have")
+            + " expired without a confirmation from "
+            + (named ? sender.to : "further nodes, such as " + sender.to)
+            + "; see \"starling outbox list --outcome expired\", and send again what is still needed";
+    problems.occurred(now, EXPIRED, subject, 1, text);
   }
 
   private void show(Now now, Problems.Cause cause, String to, @Nullable String text) {

@@ -39,8 +39,8 @@ public interface OutboxStore {
     public static final Kept NOTHING = new Kept(List.of(), Set.of(), Map.of(), List.of());
   }
 
-  /** Stores a new message. */
-  void add(Letter letter, Value body, ClockMark clock, Stored done);
+  /** Stores a new message together with its key, if it has one. */
+  void add(Letter letter, Value body, @Nullable LetterKey key, ClockMark clock, Stored done);
 
   /** Notes that messages may leave, and then reads their bodies. Damaged ones are missing. */
   void take(List<LetterId> ids, Consumer<Map<LetterId, Value>> done);

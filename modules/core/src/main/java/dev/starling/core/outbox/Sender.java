@@ -166,6 +166,11 @@ final class Sender {
     return now.nanos() - progressNanos;
   }
 
+  /** Returns whether there has been a path, so that the receiver exists. */
+  boolean wasReachable() {
+    return !known.hop().isEmpty();
+  }
+
   private boolean isIdle() {
     return backlog.isEmpty() && window.isEmpty();
   }

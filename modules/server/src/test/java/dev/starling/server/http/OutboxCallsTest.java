@@ -2,6 +2,7 @@ package dev.starling.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.Priority;
@@ -9,9 +10,16 @@ import dev.starling.core.api.Value;
 import dev.starling.swarm.Outbox;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.Await;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,5 +120,68 @@ class OutboxCallsTest {
             node.callWith(Api.READ_TOKEN, 200, "GET inbox", "")
                 .findValuesAsString("body")
                 .equals(List.of(bodies)));
+  }
+
+  @Test
+  void concurrentRepeatsWithAKeyStoreOneMessage() throws Exception {
+    try (ServedNode node = start();
+        Api api = Api.of(node.swarm, ServedNode.TOKEN)) {
+      ExecutorService clients = Executors.newFixedThreadPool(8);
+      Callable<String> repeat = () -> post(api, 201, "k", 1);
+      Set<String> ids = new HashSet<>();
+      try {
+        for (var answer : clients.invokeAll(Collections.nCopies(32, repeat))) {
+          ids.add(Api.MAPPER.readTree(answer.get()).get("id").asString());
+        }
+      } finally {
+        clients.shutdown();
+      }
+      assertTrue(post(api, 422, "k", 2).contains("another receiver or body"));
+      assertTrue(post(api, 422, "k".repeat(256), 1).contains("1 to 255"));
+      assertEquals(1, ids.size());
+      assertEquals(List.copyOf(ids), node.get("outbox").findValuesAsString("id"));
+    }
+  }
+
+  private static String post(Api api, int status, String key, int body) throws Exception {
+    HttpResponse<String> answer =
+        api.send(
+            "POST",
+            "/api/v1/outbox",
+            order(ABSENT, body),
+            "Authorization",
+            "Bearer " + ServedNode.TOKEN,
+            "Idempotency-Key",
+            key);
+    assertEquals(status, answer.statusCode(), answer.body());
+    return answer.body();
+  }
+
+  @Test
+  void pagesOfEndedMessagesContinueAfterARestart() {
+    List<String> ids;
+    String next;
+    try (ServedNode node = start()) {
+      ids =
+          Stream.of(0, 1, 2, 3).map(i -> store(node, order("off" + i + "@127.0.0.3", i))).toList();
+      ids.subList(0, 3).forEach(id -> node.call(200, "DELETE outbox/" + id, ""));
+      HttpResponse<String> page = node.start("GET outbox?outcome=canceled&limit=2", "").join();
+      assertEquals(ids.subList(0, 2), Api.MAPPER.readTree(page.body()).findValuesAsString("id"));
+      next =
+          page.headers()
+              .firstValue("Link")
+              .orElseThrow()
+              .replaceAll(".*<(.*)>; rel=\"next\"", "$1");
+    }
+    try (ServedNode node = start()) {
+      assertEquals(ids.subList(2, 3), node.get("outbox" + next).findValuesAsString("id"));
+      assertEquals(
+          ids.subList(1, 2),
+          node.get("outbox?outcome=canceled&search=OFF1").findValuesAsString("id"));
+      assertEquals(ids.subList(3, 4), node.get("outbox?limit=50000").findValuesAsString("id"));
+      assertEquals("[]", node.get("outbox?outcome=expired").toString());
+      node.assertRefused(422, "expired", "GET outbox?outcome=lost", "");
+      node.assertRefused(422, "after", "GET outbox?after=x", "");
+    }
   }
 }

@@ -51,6 +51,7 @@ public final class VirtualDisk implements Storage {
   private boolean shortWrites;
   private long operations;
   private long cutAt = Long.MAX_VALUE;
+  private long readOnlyAt = Long.MAX_VALUE;
   private long failAt = Long.MAX_VALUE;
   private Reason failure = Reason.IO;
   private boolean powerIsOff;
@@ -94,6 +95,12 @@ public final class VirtualDisk implements Storage {
 
   public void setReadOnly(boolean readOnly) {
     this.readOnly = readOnly;
+    readOnlyAt = Long.MAX_VALUE;
+  }
+
+  /** Makes the disk read-only from the operation with the given number on. */
+  public void setReadOnlyAt(long operation) {
+    readOnlyAt = operation;
   }
 
   /** Sets whether a write may write fewer bytes than requested. */
@@ -264,6 +271,7 @@ public final class VirtualDisk implements Storage {
   /** Counts an operation and applies its effect, unless a fault prevents it. */
   private void act(Operation operation, Runnable effect) throws IOException {
     checkPower();
+    readOnly |= operations == readOnlyAt;
     if (readOnly) {
       throw new DiskFailure(Reason.READ_ONLY, "read-only file system");
     }

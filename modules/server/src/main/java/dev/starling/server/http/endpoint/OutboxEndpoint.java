@@ -2,6 +2,8 @@ package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxMessage;
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
@@ -14,13 +16,20 @@ import dev.starling.server.json.Json;
 import dev.starling.server.json.JsonValueReader;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Outbox;
+import dev.starling.swarm.PageQuery;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.OutboxListing;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /** Stores, lists and cancels the messages of the outbox. */
@@ -28,6 +37,12 @@ import tools.jackson.core.JsonGenerator;
 record OutboxEndpoint(NodeHandle node) {
   private static final String PATH = "/api/v1/outbox";
   private static final JsonValueReader READER = JsonValueReader.ofMessages();
+  private static final String OUTCOME = "outcome";
+  private static final List<String> LIST_PARAMETERS =
+      Stream.concat(Stream.of(OUTCOME), Paging.PARAMETERS.stream()).toList();
+
+  /** A search ends its page after so many messages. */
+  private static final int MAX_EXAMINED = 20_000;
 
   /** Shorter than the time that commands wait for an answer. */
   private static final int DISK_TIMEOUT_SECONDS = 8;
@@ -55,7 +70,7 @@ record OutboxEndpoint(NodeHandle node) {
   List<Endpoint> all() {
     return List.of(
         new Route(HttpMethod.POST, PATH, List.of(MessageFields.LIFETIME), this::send),
-        new Route(HttpMethod.GET, PATH, List.of("limit"), this::list),
+        new Route(HttpMethod.GET, PATH, LIST_PARAMETERS, this::list),
         new Route(HttpMethod.GET, PATH + "/{id}", List.of(), this::show),
         new Route(HttpMethod.DELETE, PATH + "/{id}", List.of(), this::cancel));
   }
@@ -69,18 +84,73 @@ record OutboxEndpoint(NodeHandle node) {
     if (lifetime == null) {
       throw MessageFields.unusableLifetime();
     }
-    String id = await(WriteRequests.checked(() -> outbox().send(to, body, lifetime)));
+    String key = exchange.header("Idempotency-Key");
+    Swarm swarm = node.swarm(); // It may be leaving by the time that the message is stored.
+    String id = await(WriteRequests.checked(() -> store(to, body, lifetime, key)));
+    for (Problem problem : swarm.problems()) {
+      if (problem.code().equals("outbox-name") && problem.about().equals(to)) {
+        exchange.warn("Check the receiver: " + problem.text().replaceAll("[^ -~]", "?") + ".");
+      }
+    }
     exchange.status(HttpStatus.CREATED).header("Location", PATH + "/" + id).json(Map.of("id", id));
   }
 
-  /** Streams the list, since it may be long. */
+  private CompletionStage<String> store(
+      String to, Value body, Duration lifetime, @Nullable String key) {
+    try {
+      return key == null
+          ? outbox().send(to, body, lifetime)
+          : outbox().send(to, body, lifetime, key);
+    } catch (UnsupportedOperationException e) {
+      throw new ApiError(HttpStatus.CONFLICT, WriteRequests.sentence(e));
+    }
+  }
+
+  /** A limit without other parameters may exceed that of a page. */
   private void list(Exchange exchange) {
-    int limit = new Query(exchange).number("limit", Integer.MAX_VALUE, Integer.MAX_VALUE);
-    List<OutboxMessage> pending = outbox().pending(limit);
+    Query query = new Query(exchange);
+    State state = query.choice(OUTCOME, State.PENDING);
+    int limit = query.number("limit", Integer.MAX_VALUE, Integer.MAX_VALUE);
+    boolean selects =
+        LIST_PARAMETERS.stream()
+            .anyMatch(name -> !name.equals("limit") && exchange.queryParam(name) != null);
+    if (!(outbox() instanceof OutboxListing listing)) {
+      if (selects) {
+        throw new ApiError(HttpStatus.CONFLICT, "This outbox only lists its pending messages.");
+      }
+      write(exchange, outbox().pending(limit).stream());
+    } else if (Paging.isWanted(exchange) && (selects || limit <= PageQuery.MAX_LIMIT)) {
+      Paging paging = Paging.of(exchange);
+      writePage(
+          exchange,
+          paging,
+          WriteRequests.checked(() -> listing.list(state, paging.after())).iterator());
+    } else {
+      write(exchange, listing.list(state, null).limit(limit));
+    }
+  }
+
+  private static void writePage(Exchange exchange, Paging paging, Iterator<OutboxMessage> rest) {
+    List<OutboxMessage> page = new ArrayList<>();
+    String last = null;
+    for (int i = 0; i < MAX_EXAMINED && page.size() < paging.limit() && rest.hasNext(); i++) {
+      OutboxMessage message = rest.next();
+      last = message.id();
+      if (last.startsWith(paging.prefix())
+          && (paging.search().isEmpty() || paging.matches(Json.text(Message.of(message))))) {
+        page.add(message);
+      }
+    }
+    paging.link(exchange, rest.hasNext() ? last : null, OUTCOME);
+    write(exchange, page.stream());
+  }
+
+  /** Streams the list, since it may be long. */
+  private static void write(Exchange exchange, Stream<OutboxMessage> messages) {
     try (JsonGenerator out =
         JsonValueWriter.generator(exchange.contentType(Endpoint.JSON).output())) {
       out.writeStartArray();
-      pending.forEach(message -> out.writeRawValue(Json.text(Message.of(message))));
+      messages.forEach(message -> out.writeRawValue(Json.text(Message.of(message))));
       out.writeEndArray();
     }
   }

@@ -5,12 +5,21 @@ import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.outbox.Handled;
 import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
+import org.jspecify.annotations.Nullable;
 
 /** A record of the outbox's journal. */
 sealed interface Change {
   /** All that is known of a message. Only a pending one has a body at its place. */
-  record Row(Letter letter, State state, boolean mayHaveArrived, Place place) implements Change {
+  record Row(
+      Letter letter, State state, boolean mayHaveArrived, Place place, @Nullable LetterKey key)
+      implements Change {
+    Row with(Status status) {
+      Place kept = status.state() == State.PENDING ? place : Place.NONE;
+      return new Row(letter, status.state(), status.mayHaveArrived(), kept, key);
+    }
+
     OutboxMessage toMessage() {
       return new OutboxMessage(
           letter.id().toString(),

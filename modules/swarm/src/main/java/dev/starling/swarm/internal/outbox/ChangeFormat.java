@@ -4,6 +4,7 @@ import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.outbox.Handled;
 import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +20,10 @@ import java.util.List;
 /** The bytes of a record, which {@code docs/protocols/outbox.md} describes. */
 final class ChangeFormat {
   private static final int VERSION = 1;
+
+  /** Only for a message with a key, so that an earlier release opens an outbox without any. */
+  private static final int KEYED_VERSION = 2;
+
   private static final int ROW = 1;
   private static final int STATUS = 2;
   private static final int CLOCK = 3;
@@ -33,7 +38,8 @@ final class ChangeFormat {
   static byte[] encode(Change change) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
     try (DataOutputStream out = new DataOutputStream(bytes)) {
-      out.writeByte(VERSION);
+      boolean keyed = change instanceof Change.Row message && message.key() != null;
+      out.writeByte(keyed ? KEYED_VERSION : VERSION);
       if (change instanceof Change.Row row) {
         out.writeByte(ROW);
         writeRow(row, out);
@@ -63,12 +69,13 @@ final class ChangeFormat {
   static Change decode(byte[] record) {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(record))) {
       int version = in.readUnsignedByte();
-      if (version != VERSION) {
+      int kind = in.readUnsignedByte();
+      boolean keyed = version == KEYED_VERSION && kind == ROW;
+      if (version != VERSION && !keyed) {
         throw new IllegalArgumentException("a record has the version " + version);
       }
-      int kind = in.readUnsignedByte();
       return switch (kind) {
-        case ROW -> readRow(in);
+        case ROW -> readRow(in, keyed);
         case STATUS -> readStatus(in);
         case CLOCK -> new Change.Clock(new ClockMark(in.readLong(), in.readLong(), in.readLong()));
         case RECEIVED -> new Change.Received(readHandled(in));
@@ -105,9 +112,15 @@ final class ChangeFormat {
       out.writeInt(row.place().length());
       out.writeInt(row.place().checksum());
     }
+    LetterKey key = row.key();
+    if (key != null) {
+      out.writeLong(key.high());
+      out.writeLong(key.low());
+      out.writeLong(key.content());
+    }
   }
 
-  private static Change.Row readRow(DataInput in) throws IOException {
+  private static Change.Row readRow(DataInput in, boolean keyed) throws IOException {
     Change.Status status = readStatus(in);
     String to = in.readUTF().intern(); // A backlog repeats few names many times.
     Letter letter =
@@ -116,7 +129,8 @@ final class ChangeFormat {
         status.state() == State.PENDING
             ? new Change.Place(in.readLong(), in.readInt(), in.readInt(), in.readInt())
             : Change.Place.NONE;
-    return new Change.Row(letter, status.state(), status.mayHaveArrived(), place);
+    LetterKey key = keyed ? new LetterKey(in.readLong(), in.readLong(), in.readLong()) : null;
+    return new Change.Row(letter, status.state(), status.mayHaveArrived(), place, key);
   }
 
   private static void writeHandled(Handled handled, DataOutput out) throws IOException {

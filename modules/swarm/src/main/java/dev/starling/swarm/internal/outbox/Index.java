@@ -5,6 +5,7 @@ import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.outbox.Handled;
 import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.swarm.internal.outbox.Change.Row;
@@ -15,7 +16,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +29,16 @@ final class Index {
   /** At least the size of a record in a snapshot, without its name. */
   private static final long RECORD_BYTES = 96;
 
+  private static final long KEY_BYTES = 24;
+
+  /** A reader copies so many rows at a time. */
+  private static final int PART_ROWS = 256;
+
   private final int maxOutcomes;
   private final Usage usage;
-  private final Map<LetterId, Row> pending = new LinkedHashMap<>();
-  private final Map<LetterId, Row> ended = new LinkedHashMap<>();
+  private final OrderedRows pending = new OrderedRows();
+  private final OrderedRows ended = new OrderedRows();
+  private final Map<LetterKey, LetterId> keys = new TreeMap<>(Keys.ORDER);
   private final Map<Long, ClockMark> clocks = new HashMap<>();
   private final Map<Handled.Key, Handled> handled = new LinkedHashMap<>();
 
@@ -49,10 +58,8 @@ final class Index {
       put(row);
     } else if (change instanceof Change.Status status) {
       Row row = find(status.id());
-      if (row != null && status.state() != State.PENDING) {
-        put(new Row(row.letter(), status.state(), status.mayHaveArrived(), Change.Place.NONE));
-      } else if (row != null && row.state() == State.PENDING) {
-        put(new Row(row.letter(), State.PENDING, status.mayHaveArrived(), row.place()));
+      if (row != null && (status.state() != State.PENDING || row.state() == State.PENDING)) {
+        put(row.with(status));
       }
     } else if (change instanceof Change.Clock clock) {
       clocks.merge(
@@ -69,18 +76,30 @@ final class Index {
   private void put(Row row) {
     LetterId id = row.letter().id();
     longestName = Math.max(longestName, row.letter().to().length());
-    Row before;
+    if (row.key() != null && find(id) == null) {
+      keys.put(row.key(), id);
+    }
+    Row before = pending.get(id);
     if (row.state() == State.PENDING) {
-      before = pending.put(id, row);
+      pending.put(row, 0);
       count(row, 1);
     } else {
-      before = pending.remove(id);
       outcomes.merge(row.state(), before == null ? 0L : 1L, Long::sum);
-      ended.put(id, row);
-      trim(ended, maxOutcomes);
+      ended.put(row, pending.position(id));
+      pending.remove(id);
     }
     if (before != null) {
       count(before, -1);
+    }
+    if (ended.size() > maxOutcomes) {
+      forget(ended.stream().findFirst().orElseThrow());
+    }
+  }
+
+  private void forget(Row row) {
+    ended.remove(row.letter().id());
+    if (row.key() != null) {
+      keys.remove(row.key(), row.letter().id());
     }
   }
 
@@ -118,8 +137,49 @@ final class Index {
     return row == null ? ended.get(id) : row;
   }
 
+  /** Returns the message that has a key, whatever its content is. */
+  synchronized @Nullable Row find(LetterKey key) {
+    LetterId id = keys.get(key);
+    return id == null ? null : find(id);
+  }
+
+  /**
+   * Returns the pending or the ended rows, read in parts. Those that are added meanwhile are left
+   * out.
+   *
+   * @throws IllegalArgumentException if the place of {@code after} is not known
+   */
+  synchronized Stream<Row> list(boolean isPending, @Nullable LetterId after) {
+    OrderedRows rows = isPending ? pending : ended;
+    // Outcomes are forgotten in their order, so all that are left come after a forgotten one.
+    long start = after == null ? 0 : isPending ? pendingPosition(after) : ended.position(after);
+    long last = rows.lastPosition();
+    return Stream.iterate(
+            part(rows, start, last),
+            part -> !part.rows().isEmpty(),
+            part -> part(rows, part.end(), last))
+        .flatMap(part -> part.rows().stream());
+  }
+
+  private long pendingPosition(LetterId id) {
+    long position = Math.max(pending.position(id), ended.formerPosition(id));
+    if (position == 0) {
+      throw new IllegalArgumentException(
+          "the place of " + id + " in the list is no longer known; begin with the first page");
+    }
+    return position;
+  }
+
+  private record Part(List<Row> rows, long end) {}
+
+  private synchronized Part part(OrderedRows rows, long after, long last) {
+    List<Row> some = rows.between(after, last).limit(PART_ROWS).toList();
+    return new Part(
+        some, some.isEmpty() ? last : rows.position(some.get(some.size() - 1).letter().id()));
+  }
+
   synchronized List<Row> oldest(int limit) {
-    return pending.values().stream().limit(limit).toList();
+    return pending.stream().limit(limit).toList();
   }
 
   synchronized Map<String, Long> gauges() {
@@ -138,8 +198,8 @@ final class Index {
   synchronized OutboxStore.Kept begin() {
     outcomes.clear();
     return new OutboxStore.Kept(
-        pending.values().stream().map(Row::letter).toList(),
-        pending.values().stream()
+        pending.stream().map(Row::letter).toList(),
+        pending.stream()
             .filter(Row::mayHaveArrived)
             .map(row -> row.letter().id())
             .collect(Collectors.toSet()),
@@ -152,24 +212,25 @@ final class Index {
   }
 
   List<Row> pendingIn(long file) {
-    return pending.values().stream().filter(row -> row.place().file() == file).toList();
+    return pending.stream().filter(row -> row.place().file() == file).toList();
   }
 
   /** Returns about the size of a snapshot with some more messages. */
   long snapshotBytes(int more) {
     long records = (long) more + pending.size() + ended.size() + handled.size() + clocks.size();
-    return records * (RECORD_BYTES + longestName);
+    return records * (RECORD_BYTES + longestName) + keys.size() * KEY_BYTES;
   }
 
   /** Returns records that give this state. They are encoded one at a time. */
   Iterable<byte[]> snapshot() {
     clocks
         .keySet()
-        .retainAll(pending.keySet().stream().map(LetterId::series).collect(Collectors.toSet()));
-    List<Change> all = new ArrayList<>(ended.values());
+        .retainAll(
+            pending.stream().map(row -> row.letter().id().series()).collect(Collectors.toSet()));
+    List<Change> all = new ArrayList<>(ended.stream().toList());
     handled.values().forEach(each -> all.add(new Change.Received(each)));
     clocks.values().forEach(each -> all.add(new Change.Clock(each)));
-    all.addAll(pending.values());
+    pending.stream().forEach(all::add);
     return () -> all.stream().map(ChangeFormat::encode).iterator();
   }
 }

@@ -11,6 +11,7 @@ import dev.starling.core.outbox.Handled;
 import dev.starling.core.outbox.Handlers;
 import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
@@ -124,8 +125,9 @@ public final class OutboxDisk implements OutboxStore {
   }
 
   @Override
-  public void add(Letter letter, Value body, ClockMark clock, Stored done) {
-    requests.add(new Addition(letter, body, clock, done));
+  public void add(
+      Letter letter, Value body, @Nullable LetterKey key, ClockMark clock, Stored done) {
+    requests.add(new Addition(letter, body, key, clock, done));
     schedule();
   }
 
@@ -257,7 +259,8 @@ public final class OutboxDisk implements OutboxStore {
     additions.forEach(each -> clocks.put(each.clock().series(), new Change.Clock(each.clock())));
     List<Change> records = new ArrayList<>(clocks.values());
     for (int i = 0; i < additions.size(); i++) {
-      records.add(new Row(additions.get(i).letter(), State.PENDING, false, places.get(i)));
+      Addition each = additions.get(i);
+      records.add(new Row(each.letter(), State.PENDING, false, places.get(i), each.key()));
     }
     return records;
   }

@@ -33,6 +33,9 @@ final class OutboxFiles {
   /** Null until the directory is needed. Most nodes never use an outbox. */
   private @Nullable Journal journal;
 
+  /** Whether the journal may have a refused message, which a repeat with its key would double. */
+  private boolean unfinished;
+
   OutboxFiles(Storage storage, Index index, int fileBytes) {
     this.storage = storage;
     this.index = index;
@@ -68,9 +71,10 @@ final class OutboxFiles {
       open();
     }
     Journal open = Objects.requireNonNull(journal);
-    if (!open.isUsable()) {
+    if (!open.isUsable() || unfinished) {
       reserve.release();
       open.checkpoint(index.snapshot());
+      unfinished = false;
     }
     return open;
   }
@@ -87,10 +91,12 @@ final class OutboxFiles {
 
   private void append(List<? extends Change> changes) throws IOException {
     Journal open = usable();
+    unfinished = true;
     for (Change change : changes) {
       open.append(ChangeFormat.encode(change));
     }
     open.sync(); // Also without changes, since it notices a deleted directory.
+    unfinished = false;
   }
 
   /** Makes bodies durable, if space is left for a snapshot and for all outcomes. */
@@ -145,7 +151,7 @@ final class OutboxFiles {
     List<Row> moved = new ArrayList<>();
     for (Row row : rows) {
       Place place = read.containsKey(row.place()) ? places.next() : Place.NONE;
-      moved.add(new Row(row.letter(), State.PENDING, row.mayHaveArrived(), place));
+      moved.add(new Row(row.letter(), State.PENDING, row.mayHaveArrived(), place, row.key()));
     }
     write(moved);
   }

@@ -9,7 +9,7 @@ package dev.starling.swarm.internal.outbox;
  * @param fileBytes the size at which a new file of bodies begins
  */
 public record OutboxLimits(long maxBytes, int maxMessages, int maxOutcomes, int fileBytes) {
-  /** Returns limits with which a full outbox takes less than half of a heap. */
+  /** Returns limits with which a full outbox takes about half of a heap. */
   public static OutboxLimits forHeap(long heapBytes) {
     return new OutboxLimits(
         1L << 30,

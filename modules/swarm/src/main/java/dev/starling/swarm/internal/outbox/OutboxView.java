@@ -9,26 +9,31 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.Outbox;
+import dev.starling.swarm.internal.host.OutboxListing;
 import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Outbox}: passes changes to the core, and reads what the disk has. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
-public final class OutboxView implements Outbox {
+public final class OutboxView implements Outbox, OutboxListing {
   private final CoreAccess loop;
   private final Index index;
   private final PendingCalls calls;
@@ -36,6 +41,9 @@ public final class OutboxView implements Outbox {
 
   /** Not that of the loop, so that no fresh message waits for the outbox's disk. */
   private final Backlog unstored;
+
+  /** The calls with a key that wait for the disk. Only the event loop uses it. */
+  private final Map<LetterKey, Sending> storing = new TreeMap<>(Keys.ORDER);
 
   /**
    * Creates a view.
@@ -54,6 +62,22 @@ public final class OutboxView implements Outbox {
 
   @Override
   public CompletionStage<String> send(String node, Value message, Duration lifetime) {
+    check(node, message, lifetime);
+    return store(node, message, lifetime, null);
+  }
+
+  @Override
+  public CompletionStage<String> send(String node, Value message, Duration lifetime, String key) {
+    check(node, message, lifetime);
+    try {
+      return store(
+          node, message, lifetime, Keys.hash(Objects.requireNonNull(key, "key"), node, message));
+    } catch (OutboxException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private void check(String node, Value message, Duration lifetime) {
     if (!isName.test(node)) {
       throw new IllegalArgumentException(
           "node: \"" + node + "\"; accepted: a full node name, name@host");
@@ -62,7 +86,12 @@ public final class OutboxView implements Outbox {
       throw new IllegalArgumentException(
           "lifetime: " + lifetime + "; accepted: 1 ms to " + MAX_LIFETIME.toDays() + " days");
     }
-    long bytes = ValueMemory.bytes(Objects.requireNonNull(message, "message"));
+    Objects.requireNonNull(message, "message");
+  }
+
+  private CompletionStage<String> store(
+      String node, Value message, Duration lifetime, @Nullable LetterKey key) {
+    long bytes = ValueMemory.bytes(message);
     CompletableFuture<String> result = calls.open();
     if (result.isDone()) {
       return result; // The node is closing.
@@ -70,7 +99,7 @@ public final class OutboxView implements Outbox {
     if (!unstored.tryEnter(bytes)) {
       result.completeExceptionally(
           new OutboxException(Reason.DISK, "the disk of the outbox does not keep up"));
-    } else if (!loop.input(new Sending(node, message, lifetime.toMillis(), bytes, result))) {
+    } else if (!loop.input(new Sending(node, message, lifetime.toMillis(), key, bytes, result))) {
       unstored.leave(bytes);
       calls.fail(result);
     }
@@ -82,36 +111,69 @@ public final class OutboxView implements Outbox {
     private final String node;
     private final Value body;
     private final long lifetimeMillis;
+    private final @Nullable LetterKey key;
     private final long bytes;
     private final CompletableFuture<String> result;
+    private final List<Sending> repeats = new ArrayList<>();
     private String id = "";
 
     Sending(
         String node,
         Value body,
         long lifetimeMillis,
+        @Nullable LetterKey key,
         long bytes,
         CompletableFuture<String> result) {
       this.node = node;
       this.body = body;
       this.lifetimeMillis = lifetimeMillis;
+      this.key = key;
       this.bytes = bytes;
       this.result = result;
     }
 
     @Override
     public void accept(SwarmCore core, Now now) {
+      if (key != null && !claim(key)) {
+        return;
+      }
       try {
-        id = core.outbox().send(now, node, body, lifetimeMillis, this).toString();
+        id = core.outbox().send(now, node, body, lifetimeMillis, key, this).toString();
       } catch (OutboxException e) {
         handle(e);
       }
     }
 
+    /** Returns false if another message has the key. That one then decides the answer. */
+    private boolean claim(LetterKey wanted) {
+      Sending first = storing.get(wanted);
+      Change.Row stored = index.find(wanted);
+      if (first != null && wanted.equals(first.key)) {
+        first.repeats.add(this);
+      } else if (first != null) {
+        answer(first.id, Keys.conflict(first.id));
+      } else if (stored != null) {
+        String firstId = stored.letter().id().toString();
+        answer(firstId, wanted.equals(stored.key()) ? null : Keys.conflict(firstId));
+      } else {
+        storing.put(wanted, this);
+        return true;
+      }
+      return false;
+    }
+
     @Override
     public void handle(@Nullable OutboxException refusal) {
+      if (key != null) {
+        storing.remove(key);
+      }
+      answer(id, refusal);
+      repeats.forEach(repeat -> repeat.answer(id, refusal));
+    }
+
+    private void answer(String storedId, @Nullable OutboxException refusal) {
       unstored.leave(bytes);
-      complete(result, id, refusal);
+      complete(result, storedId, refusal);
     }
   }
 
@@ -126,6 +188,18 @@ public final class OutboxView implements Outbox {
       throw new IllegalArgumentException("limit: " + limit + "; accepted: 0 or more");
     }
     return index.oldest(limit).stream().map(Change.Row::toMessage).toList();
+  }
+
+  @Override
+  public Stream<OutboxMessage> list(State state, @Nullable String after) {
+    LetterId last = after == null ? null : LetterId.parse(after);
+    if (after != null && last == null) {
+      throw new IllegalArgumentException("the parameter after is not the id of a stored message");
+    }
+    return index
+        .list(state == State.PENDING, last)
+        .filter(row -> row.state() == state)
+        .map(Change.Row::toMessage);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.outbox;
 import dev.starling.core.api.Value;
 import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
+import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.core.outbox.OutboxStore.Stored;
 import java.util.ArrayDeque;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What waits for the disk's thread. Thread-safe. */
 final class Requests {
@@ -19,7 +21,8 @@ final class Requests {
   private static final long ROUND_BYTES = 1 << 20;
 
   /** A new message. */
-  record Addition(Letter letter, Value body, ClockMark clock, Stored done) {}
+  record Addition(
+      Letter letter, Value body, @Nullable LetterKey key, ClockMark clock, Stored done) {}
 
   /** Messages that are about to leave, and how often the store had retried when it was asked. */
   record Taking(List<LetterId> ids, Consumer<Map<LetterId, Value>> done, long retriesBefore) {}
