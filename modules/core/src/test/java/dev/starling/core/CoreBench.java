@@ -64,11 +64,16 @@ final class CoreBench implements Transport, EventSink {
   }
 
   CoreBench(Rights rights) {
-    this(HealthConfig.DEFAULT, rights, INCARNATION, StateJournal.Image.EMPTY, null);
+    this(HealthConfig.DEFAULT, rights, INCARNATION, StateJournal.Image.EMPTY, null, 1);
+  }
+
+  /** For tests with several processes, which must not draw the same random ids. */
+  CoreBench(long seed) {
+    this(HealthConfig.DEFAULT, Rights.ALL, INCARNATION, StateJournal.Image.EMPTY, null, seed);
   }
 
   CoreBench(HealthConfig health, long incarnation, StateJournal.Image kept, StateJournal journal) {
-    this(health, Rights.ALL, incarnation, kept, journal);
+    this(health, Rights.ALL, incarnation, kept, journal, 1);
   }
 
   private CoreBench(
@@ -76,7 +81,8 @@ final class CoreBench implements Transport, EventSink {
       Rights rights,
       long incarnation,
       StateJournal.Image kept,
-      StateJournal journal) {
+      StateJournal journal,
+      long seed) {
     core =
         new SwarmCore(
             new CoreConfig(
@@ -93,7 +99,7 @@ final class CoreBench implements Transport, EventSink {
             incarnation,
             kept,
             journal,
-            new Random(1),
+            new Random(seed),
             this,
             this);
     core.topology().handleDiscoveryStarted(now());
