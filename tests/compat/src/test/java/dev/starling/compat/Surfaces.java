@@ -28,7 +28,7 @@ final class Surfaces {
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
 
   /** Labels whose values are not fixed. */
-  private static final List<String> FREE_LABELS = List.of("node", "version");
+  private static final List<String> FREE_LABELS = List.of("node", "version", "commit");
 
   private Surfaces() {}
 
