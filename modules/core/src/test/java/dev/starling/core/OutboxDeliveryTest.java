@@ -55,7 +55,7 @@ class OutboxDeliveryTest {
               other.creation * 1_000,
               OptionalLong.empty(),
               "test",
-              List.of(Feature.LEAVES.wireName())));
+              List.of(Feature.COMMS.wireName(), Feature.LEAVES.wireName())));
     }
 
     void step(Side other) {
