@@ -60,6 +60,7 @@ public final class CommsManager implements Protocol {
   private final RelayedIncarnations incarnations;
   private final AwaitedNames awaited;
   private final CriticalLedger ledger;
+  private final MissingListeners listeners;
 
   public CommsManager(
       String self,
@@ -77,19 +78,20 @@ public final class CommsManager implements Protocol {
     this.links = links;
     this.effects = effects;
     this.peers = new CommsPeers(members::isMember);
-    this.inbound = new Inbound(self, config, effects::emit);
+    this.inbound = new Inbound(config, effects::emit);
     this.relays = new Relays(self, peers, links, connected, members, monitoring, effects);
     this.outbound =
         new Outbound(
             incarnation, peers, links, relays, node -> connected.supports(node, Feature.BATCHES));
     this.awaited = new AwaitedNames(connected);
     this.ledger = new CriticalLedger(awaited, problems);
+    this.listeners = new MissingListeners(problems);
     this.admission =
         new SendAdmission(
             self, config, peers, members, awaited, inbound, relays, outbound, monitoring);
     this.topics =
         new TopicChannel(
-            new Inbound(self, config, event -> {}), peers, links, relays, outbound, admission);
+            new Inbound(config, event -> {}), peers, links, relays, outbound, admission);
     this.incarnations =
         new RelayedIncarnations(
             relays, outbound, connected, members, this::incarnationOf, problems);
@@ -277,7 +279,7 @@ public final class CommsManager implements Protocol {
     peer.unanswered = false;
     peer.silent = false;
     peer.gauge.disconnected();
-    peer.plain.disconnected();
+    peer.plain.sendAgain();
     if (peer.via == null && peer.closing && !peer.isIdle()) {
       peer.awaitDial(now.nanos());
     } else if (peer.via == null) {
@@ -413,7 +415,7 @@ public final class CommsManager implements Protocol {
   public void handlePinging(String node, PeerKind kind, long sequence) {
     CommsPeer peer = kind == PeerKind.BEAM ? peers.get(node) : null;
     if (peer != null && peer.connected && !links.isWriting(node, Lane.CRITICAL)) {
-      peer.plain.pinged(sequence);
+      peer.plain.pinged(sequence, check -> links.checkListener(node, check));
     }
   }
 
@@ -424,6 +426,16 @@ public final class CommsManager implements Protocol {
     if (peer != null) {
       peers.changed();
       peer.left(peer.plain.answered(sequence));
+      outbound.pump(now, peer);
+    }
+  }
+
+  /** A check of {@link Links#checkListener} has found no process. */
+  public void handleNoListener(Now now, String node, long check) {
+    CommsPeer peer = peers.get(node);
+    if (peer != null) {
+      peer.plain.handleFailed(check);
+      listeners.update(now, peer);
     }
   }
 
@@ -483,7 +495,7 @@ public final class CommsManager implements Protocol {
       CommsPeer peer = peers.get(from);
       if (peer != null) {
         peers.changed();
-        peer.left(peer.critical.handleAck(now.nanos(), ack));
+        peer.handleAck(now.nanos(), peer.critical, ack);
         outbound.pump(now, peer);
       }
     }
@@ -526,6 +538,24 @@ public final class CommsManager implements Protocol {
     public void handle(StoredMessage message) {
       outbox.handle(now, from, lastHop, message);
     }
+  }
+
+  /** Returns whether a BEAM node has no process that takes its messages. */
+  public boolean lacksListener(String node) {
+    CommsPeer peer = peers.get(node);
+    return peer != null && peer.plain.isHeld();
+  }
+
+  /** Same as a message of this node to itself, in the name of the BEAM node that asks for it. */
+  public SendOutcome receiveFrom(Now now, String from, Value body, Priority priority) {
+    Completion last =
+        priority == Priority.CRITICAL ? ledger.track(self, Completion.IGNORED) : Completion.IGNORED;
+    return admission.receiveFrom(now, from, body, priority, outcomes.count(priority, last));
+  }
+
+  /** Returns the received critical messages that are not handled yet, the oldest first. */
+  public List<SwarmEvent.MessageReceived> unhandled() {
+    return inbound.waiting();
   }
 
   /** A plain BEAM node has sent a message. */
@@ -577,16 +607,17 @@ public final class CommsManager implements Protocol {
       handleRoutesChanged(now);
       incarnations.remindOutdated(now);
     }
+    listeners.advance(now);
     outbound.endGathering();
     for (CommsPeer peer : outbound.busy()) {
-      int queued = peer.queued;
+      int queued = peer.queuedMessages();
       if (peer.untilDialEndsNanos(now.nanos()) <= 0) {
         peer.dialing = false;
         peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
         handleRoutesChanged(now);
       }
       peer.advance(now.nanos());
-      if (peer.queued != queued) {
+      if (peer.queuedMessages() != queued) {
         peers.changed();
       }
       outbound.pump(now, peer);

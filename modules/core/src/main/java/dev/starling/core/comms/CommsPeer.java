@@ -7,6 +7,7 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
+import dev.starling.core.message.CommsMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -76,12 +77,12 @@ final class CommsPeer {
   private long sweepNanos;
   boolean forgotten;
   private final QueuedTotal ofAll;
-  int queued;
+  final Tally queued = new Tally();
 
   /** How many of the queued messages belong to topics. */
-  int queuedTopical;
+  final Tally queuedTopical = new Tally();
 
-  long queuedBytes;
+  final Tally queuedBytes = new Tally();
 
   /** Without those that the {@link CriticalSender}s count. */
   long sent;
@@ -90,7 +91,7 @@ final class CommsPeer {
 
   /** Total size of the messages that wait for all nodes. */
   static final class QueuedTotal {
-    long bytes;
+    final Tally bytes = new Tally();
 
     /** Messages that have left a queue because their time had passed. */
     long expired;
@@ -154,14 +155,17 @@ final class CommsPeer {
   }
 
   boolean isIdle() {
-    return queued == 0;
+    return queuedMessages() == 0;
+  }
+
+  int queuedMessages() {
+    return (int) queued.downTo(Priority.LOW);
   }
 
   /** Adds a message to the queue for its priority, and sets until when it waits. */
   void enqueue(long nowNanos, QueuedMessage message, Priority priority, CommsConfig config) {
-    queued += message.count;
-    queuedBytes += message.bytes;
-    ofAll.bytes += message.bytes;
+    message.priority = priority;
+    count(priority, message.count, message.bytes);
     if (priority == Priority.CRITICAL) {
       message.deadlineNanos = nowNanos + config.criticalDeadline().toNanos();
       if (message.topical) {
@@ -241,13 +245,23 @@ final class CommsPeer {
   }
 
   void left(QueuedMessage message) {
-    left(new ReleasedSpace(message.count, message.bytes));
+    count(message.priority, -message.count, -message.bytes);
   }
 
   void left(ReleasedSpace released) {
-    queued -= released.messages();
-    queuedBytes -= released.bytes();
-    ofAll.bytes -= released.bytes();
+    count(Priority.CRITICAL, -released.messages(), -released.bytes());
+  }
+
+  private void count(Priority priority, long messages, long bytes) {
+    queued.add(priority, messages);
+    queuedBytes.add(priority, bytes);
+    ofAll.bytes.add(priority, bytes);
+  }
+
+  /** Passes an acknowledgement to one of the two sessions. */
+  void handleAck(long nowNanos, CriticalSender session, CommsMessage.CriticalAck ack) {
+    session.window.setPath(via != null, rttNanos);
+    left(session.handleAck(nowNanos, ack));
   }
 
   /** Drops messages whose time has passed, and notes which probes are due. */
@@ -321,7 +335,9 @@ final class CommsPeer {
     plain.drain().forEach(message -> message.complete(closed));
     waiting.values().forEach(queue -> queue.forEach(message -> message.complete(closed)));
     waiting.values().forEach(Queue::clear);
-    left(new ReleasedSpace(queued, queuedBytes));
+    for (Priority priority : Priority.values()) {
+      count(priority, -queued.downTo(priority), -queuedBytes.downTo(priority));
+    }
   }
 
   Queue<QueuedMessage> queue(Priority priority) {
@@ -346,6 +362,6 @@ final class CommsPeer {
         via,
         sent + critical.sent() + topical.sent(),
         dropped,
-        queued);
+        queuedMessages());
   }
 }

@@ -88,7 +88,7 @@ final class CommsPeers {
   }
 
   /** Returns the total size of the messages that wait for all nodes. */
-  long queuedBytes() {
+  Tally queuedBytes() {
     return queued.bytes;
   }
 

@@ -11,7 +11,9 @@ import java.util.function.BooleanSupplier;
  * duplicates.
  */
 final class CriticalReceiver {
-  static final int MAX_OPEN = 1_024;
+  /** An acknowledgement lists no more. */
+  private static final int MAX_REFUSED = 1_024;
+
   static final long MAX_OPEN_BYTES = 64L << 20;
 
   private long session = Long.MIN_VALUE;
@@ -30,6 +32,12 @@ final class CriticalReceiver {
   private final TreeSet<Long> refused = new TreeSet<>();
 
   private long openBytes;
+
+  /** The lowest number that the sender has named as unconfirmed. */
+  private long senderFloor;
+
+  /** A moving average of the heap of a message. */
+  private long typicalBytes;
 
   /** The number of the probe that the next acknowledgement answers; 0 if there is none. */
   private long probe;
@@ -57,6 +65,7 @@ final class CriticalReceiver {
       refused.clear();
       openBytes = 0;
     }
+    senderFloor = floor;
     expected = Math.max(expected, floor);
     // The sender has also given these up.
     while (!abandoned.isEmpty() && abandoned.first() < floor) {
@@ -78,13 +87,30 @@ final class CriticalReceiver {
 
   /** Accepts a message. Returns false if it is not the next one, or if there is no room. */
   boolean take(long number, long bytes) {
-    if (number != expected || open.size() >= MAX_OPEN || openBytes + bytes > MAX_OPEN_BYTES) {
+    if (number != expected || open.size() >= maxOpen() || openBytes + bytes > MAX_OPEN_BYTES) {
       return false;
     }
     expected = Math.max(expected, number + 1);
     open.add(number);
     openBytes += bytes;
+    noteSize(bytes);
     return true;
+  }
+
+  /** A handler that has let messages expire gains nothing from a longer queue. */
+  private int maxOpen() {
+    return open.isEmpty() || open.element() >= senderFloor
+        ? CriticalWindow.MAX_MESSAGES
+        : CriticalWindow.BASE_MESSAGES;
+  }
+
+  long openBytes() {
+    return openBytes;
+  }
+
+  /** Takes the heap of a received message as a sample for those that will follow. */
+  void noteSize(long bytes) {
+    typicalBytes = typicalBytes == 0 ? bytes : (7 * typicalBytes + bytes) / 8;
   }
 
   /**
@@ -93,7 +119,7 @@ final class CriticalReceiver {
    * @param handler returns false to refuse the message
    */
   void handleAtOnce(long number, BooleanSupplier handler) {
-    if (number == expected && refused.size() < MAX_OPEN) {
+    if (number == expected && refused.size() < MAX_REFUSED) {
       expected++;
       if (!handler.getAsBoolean()) {
         refused.add(number);
@@ -115,7 +141,16 @@ final class CriticalReceiver {
     probe = number == 0 ? CommsMessage.CriticalAck.UNNUMBERED : number;
   }
 
-  CommsMessage.CriticalAck ack() {
+  /** Returns how many messages fit; 0 for a sender that hardly uses the base window. */
+  private long offer(long roomBytes) {
+    long each = Math.max(typicalBytes, CriticalWindow.MESSAGE_BYTES);
+    return expected - senderFloor < CriticalWindow.BASE_BYTES / 4 / each
+        ? 0
+        : Math.max(1, Math.min(Math.min(roomBytes, MAX_OPEN_BYTES) / each, maxOpen()));
+  }
+
+  /** Returns the state, and offers the sender so much heap for its unhandled messages. */
+  CommsMessage.CriticalAck ack(long roomBytes) {
     long answered = probe;
     probe = 0;
     long handled = open.isEmpty() ? expected - 1 : open.element() - 1;
@@ -125,7 +160,8 @@ final class CriticalReceiver {
         receiver,
         expected - 1,
         handled,
-        abandoned.isEmpty() ? refused : abandoned,
-        answered);
+        abandoned.isEmpty() ? refused : abandoned.headSet(abandoned.first() + MAX_REFUSED),
+        answered,
+        offer(roomBytes));
   }
 }

@@ -24,14 +24,13 @@ import org.jspecify.annotations.Nullable;
  * {@code verified}.
  */
 final class CriticalSender {
-  static final int MAX_IN_FLIGHT = CriticalReceiver.MAX_OPEN;
-  static final long MAX_IN_FLIGHT_BYTES = 256 << 10;
-
   /** Maximum size of several messages that are sent as one. */
   private static final long MAX_BATCH_BYTES = 8 << 10;
 
   private static final long FIRST_PAUSE_NANOS = 1_000_000_000;
   private static final long LONGEST_PAUSE_NANOS = 8_000_000_000L;
+
+  final CriticalWindow window = new CriticalWindow();
 
   private final Deque<QueuedMessage> inFlight = new ArrayDeque<>(0);
   private final Deque<QueuedMessage> waiting = new ArrayDeque<>(0);
@@ -94,6 +93,10 @@ final class CriticalSender {
     return inFlight.size();
   }
 
+  long inFlightBytes() {
+    return inFlightBytes;
+  }
+
   long sent() {
     return sent;
   }
@@ -123,6 +126,7 @@ final class CriticalSender {
 
   /** Starts a new session. All messages that were not delivered are sent again. */
   void restart() {
+    window.reset();
     requeue();
     // Numbers are never reused, because the same session may be entered again later.
     cursor = next;
@@ -161,6 +165,7 @@ final class CriticalSender {
 
   /** Messages take another path now. Earlier ones may be lost, or may arrive after later ones. */
   void pathChanged() {
+    window.reset();
     verified = inFlight.isEmpty();
     probeDue = !verified;
     pauseNanos = FIRST_PAUSE_NANOS;
@@ -197,13 +202,14 @@ final class CriticalSender {
       return null;
     }
     if (cursor < next) {
-      return send(List.of(nextToResend()));
+      QueuedMessage lost = nextToResend();
+      return lost == null ? null : send(List.of(lost));
     }
-    List<QueuedMessage> batch = nextToSend(Math.min(maxBatchBytes, MAX_BATCH_BYTES));
+    List<QueuedMessage> batch = nextToSend(nowNanos, Math.min(maxBatchBytes, MAX_BATCH_BYTES));
     return batch.isEmpty() ? null : send(batch);
   }
 
-  private List<QueuedMessage> nextToSend(long maxBytes) {
+  private List<QueuedMessage> nextToSend(long nowNanos, long maxBytes) {
     List<QueuedMessage> batch = new ArrayList<>();
     long batchBytes = 0;
     QueuedMessage message = waiting.peek();
@@ -216,25 +222,32 @@ final class CriticalSender {
       waiting.remove();
       message.number = next++;
       message.wasSent = true;
+      message.sentNanos = nowNanos;
       inFlight.add(message);
       inFlightBytes += message.bytes;
       batchBytes += message.bytes;
       batch.add(message);
       message = waiting.peek();
     }
+    if (message != null && !hasSpaceFor(message)) {
+      window.handleFull(next - 1);
+    }
     return batch;
   }
 
   private boolean hasSpaceFor(QueuedMessage message) {
-    return inFlight.isEmpty()
-        || (inFlight.size() < MAX_IN_FLIGHT
-            && inFlightBytes + message.bytes <= MAX_IN_FLIGHT_BYTES);
+    return window.holds(inFlight.size() + 1, inFlightBytes + message.bytes);
   }
 
-  private QueuedMessage nextToResend() {
+  /** Returns null if the window has shrunk, and does not hold that message yet. */
+  private @Nullable QueuedMessage nextToResend() {
+    int count = 0;
+    long bytes = 0;
     for (QueuedMessage message : inFlight) {
+      count++;
+      bytes += message.bytes;
       if (message.number >= cursor) {
-        return message;
+        return window.holds(count, bytes) ? message : null;
       }
     }
     throw new IllegalStateException("nothing has the number " + cursor);
@@ -270,6 +283,7 @@ final class CriticalSender {
         && (inFlight.element().number <= ack.handled()
             || ack.refused().contains(inFlight.element().number))) {
       QueuedMessage delivered = inFlight.remove();
+      window.handleConfirmed(nowNanos, delivered);
       count += delivered.count;
       bytes += delivered.bytes;
       delivered.complete(
@@ -278,6 +292,7 @@ final class CriticalSender {
               : SendOutcome.DELIVERED);
     }
     inFlightBytes -= bytes;
+    window.handleOffer(ack.window());
     boolean progress = count > 0 || ack.accepted() > accepted;
     accepted = Math.max(accepted, ack.accepted());
     // An earlier release does not say what it answers. Nothing else makes it repeat itself.
@@ -285,6 +300,7 @@ final class CriticalSender {
     if (asked && (unnumbered ? !verified || !progress : ack.probe() >= firstAsked)) {
       asked = false;
       if (!verified || accepted < askedUpTo) {
+        window.reset();
         cursor = accepted + 1;
         verified = true;
         progress = true;
@@ -311,6 +327,7 @@ final class CriticalSender {
       } else {
         inFlight.remove();
         inFlightBytes -= head.bytes;
+        window.reset();
         cursor = Math.max(cursor, floor());
       }
       head.complete(SendOutcome.dropped(Reason.EXPIRED));

@@ -9,6 +9,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.port.Now;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class Inbound {
   static final int MAX_SENDERS = 5_120;
 
-  private final String self;
   private final CommsConfig config;
   private final Consumer<SwarmEvent> events;
 
@@ -48,15 +48,18 @@ final class Inbound {
    * @param last the callback if this node sent the message to itself; otherwise null
    */
   private record Open(
-      String from,
+      SwarmEvent.MessageReceived event,
       long session,
       long receiver,
       long number,
       long bytes,
-      @Nullable Completion last) {}
+      @Nullable Completion last) {
+    String from() {
+      return event.from();
+    }
+  }
 
-  Inbound(String self, CommsConfig config, Consumer<SwarmEvent> events) {
-    this.self = self;
+  Inbound(CommsConfig config, Consumer<SwarmEvent> events) {
     this.config = config;
     this.events = events;
   }
@@ -65,9 +68,11 @@ final class Inbound {
     relayed = listener;
   }
 
-  SendOutcome sendToSelf(Now now, Value body, long bytes, Priority priority, Completion last) {
+  SendOutcome sendToSelf(
+      Now now, String from, Value body, long bytes, Priority priority, Completion last) {
     if (priority != Priority.CRITICAL) {
       last.complete(SendOutcome.SENT);
+      handle(now, from, null, priority, body);
     } else if (openToSelf >= config.maxQueued()
         || openBytesToSelf + bytes > config.maxQueuedBytes()) {
       SendOutcome full = SendOutcome.rejected(Reason.QUEUE_FULL);
@@ -76,15 +81,14 @@ final class Inbound {
     } else {
       openToSelf++;
       openBytesToSelf += bytes;
-      open.put(received + 1, new Open(self, 0, 0, 0, bytes, last));
+      emit(new Open(toEvent(now, from, null, priority, false, body), 0, 0, 0, bytes, last));
     }
-    emit(now, self, null, priority, false, body);
     return SendOutcome.SENT;
   }
 
   /** A message that is not critical. */
   void handle(Now now, String from, @Nullable String via, @Nullable Priority priority, Value body) {
-    emit(now, from, via, priority, false, body);
+    events.accept(toEvent(now, from, via, priority, false, body));
   }
 
   /**
@@ -109,7 +113,7 @@ final class Inbound {
       return null;
     }
     receiver.probed(probe.number());
-    return receiver.ack();
+    return ack(receiver);
   }
 
   /** Returns the acknowledgement to send now, or null. */
@@ -128,20 +132,34 @@ final class Inbound {
     long number = critical.number();
     for (Value body : critical.bodies()) {
       long bytes = ValueMemory.bytes(body);
-      boolean full = openBytes > 0 && openBytes + bytes > config.maxUnhandledBytes();
-      if (!full && receiver.take(number, bytes)) {
+      if (hasRoom(receiver, bytes) && receiver.take(number, bytes)) {
         openBytes += bytes;
-        open.put(
-            received + 1,
-            new Open(from, critical.session(), critical.receiver(), number, bytes, null));
-        emit(now, from, via, Priority.CRITICAL, critical.again(), body);
+        SwarmEvent.MessageReceived event =
+            toEvent(now, from, via, Priority.CRITICAL, critical.again(), body);
+        emit(new Open(event, critical.session(), critical.receiver(), number, bytes, null));
       } else {
         allTaken = false;
       }
       number++;
     }
     // The sender will retry what was not taken.
-    return allTaken ? null : receiver.ack();
+    return allTaken ? null : ack(receiver);
+  }
+
+  /**
+   * Beyond the memory that all senders share, half as much is kept for those that hold little. None
+   * gets more than half of what is free there, so any number of floods leave some.
+   */
+  private boolean hasRoom(CriticalReceiver sender, long bytes) {
+    long freeBytes = config.maxUnhandledBytes() - openBytes;
+    return openBytes == 0
+        || bytes <= freeBytes
+        || 8 * sender.openBytes() + 2 * bytes <= freeBytes + config.maxUnhandledBytes() / 2;
+  }
+
+  /** Offers a sender half of the memory that the others leave. */
+  private CommsMessage.CriticalAck ack(CriticalReceiver sender) {
+    return sender.ack((config.maxUnhandledBytes() - openBytes + sender.openBytes()) / 2);
   }
 
   /** Returns null if the session has ended, or belongs to another incarnation of this node. */
@@ -179,7 +197,7 @@ final class Inbound {
       }
     }
     Map<String, CommsMessage.CriticalAck> answers = new LinkedHashMap<>();
-    progressed.forEach((from, receiver) -> answers.put(from, receiver.ack()));
+    progressed.forEach((from, receiver) -> answers.put(from, ack(receiver)));
     return answers;
   }
 
@@ -230,14 +248,17 @@ final class Inbound {
     openBytes = 0;
   }
 
-  private void emit(
-      Now now,
-      String from,
-      @Nullable String via,
-      @Nullable Priority priority,
-      boolean again,
-      Value body) {
-    events.accept(toEvent(now, from, via, priority, again, body));
+  /** Returns the critical messages that are not handled yet, the oldest first. */
+  List<SwarmEvent.MessageReceived> waiting() {
+    return open.values().stream()
+        .map(Open::event)
+        .sorted(Comparator.comparingLong(SwarmEvent.MessageReceived::number))
+        .toList();
+  }
+
+  private void emit(Open message) {
+    open.put(message.event().number(), message);
+    events.accept(message.event());
   }
 
   SwarmEvent.MessageReceived toEvent(

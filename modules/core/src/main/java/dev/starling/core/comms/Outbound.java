@@ -197,17 +197,26 @@ final class Outbound implements Source {
   private @Nullable Message pollCritical(Now now, CommsPeer peer, int maxBytes) {
     peer.dropWithdrawn();
     if (peer.kind == PeerKind.BEAM) {
-      QueuedMessage message = peer.plain.poll();
+      QueuedMessage message =
+          peer.plain.poll(now.nanos(), check -> links.checkListener(peer.node, check));
       peer.sent += message == null ? 0 : 1;
       return message == null ? null : new CommsMessage.Ordinary(Priority.CRITICAL, message.body);
     }
-    boolean inBatches = peer.via == null && readsBatches.test(peer.node);
-    CriticalSender sender = peer.critical;
+    // Messages go before topics only within the base window, or their flood would starve those.
+    boolean topicsFirst =
+        peer.critical.inFlightBytes() > CriticalWindow.BASE_BYTES + peer.topical.inFlightBytes()
+            || peer.critical.inFlight() > CriticalWindow.BASE_MESSAGES + peer.topical.inFlight();
+    Message first = pollSession(now, peer, topicsFirst ? peer.topical : peer.critical, maxBytes);
+    return first != null
+        ? first
+        : pollSession(now, peer, topicsFirst ? peer.critical : peer.topical, maxBytes);
+  }
+
+  private @Nullable Message pollSession(
+      Now now, CommsPeer peer, CriticalSender sender, int maxBytes) {
+    boolean inBatches =
+        sender == peer.topical || (peer.via == null && readsBatches.test(peer.node));
     CommsMessage.Relayable message = sender.poll(now.nanos(), inBatches ? maxBytes : 0);
-    if (message == null) {
-      sender = peer.topical;
-      message = sender.poll(now.nanos(), maxBytes);
-    }
     if (message == null) {
       return null;
     }

@@ -1,5 +1,6 @@
 package dev.starling.core.comms;
 
+import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 
@@ -15,6 +16,9 @@ final class QueuedMessage {
   final long bytes;
   final boolean topical;
   private final Completion completion;
+
+  /** The queue in which it counts. */
+  Priority priority = Priority.CRITICAL;
 
   /** When it expires, on the clock of {@code Now.nanos}. Ignored while {@link #patient} is true. */
   long deadlineNanos;
@@ -35,6 +39,15 @@ final class QueuedMessage {
   long followedBy;
 
   boolean wasSent;
+
+  /** When a critical message began to leave. */
+  long sentNanos;
+
+  /** The check of a plain BEAM node's listener that has preceded it. */
+  long check;
+
+  /** Whether that check has found no listener. */
+  boolean bounced;
 
   /** Whether it was published to a process that was down, and is of no use to a later one. */
   boolean awaitsReturn;

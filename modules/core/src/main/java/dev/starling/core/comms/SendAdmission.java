@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Rejects, drops or queues each message that the application sends. */
 final class SendAdmission {
+  /** High and normal messages have this part of the limits, whatever waits below them. */
+  private static final int RESERVE_DIVISOR = 10;
+
   private final String self;
   private final CommsConfig config;
   private final OverlayLimits limits;
@@ -57,6 +60,14 @@ final class SendAdmission {
         : end(null, 1, SendOutcome.rejected(refusal), last);
   }
 
+  /** See {@link CommsManager#receiveFrom}. */
+  SendOutcome receiveFrom(Now now, String from, Value body, Priority priority, Completion last) {
+    Reason refusal = closed ? Reason.CLOSED : refusal(body);
+    return refusal == null
+        ? inbound.sendToSelf(now, from, body, OverlayLimits.size(body), priority, last)
+        : end(null, 1, SendOutcome.rejected(refusal), last);
+  }
+
   /** See {@link TopicChannel#send}. */
   SendOutcome sendChecked(
       Now now,
@@ -72,7 +83,7 @@ final class SendAdmission {
       return end(null, count, SendOutcome.rejected(Reason.CLOSED), last);
     }
     if (node.equals(self)) {
-      return inbound.sendToSelf(now, body, bytes, priority, last);
+      return inbound.sendToSelf(now, self, body, bytes, priority, last);
     }
     CommsPeer peer = peers.member(node);
     if (peer == null && priority == Priority.CRITICAL && awaited.contains(node)) {
@@ -82,7 +93,8 @@ final class SendAdmission {
       return end(null, count, SendOutcome.rejected(Reason.UNKNOWN_NODE), last);
     }
     boolean awaitsReturn = topical && !peer.connected && !members.isLive(node);
-    if (!hasRoom(peer, count, bytes, topical) || (awaitsReturn && !leavesHalfFree(bytes))) {
+    if (!hasRoom(peer, priority, count, bytes, topical)
+        || (awaitsReturn && !leavesHalfFree(bytes))) {
       outbound.releaseIfIdle(peer);
       return end(peer, count, SendOutcome.rejected(Reason.QUEUE_FULL), last);
     }
@@ -101,7 +113,8 @@ final class SendAdmission {
       return end(peer, count, SendOutcome.dropped(reason), last);
     }
     QueuedMessage message =
-        new QueuedMessage(body, count, bytes, topical, topical ? counted(peer, count, last) : last);
+        new QueuedMessage(
+            body, count, bytes, topical, topical ? counted(peer, priority, count, last) : last);
     message.lifetimeNanos = lifetimeNanos;
     message.awaitsReturn = awaitsReturn;
     peer.enqueue(now.nanos(), message, priority, config);
@@ -109,28 +122,43 @@ final class SendAdmission {
     return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;
   }
 
+  /** Beside the room that all share, a priority has some that lower ones cannot take. */
+  private boolean hasRoom(
+      CommsPeer peer, Priority priority, int count, long bytes, boolean topical) {
+    return priority == Priority.CRITICAL
+        ? fits(peer, priority, 1, count, bytes, topical)
+        : fits(peer, Priority.LOW, 1, count, bytes, topical)
+            || fits(peer, priority, RESERVE_DIVISOR, count, bytes, topical);
+  }
+
   /**
-   * Topics send to many nodes at once. They use at most half of the free space for each, so that
+   * Returns whether a part of the limits holds a message, and those down to a priority.
+   *
+   * <p>Topics send to many nodes at once. They use at most half of the free space for each, so that
    * nodes that do not answer leave room for the others, and for other messages.
    */
-  private boolean hasRoom(CommsPeer peer, int count, long bytes, boolean topical) {
-    long freeBytes = config.maxTotalQueuedBytes() - peers.queuedBytes();
-    int queued = topical ? peer.queuedTopical : peer.queued - peer.queuedTopical;
-    return queued + count <= config.maxQueued()
-        && peer.queuedBytes + bytes <= config.maxQueuedBytes()
+  private boolean fits(
+      CommsPeer peer, Priority lowest, int divisor, int count, long bytes, boolean topical) {
+    long freeBytes = config.maxTotalQueuedBytes() / divisor - peers.queuedBytes().downTo(lowest);
+    long peerBytes = peer.queuedBytes.downTo(lowest);
+    long ofTopics = peer.queuedTopical.downTo(lowest);
+    long queued = topical ? ofTopics : peer.queued.downTo(lowest) - ofTopics;
+    return queued + count <= config.maxQueued() / divisor
+        && peerBytes + bytes <= config.maxQueuedBytes() / divisor
         && bytes <= freeBytes
-        && !(topical && peer.queuedBytes > freeBytes / 2);
+        && !(topical && peerBytes > freeBytes / 2);
   }
 
   /** However many subscribers are absent, the nodes that answer keep half of the space. */
   private boolean leavesHalfFree(long bytes) {
-    return peers.queuedBytes() + bytes <= config.maxTotalQueuedBytes() / 2;
+    return peers.queuedBytes().downTo(Priority.CRITICAL) + bytes
+        <= config.maxTotalQueuedBytes() / 2;
   }
 
-  private static Completion counted(CommsPeer peer, int count, Completion last) {
-    peer.queuedTopical += count;
+  private static Completion counted(CommsPeer peer, Priority priority, int count, Completion last) {
+    peer.queuedTopical.add(priority, count);
     return outcome -> {
-      peer.queuedTopical -= count;
+      peer.queuedTopical.add(priority, -count);
       last.complete(outcome);
     };
   }

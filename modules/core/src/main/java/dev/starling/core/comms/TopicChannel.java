@@ -2,6 +2,7 @@ package dev.starling.core.comms;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueMemory;
 import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Lane;
@@ -32,6 +33,11 @@ public final class TopicChannel {
     /** Returns false to refuse a message. Only the sender of a critical one learns that. */
     default boolean take(String from, @Nullable String via, Priority priority, Value body) {
       return false;
+    }
+
+    /** Returns for how much heap publishers may speed up; 0 or less if subscribers lag. */
+    default long spareBytes() {
+      return 0;
     }
 
     /** Another node asks or tells which subscriptions it knows. */
@@ -135,16 +141,21 @@ public final class TopicChannel {
       CommsPeer peer = peers.get(from);
       if (peer != null) {
         peers.changed();
-        peer.left(peer.topical.handleAck(now.nanos(), ack));
+        peer.handleAck(now.nanos(), peer.topical, ack);
         outbound.pump(now, peer);
       }
     }
   }
 
+  @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
   private void handleCritical(String from, @Nullable String via, CommsMessage.Critical critical) {
+    boolean firstOfTurn = !unacknowledged.containsKey(from);
     CriticalReceiver session =
         enter(from, critical.session(), critical.receiver(), critical.floor());
     if (session != null) {
+      if (firstOfTurn) {
+        session.noteSize(ValueMemory.bytes(critical.bodies().get(0)));
+      }
       long number = critical.number();
       for (Value body : critical.bodies()) {
         session.handleAtOnce(
@@ -171,7 +182,8 @@ public final class TopicChannel {
 
   void acknowledge() {
     unacknowledged.forEach(
-        (from, state) -> sendUnqueued(from, new CommsMessage.Topical(state.ack())));
+        (from, state) ->
+            sendUnqueued(from, new CommsMessage.Topical(state.ack(receiver.spareBytes()))));
     unacknowledged.clear();
   }
 }

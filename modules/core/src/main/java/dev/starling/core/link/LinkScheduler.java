@@ -136,6 +136,11 @@ public final class LinkScheduler implements Protocol, Links {
     transport.pingBeam(node, sequence);
   }
 
+  @Override
+  public void checkListener(String node, long check) {
+    transport.checkListener(node, check);
+  }
+
   /** Closes the connection to a node, if there is one. What waits for room is lost. */
   public void disconnect(String node) {
     remove(node);

@@ -45,4 +45,7 @@ public interface Links {
   default boolean isCrowded(String node) {
     return false;
   }
+
+  /** See {@link dev.starling.core.port.Transport#checkListener}. */
+  default void checkListener(String node, long check) {}
 }

@@ -171,15 +171,28 @@ public sealed interface CommsMessage extends Message {
    *     not take. Numbers above {@code handled} have found no handler within the receiver's
    *     deadline
    * @param probe the number of the probe that this answers; 0 if it answers none
+   * @param window for how many unhandled messages the receiver has room; 0 if it does not say
    */
   record CriticalAck(
-      long session, long receiver, long accepted, long handled, Set<Long> refused, long probe)
+      long session,
+      long receiver,
+      long accepted,
+      long handled,
+      Set<Long> refused,
+      long probe,
+      long window)
       implements Relayable {
     /** The probe in all acknowledgements of earlier releases, and in those that they relay. */
     public static final long UNNUMBERED = -1;
 
     public CriticalAck {
       refused = Set.copyOf(refused);
+    }
+
+    /** Creates an acknowledgement that offers no window. */
+    public CriticalAck(
+        long session, long receiver, long accepted, long handled, Set<Long> refused, long probe) {
+      this(session, receiver, accepted, handled, refused, probe, 0);
     }
 
     /** Creates an acknowledgement of an earlier release that refuses nothing. */
@@ -193,6 +206,7 @@ public sealed interface CommsMessage extends Message {
       check.incarnation("receiver", receiver);
       check.count("accepted", accepted);
       check.count("handled", handled);
+      check.count("window", window);
       check.range("probe", probe, UNNUMBERED, MessageCheck.MAX_COUNT);
       refused.forEach(number -> check.count("refused", number));
     }

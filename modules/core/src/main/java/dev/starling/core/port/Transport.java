@@ -44,6 +44,12 @@ public interface Transport {
   /** Pings a plain BEAM node, as {@code net_adm:ping} does. */
   void pingBeam(String node, long sequence);
 
+  /**
+   * Asks whether a plain BEAM node has the process that takes messages. Only if it has none, the
+   * result is a call of {@code CommsManager.handleNoListener}, before a later ping is answered.
+   */
+  default void checkListener(String node, long check) {}
+
   /** A connection with a pace sends no ticks, and may be silent until its node is down. */
   default void setPace(String node, @Nullable Pace pace) {}
 

@@ -10,14 +10,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body that carries consecutive messages of a topic.
  *
+ * @param speaker the BEAM node in whose name the values were published; usually null
  * @param to identifies the subscription of the receiving process
  * @param stream identifies the messages of one publisher with one topic and priority
  * @param settled the receiver need not account for messages up to this number
  * @param number of the last of these messages. A stream counts from 1
  * @param values empty for a <i>mark</i>, which only tells the number of the last message
  */
-record Envelope(String topic, long to, long stream, long settled, long number, List<Value> values) {
+record Envelope(
+    String topic,
+    @Nullable String speaker,
+    long to,
+    long stream,
+    long settled,
+    long number,
+    List<Value> values) {
   private static final int HEAD = 5;
+  private static final int MAX_NAME_CHARACTERS = 255;
 
   /**
    * Returns a body that tells a subscription that it may have missed messages.
@@ -25,7 +34,7 @@ record Envelope(String topic, long to, long stream, long settled, long number, L
    * @param ageMillis how long ago the last of them was published. It takes the place of the stream
    */
   static Envelope gap(String topic, long to, long ageMillis) {
-    return new Envelope(topic, to, ageMillis, 0, 0, List.of());
+    return new Envelope(topic, null, to, ageMillis, 0, 0, List.of());
   }
 
   /** No message has the number 0, so earlier releases drop a gap as a duplicate. */
@@ -35,7 +44,11 @@ record Envelope(String topic, long to, long stream, long settled, long number, L
 
   Value toValue() {
     List<Value> parts = new ArrayList<>(HEAD + values.size());
-    parts.add(Value.of(topic));
+    // Earlier releases refuse the pair, so they cannot take the publishing node for the speaker.
+    parts.add(
+        speaker == null
+            ? Value.of(topic)
+            : new Value.Tuple(List.of(Value.of(topic), Value.of(speaker))));
     parts.addAll(List.of(Value.of(to), Value.of(stream), Value.of(settled), Value.of(number)));
     parts.addAll(values);
     return new Value.Tuple(parts);
@@ -44,13 +57,22 @@ record Envelope(String topic, long to, long stream, long settled, long number, L
   /** Returns about the size of the body on the wire without its values. */
   long headBytes() {
     return OverlayLimits.size(
-        new Envelope(topic, to, stream, settled, number, List.of()).toValue());
+        new Envelope(topic, speaker, to, stream, settled, number, List.of()).toValue());
   }
 
   /** Returns null if the body is malformed. */
   static @Nullable Envelope of(Value body) {
     List<Value> parts = body instanceof Value.Tuple tuple ? tuple.elements() : List.of();
-    if (parts.size() < HEAD || !(parts.get(0) instanceof Value.Text topic)) {
+    Value first = parts.size() < HEAD ? null : parts.get(0);
+    String speaker = null;
+    if (first instanceof Value.Tuple pair
+        && pair.elements().size() == 2
+        && pair.elements().get(1) instanceof Value.Text name
+        && name.value().length() <= MAX_NAME_CHARACTERS) {
+      first = pair.elements().get(0);
+      speaker = name.value();
+    }
+    if (!(first instanceof Value.Text topic)) {
       return null;
     }
     long to = natural(parts.get(1));
@@ -66,7 +88,7 @@ record Envelope(String topic, long to, long stream, long settled, long number, L
       return null;
     }
     return new Envelope(
-        topic.value(), to, stream, settled, number, parts.subList(HEAD, parts.size()));
+        topic.value(), speaker, to, stream, settled, number, parts.subList(HEAD, parts.size()));
   }
 
   /** Returns a negative number for anything else. */

@@ -39,6 +39,8 @@ public final class Publication {
   /** The nodes whose copies are open, but do not delay the report. Null if there are none. */
   private @Nullable Set<String> silent;
 
+  @Nullable String speaker;
+
   private Runnable stopTimer = () -> {};
 
   /**
@@ -69,6 +71,11 @@ public final class Publication {
     this.left = left;
     this.done = done;
     this.failed = failed;
+  }
+
+  /** Names the BEAM node that subscribers see as the publisher; null for this node. */
+  public void setSpeaker(@Nullable String node) {
+    speaker = node;
   }
 
   /** Adds a copy, and returns the callback for its outcome. */

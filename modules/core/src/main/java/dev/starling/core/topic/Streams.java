@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers what this node publishes, and sends it to the other subscribers.
@@ -49,15 +50,16 @@ final class Streams implements Timed {
   private record Key(String topic, Priority priority) {}
 
   /** What all readers get alike. It is measured once. */
-  private record Load(List<Value> values, long bytes, long lifetimeNanos) {
-    static final Load MARK = new Load(List.of(), 0, CommsManager.NO_LIFETIME);
+  private record Load(
+      @Nullable String speaker, List<Value> values, long bytes, long lifetimeNanos) {
+    static final Load MARK = new Load(null, List.of(), 0, CommsManager.NO_LIFETIME);
 
-    static Load of(List<Value> values, long lifetimeNanos) {
+    static Load of(@Nullable String speaker, List<Value> values, long lifetimeNanos) {
       long bytes = 0;
       for (Value value : values) {
         bytes += OverlayLimits.size(value);
       }
-      return new Load(values, bytes, lifetimeNanos);
+      return new Load(speaker, values, bytes, lifetimeNanos);
     }
   }
 
@@ -138,7 +140,7 @@ final class Streams implements Timed {
     Stream stream = streams.computeIfAbsent(key, none -> new Stream(random.getAsLong() >>> 1));
     stream.follow(subscribers);
     stream.number += message.values.size();
-    Load load = Load.of(message.values, message.lifetimeNanos);
+    Load load = Load.of(message.speaker, message.values, message.lifetimeNanos);
     for (Reader reader : stream.readers) {
       if (reader.subscriber.live()) {
         String node = reader.subscriber.node();
@@ -154,7 +156,7 @@ final class Streams implements Timed {
       } else if (reader.subscriber.reach() == Audience.Reach.ABSENT) {
         message.addAbsent(reader.subscriber.node());
         if (key.priority() == Priority.CRITICAL) {
-          queueForAbsent(now, key, stream, reader, message.values);
+          queueForAbsent(now, key, stream, reader, message);
         }
       }
     }
@@ -165,11 +167,12 @@ final class Streams implements Timed {
   }
 
   /** Queues each value by itself, since the batch was not sized for the link that will return. */
-  private void queueForAbsent(Now now, Key key, Stream stream, Reader reader, List<Value> values) {
+  private void queueForAbsent(Now now, Key key, Stream stream, Reader reader, Publication message) {
+    List<Value> values = message.values;
     boolean expected = absent.isExpectedBack(now, reader.subscriber.node());
     long number = stream.number - values.size();
     for (Value value : values) {
-      Load load = Load.of(List.of(value), CommsManager.NO_LIFETIME);
+      Load load = Load.of(message.speaker, List.of(value), CommsManager.NO_LIFETIME);
       Completion last =
           expected ? accounted(stream, reader, 1, Completion.IGNORED) : Completion.IGNORED;
       send(now, key, stream, reader, ++number, load, Priority.CRITICAL, last);
@@ -217,7 +220,13 @@ final class Streams implements Timed {
       Completion last) {
     Envelope envelope =
         new Envelope(
-            key.topic(), reader.subscriber.id(), stream.id, reader.settled, number, load.values());
+            key.topic(),
+            load.speaker(),
+            reader.subscriber.id(),
+            stream.id,
+            reader.settled,
+            number,
+            load.values());
     reader.open++;
     channel.send(
         now,

@@ -109,6 +109,11 @@ public final class TopicManager implements Protocol {
       return false;
     }
 
+    /** See {@link TopicChannel.Receiver#spareBytes}. */
+    default long spareBytes() {
+      return 0;
+    }
+
     /** Messages of a topic were lost on their way to this node. */
     default void lost(String topic, long count) {}
 
@@ -247,7 +252,8 @@ public final class TopicManager implements Protocol {
 
     streams.publish(now, message);
     if (audience.ownId(message.topic) != Audience.NONE) {
-      boolean taken = subscribers.take(message.topic, self, null, message.priority, message.values);
+      String from = message.speaker == null ? self : message.speaker;
+      boolean taken = subscribers.take(message.topic, from, null, message.priority, message.values);
       SendOutcome ifCritical =
           taken ? SendOutcome.DELIVERED : SendOutcome.dropped(SendOutcome.Reason.NOT_TAKEN);
       message
@@ -387,6 +393,11 @@ public final class TopicManager implements Protocol {
 
   private final class FromOthers implements TopicChannel.Receiver {
     @Override
+    public long spareBytes() {
+      return subscribers.spareBytes();
+    }
+
+    @Override
     public boolean take(String from, @Nullable String via, Priority priority, Value body) {
       Envelope message = Envelope.of(body);
       if (message == null || message.to() != audience.ownId(message.topic())) {
@@ -409,7 +420,22 @@ public final class TopicManager implements Protocol {
       if (lost > 0) {
         subscribers.lost(message.topic(), lost);
       }
-      return values.isEmpty() || subscribers.take(message.topic(), from, via, priority, values);
+      return values.isEmpty() || deliver(from, via, priority, message);
+    }
+
+    /** A node that publishes in the name of another one is its relay, and needs that right. */
+    private boolean deliver(
+        String from, @Nullable String via, Priority priority, Envelope message) {
+      String speaker = message.speaker();
+      if (speaker == null) {
+        return subscribers.take(message.topic(), from, via, priority, message.values());
+      }
+      if (!peers.rights().mayRelay(from) || !peers.rights().allows(speaker, Right.SEND)) {
+        subscribers.lost(message.topic(), message.values().size());
+        return false;
+      }
+      return subscribers.take(
+          message.topic(), speaker, via == null ? from : via, priority, message.values());
     }
 
     @Override

@@ -37,10 +37,9 @@ class CommsManagerTest {
   }
 
   @Test
-  void atMostTenThousandMessagesWaitForOneNode() {
+  void atMostTenThousandCriticalMessagesWaitForOneNode() {
     for (int i = 0; i < 10_000; i++) {
-      Priority priority = i % 2 == 0 ? Priority.CRITICAL : Priority.HIGH;
-      assertEquals(SendOutcome.QUEUED, send(Value.of(i), priority, Completion.IGNORED));
+      assertEquals(SendOutcome.QUEUED, send(Value.of(i), Priority.CRITICAL, Completion.IGNORED));
     }
     assertEquals(FULL, send(Value.of(1), Priority.CRITICAL, Completion.IGNORED));
     assertEquals(FULL, send(Value.of(1), Priority.HIGH, Completion.IGNORED));

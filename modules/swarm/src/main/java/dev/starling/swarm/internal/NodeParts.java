@@ -342,6 +342,11 @@ final class NodeParts {
     }
 
     @Override
+    public void noListener(String on, long check) {
+      loop.input((core, now) -> core.comms().handleNoListener(now, on, check));
+    }
+
+    @Override
     public void foreignWaits(String to) {
       loop.input((core, now) -> core.links().handleForeign(to));
     }

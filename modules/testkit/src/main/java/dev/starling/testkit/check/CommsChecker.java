@@ -52,6 +52,7 @@ public final class CommsChecker implements Observer {
   private final Set<Long> seen = new HashSet<>();
 
   private final Map<String, Integer> open = new HashMap<>();
+  private final Map<String, Integer> openCritical = new HashMap<>();
   private final Map<String, Gauge> gauges = new HashMap<>();
   private final long firstIncarnation;
 
@@ -89,7 +90,9 @@ public final class CommsChecker implements Observer {
   /** Sends a message and logs it. Must be called during an input. */
   public void send(Now now, String to, Priority priority, int bytes, int maxQueued) {
     MessageLog.SentMessage sent = messageLog.add(self, to, priority);
-    int before = open.getOrDefault(to, 0);
+    boolean critical = priority == Priority.CRITICAL;
+    int before = (critical ? openCritical : open).getOrDefault(to, 0);
+    openCritical.merge(to, critical ? 1 : 0, Integer::sum);
     open.merge(to, 1, Integer::sum);
     sent.first =
         self.core()
@@ -104,7 +107,13 @@ public final class CommsChecker implements Observer {
     if (first.reason() == SendOutcome.Reason.QUEUE_FULL) {
       check(before >= maxQueued, "%s although only %s messages wait", sent, before);
     }
-    check(open.getOrDefault(to, 0) <= maxQueued, "%s: too many messages wait", sent);
+    int criticals = openCritical.getOrDefault(to, 0);
+    // High and normal messages each have a tenth more.
+    check(
+        criticals <= maxQueued
+            && open.getOrDefault(to, 0) - criticals <= maxQueued + 2 * (maxQueued / 10),
+        "%s: too many messages wait",
+        sent);
     if (first.kind() == SendOutcome.Kind.QUEUED) {
       check(
           priority == Priority.CRITICAL || sent.last == null,
@@ -117,6 +126,7 @@ public final class CommsChecker implements Observer {
     check(sent.last == null, "%s has a second outcome: %s", sent, last);
     sent.last = last;
     open.merge(sent.to, -1, Integer::sum);
+    openCritical.merge(sent.to, sent.priority == Priority.CRITICAL ? -1 : 0, Integer::sum);
     switch (last.kind()) {
       case DELIVERED ->
           check(sent.handled, "%s is reported as delivered, but was not handled", sent);

@@ -8,6 +8,7 @@ import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.Connection;
+import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.internal.StalledHandshakes;
@@ -40,6 +41,7 @@ public final class ErlTransport implements Transport {
   private final Outcomes outcomes;
   private final TermWriter.Senders senders;
   private final Bundles bundles;
+  private final ListenerChecks checks;
 
   /** Nodes that disconnected this one on purpose, and until when that is respected. */
   private final Map<String, Long> partedUntilNanos = new BoundedMap<>(MAX_PARTED, false);
@@ -61,6 +63,9 @@ public final class ErlTransport implements Transport {
 
     void beamAnswered(String node, long sequence);
 
+    /** See {@link Transport#checkListener}. */
+    void noListener(String node, long check);
+
     /** See {@link LinkWriter#writeForeign}. */
     void foreignWaits(String node);
   }
@@ -69,6 +74,7 @@ public final class ErlTransport implements Transport {
     this.node = node;
     this.outcomes = outcomes;
     this.bundles = bundles;
+    this.checks = new ListenerChecks(node, outcomes::noListener);
     this.senders = new TermWriter.Senders(node, outcomes::foreignWaits);
   }
 
@@ -140,6 +146,7 @@ public final class ErlTransport implements Transport {
   /** The connection to a node has ended. */
   void disconnected(String from) {
     bundles.end(from);
+    checks.end(from, checks.position());
   }
 
   @Override
@@ -178,12 +185,22 @@ public final class ErlTransport implements Transport {
   }
 
   @Override
+  public void checkListener(String to, long check) {
+    Connection connection = node.connection(to);
+    if (connection != null && (connection.peer().flags() & DistFlags.DIST_MONITOR_NAME) != 0) {
+      checks.start(to, check);
+    }
+  }
+
+  @Override
   public void pingBeam(String to, long sequence) {
+    long position = checks.position();
     node.ping(to, PING_TIMEOUT)
         .whenComplete(
             (rtt, error) -> {
               if (error == null) {
                 outcomes.beamAnswered(to, sequence);
+                node.eventLoop().execute(() -> checks.end(to, position));
               }
             });
   }

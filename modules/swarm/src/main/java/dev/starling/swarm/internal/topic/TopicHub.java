@@ -29,13 +29,18 @@ import org.jspecify.annotations.Nullable;
 public final class TopicHub implements TopicManager.Subscribers {
   private static final int MAX_SUBSCRIPTIONS = ListenerExecutor.MAX_SUBSCRIBERS;
 
+  /** The smallest messages fill a queue with about twice as much. */
+  private static final long MAX_SPARE_BYTES = 8 << 20;
+
   static final Logger LOG = BackgroundLogger.of("dev.starling.topics");
 
   /** Only for the event loop. */
   final TopicManager manager;
 
   final Labels labels;
-  final Pace pace;
+  private final Pace criticalPace;
+  private final Pace lowerPace;
+  private final long maxBytes;
   final AtomicLong freeBytes;
   final FailureLog failures = new FailureLog(LOG, Level.WARNING, System::nanoTime);
   final FailureLog refusals = new FailureLog(LOG, Level.WARNING, System::nanoTime);
@@ -59,9 +64,21 @@ public final class TopicHub implements TopicManager.Subscribers {
   public TopicHub(TopicManager manager, Labels labels, long maxBytes) {
     this.manager = manager;
     this.labels = labels;
-    this.pace = new Pace(maxBytes);
+    this.criticalPace = new Pace(maxBytes);
+    this.lowerPace = new Pace(maxBytes);
+    this.maxBytes = maxBytes;
     this.freeBytes = new AtomicLong(maxBytes);
     manager.deliverTo(this);
+  }
+
+  /** A critical publisher does not wait for a backlog of other messages. */
+  Pace pace(Priority priority) {
+    return priority == Priority.CRITICAL ? criticalPace : lowerPace;
+  }
+
+  @Override
+  public long spareBytes() {
+    return Math.min(maxBytes / 4, MAX_SPARE_BYTES) - (maxBytes - freeBytes.get());
   }
 
   synchronized void add(SubscriberQueue<?> queue) {
@@ -157,7 +174,9 @@ public final class TopicHub implements TopicManager.Subscribers {
 
   /** Waits until the published messages have left for the healthy links. */
   public void awaitSent(Duration timeout) {
-    pace.awaitAtMost(0, timeout.toNanos());
+    long startNanos = System.nanoTime();
+    criticalPace.awaitAtMost(0, timeout.toNanos());
+    lowerPace.awaitAtMost(0, timeout.toNanos() - (System.nanoTime() - startNanos));
   }
 
   /** Returns the number of open subscriptions. */

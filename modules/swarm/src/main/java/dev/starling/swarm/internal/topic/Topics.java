@@ -49,6 +49,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Topic} for one group of users. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
@@ -92,8 +93,13 @@ public final class Topics {
 
   /** See {@link dev.starling.swarm.Swarm#topic(String, Codec)}. */
   public <T> Topic<T> topic(String name, Codec<T> codec) {
+    return topic(name, null, codec);
+  }
+
+  /** Returns a topic that publishes in the name of a BEAM node, or of this one for null. */
+  public <T> Topic<T> topic(String name, @Nullable String speaker, Codec<T> codec) {
     SharedKey.checkName(name);
-    return new Named<>(name, Objects.requireNonNull(codec), CommsManager.NO_LIFETIME);
+    return new Named<>(name, speaker, Objects.requireNonNull(codec), CommsManager.NO_LIFETIME);
   }
 
   /** See {@link dev.starling.swarm.Swarm#topics}. */
@@ -108,7 +114,12 @@ public final class Topics {
   }
 
   private CompletionStage<Receipt> publish(
-      String topic, Value value, Priority priority, long timeoutNanos, long lifetimeNanos) {
+      String topic,
+      @Nullable String speaker,
+      Value value,
+      Priority priority,
+      long timeoutNanos,
+      long lifetimeNanos) {
     try {
       TopicManager.LIMITS.checkValue(value);
     } catch (OverlayException e) {
@@ -124,11 +135,11 @@ public final class Topics {
     // A value that waited here would be older than its lifetime says.
     long round =
         lifetimeNanos == CommsManager.NO_LIFETIME
-            ? hub.pace.enter(bytes, loop.backlog().mayWait())
+            ? hub.pace(priority).enter(bytes, loop.backlog().mayWait())
             : Pace.NO_ROUND;
     loop.backlog().enter(bytes);
     Call call = new Call(value, bytes, receipt);
-    Batch batch = new Batch(topic, priority, timeoutNanos, lifetimeNanos, round, call);
+    Batch batch = new Batch(topic, speaker, priority, timeoutNanos, lifetimeNanos, round, call);
     if (!loop.input(batch)) {
       loop.backlog().leave(bytes);
       batch.left();
@@ -146,6 +157,7 @@ public final class Topics {
    */
   private final class Batch implements BiConsumer<SwarmCore, Now>, InputQueue.Mergeable {
     private final String topic;
+    private final @Nullable String speaker;
     private final Priority priority;
     private final long timeoutNanos;
     private final long lifetimeNanos;
@@ -157,12 +169,14 @@ public final class Topics {
 
     Batch(
         String topic,
+        @Nullable String speaker,
         Priority priority,
         long timeoutNanos,
         long lifetimeNanos,
         long round,
         Call first) {
       this.topic = topic;
+      this.speaker = speaker;
       this.priority = priority;
       this.timeoutNanos = timeoutNanos;
       this.lifetimeNanos = lifetimeNanos;
@@ -175,6 +189,7 @@ public final class Topics {
     public boolean merge(Object other) {
       if (other instanceof Batch next
           && next.topic.equals(topic)
+          && Objects.equals(next.speaker, speaker)
           && next.priority == priority
           && next.timeoutNanos == timeoutNanos
           && next.lifetimeNanos == lifetimeNanos
@@ -213,6 +228,7 @@ public final class Topics {
                 this::left,
                 this::done,
                 this::failed);
+        publication.setSpeaker(speaker);
         absent = publication.absent();
         core.topics().publish(now, publication);
       } else {
@@ -222,7 +238,7 @@ public final class Topics {
     }
 
     private void left() {
-      hub.pace.leave(round, all.size(), bytes);
+      hub.pace(priority).leave(round, all.size(), bytes);
     }
 
     private void failed(Throwable cause) {
@@ -319,18 +335,20 @@ public final class Topics {
 
   private final class Named<T> implements Topic<T> {
     private final String name;
+    private final @Nullable String speaker;
     private final Codec<T> codec;
     private final long lifetimeNanos;
 
-    Named(String name, Codec<T> codec, long lifetimeNanos) {
+    Named(String name, @Nullable String speaker, Codec<T> codec, long lifetimeNanos) {
       this.name = name;
+      this.speaker = speaker;
       this.codec = codec;
       this.lifetimeNanos = lifetimeNanos;
     }
 
     @Override
     public Topic<T> withLifetime(Duration lifetime) {
-      return new Named<>(name, codec, Lifetime.toNanos(lifetime));
+      return new Named<>(name, speaker, codec, Lifetime.toNanos(lifetime));
     }
 
     @Override
@@ -359,7 +377,7 @@ public final class Topics {
         Lifetime.check(priority);
       }
       return Topics.this.publish(
-          name, codec.encodeOver(null, value), priority, timeoutNanos, lifetimeNanos);
+          name, speaker, codec.encodeOver(null, value), priority, timeoutNanos, lifetimeNanos);
     }
 
     @Override

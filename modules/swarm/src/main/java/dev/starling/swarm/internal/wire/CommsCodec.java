@@ -88,6 +88,9 @@ final class CommsCodec {
                 if (ack.probe() != CommsMessage.CriticalAck.UNNUMBERED) {
                   out.put("probe", ack.probe());
                 }
+                if (ack.window() != 0) {
+                  out.put("window", ack.window());
+                }
                 if (!ack.refused().isEmpty()) {
                   out.put(
                       "refused",
@@ -102,7 +105,8 @@ final class CommsCodec {
                       in.integer("accepted"),
                       in.integer("handled"),
                       refused(in),
-                      optional(in, "probe", CommsMessage.CriticalAck.UNNUMBERED))),
+                      optional(in, "probe", CommsMessage.CriticalAck.UNNUMBERED),
+                      optional(in, "window", 0))),
           MessageType.of(
               CommsMessage.Topical.class,
               "topic",

@@ -91,4 +91,24 @@ class CriticalBatchTest {
     assertEquals(6_000, received.size() + missed.get());
     assertEquals(List.of(), calls.pending());
   }
+
+  @Test
+  void theyDoNotWaitForABacklogOfOthers() {
+    long round = hub.pace(Priority.NORMAL).enter(1 << 20, false);
+
+    publishTogether(0, 1);
+
+    assertEquals(round, hub.pace(Priority.NORMAL).enter(0, false), "a vain wait ends the round");
+  }
+
+  @Test
+  void aLaggingSubscriberOffersPublishersNoLargerWindow() {
+    var unused = topic.subscribe(value -> {});
+    assertTrue(hub.spareBytes() > 0);
+
+    for (int i = 0; i < 100 && hub.spareBytes() > 0; i++) {
+      publishTogether(0, 100).forEach(receipt -> assertEquals(Map.of(), receipt.failed()));
+    }
+    assertTrue(hub.spareBytes() <= 0);
+  }
 }
