@@ -12,6 +12,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.problem.Problems;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Receipt;
 import dev.starling.swarm.SwarmBuilder;
@@ -314,5 +315,26 @@ class AbsentReceiversTest {
 
     assertEquals(Handover.COMPLETE, swarm.node("truck").leave());
     assertEquals(SendOutcome.DELIVERED, outcome.join());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10, 40})
+  void aSubscriberThatIsAwayDoesNotFailTheHandover(int seconds) {
+    startWithDefaults();
+    swarm.add("heir");
+    swarm.configure("heir", node -> node.discovery("epmd", Map.of("hosts", "base")));
+    start("heir");
+    swarm.stop("truck");
+    swarm.advance(ofSeconds(seconds));
+    var unused = publish(1);
+    Problems problems = swarm.world().requireProcess("base").core().problems();
+
+    assertEquals(Handover.COMPLETE, swarm.node("base").leave());
+    assertEquals(
+        List.of("truck"),
+        problems.all().stream()
+            .filter(problem -> problem.code().equals("critical-abandoned"))
+            .map(Problem::about)
+            .toList());
   }
 }

@@ -1,7 +1,9 @@
 package dev.starling.core.lifecycle;
 
+import dev.starling.core.api.Problem;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.Unfinished;
 import java.time.Duration;
@@ -13,8 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The critical messages that a leaving node would take with it. The handover waits for them only
  * while confirmations keep coming, because a receiver without a handler never sends one.
+ *
+ * <p>A publisher does not choose its subscribers, so one that does not answer is no failure of the
+ * handover. Neither is a BEAM node that does not listen. What they miss is reported as a problem.
  */
 public final class LastMessages {
+  private static final Problems.Cause ABANDONED =
+      new Problems.Cause(Problem.Kind.PEER, "critical-abandoned");
 
   private enum Phase {
     SERVING,
@@ -64,13 +71,30 @@ public final class LastMessages {
 
   @Nullable Unfinished unfinished() {
     SortedMap<String, Integer> counts = unconfirmed();
-    if (counts.isEmpty()) {
+    boolean worthWaiting =
+        phase == Phase.WAITING
+            && counts.keySet().stream()
+                .anyMatch(node -> comms.hasPathTo(node) && !comms.lacksListener(node));
+    if (!worthWaiting
+        && comms.ledger().unconfirmed().keySet().stream().allMatch(comms::lacksListener)) {
       return null;
     }
     return new Unfinished(
         "%s of its critical messages, which receivers such as %s have not confirmed. They may be lost"
             .formatted(total(counts), counts.firstKey()),
-        phase == Phase.WAITING && counts.keySet().stream().anyMatch(comms::hasPathTo));
+        worthWaiting);
+  }
+
+  /** Reports the losses that the result of the handover does not name. */
+  void finish(Now now, Problems problems) {
+    if (unfinished() == null) {
+      String text =
+          "this node stops, and %s critical messages for that one may be lost, because it is down or does not take them";
+      unconfirmed()
+          .forEach(
+              (node, count) ->
+                  problems.report(now.epochMillis(), ABANDONED, node, text.formatted(count)));
+    }
   }
 
   private SortedMap<String, Integer> unconfirmed() {

@@ -360,6 +360,7 @@ public final class Lifecycle implements Protocol {
           "%s of its locks, such as \"%s\": their leases are open, or no commander has confirmed their end. Others wait until they have run out"
               .formatted(held.size(), held.get(0)));
     }
+    messages.finish(now, problems);
     own.enter(now, Stage.GONE);
     return missed;
   }
