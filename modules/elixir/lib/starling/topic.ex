@@ -33,7 +33,8 @@ defmodule Starling.Topic do
 
   @doc """
   Sends each value to the calling process as `{:starling, {:topic, name, from, value}}`, until that
-  ends or calls `Starling.unsubscribe/1`. `from` is the JVM node of the publisher.
+  ends or calls `Starling.unsubscribe/1`. `from` is the JVM node of the publisher, or its own node
+  if that has only the right `send-own`.
 
   In place of lost messages it receives `{:starling, {:missed, {:topic, name}, count}}`. The count
   is `:unknown` if nobody can tell, as after a change of the node or the crash of a member.

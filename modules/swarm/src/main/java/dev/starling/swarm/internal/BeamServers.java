@@ -50,9 +50,17 @@ public final class BeamServers {
     RaxolServers.start(node, swarm, subscribers, reads);
     requests = new Requests(swarm.permissions());
     NodeRequests.addTo(requests, self, swarm);
-    new StarlingRequests(swarm, subscribers, reads).addTo(requests);
+    StarlingRequests general = new StarlingRequests(swarm, subscribers, reads);
+    general.addTo(requests);
     locks = new LockRequests(node, swarm.locks());
     locks.addTo(requests);
+    // Shards need no such step, since their owners have to ask for them again and again.
+    Runnable revoke =
+        () -> {
+          locks.handleRightsChanged(swarm.permissions());
+          general.handleRightsChanged();
+        };
+    swarm.permissions().whenChanged(() -> node.eventLoop().execute(revoke));
     new ShardRequests(node, swarm).addTo(requests);
     status = new StatusRequests(node, loop);
     status.addTo(requests);

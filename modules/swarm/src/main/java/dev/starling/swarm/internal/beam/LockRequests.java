@@ -25,6 +25,7 @@ import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.LeaseScope;
 import dev.starling.swarm.internal.host.LockAdvice;
 import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.security.Permissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -118,6 +119,16 @@ public final class LockRequests implements ProcessHandler {
                 .filter(holder -> holder.lease != null)
                 .forEach(holder -> holder.lose(LockClient.LEAVING));
     var unused = node.eventLoop().schedule(signal, grace.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Takes the locks of nodes that may no longer write, and ends their waiting. */
+  public void handleRightsChanged(Permissions permissions) {
+    for (Holder holder : List.copyOf(holders.values())) {
+      String refusal = permissions.refusal(holder.key.pid.node().name(), Right.WRITE);
+      if (refusal != null) {
+        holder.revoke(refusal);
+      }
+    }
   }
 
   @Override
@@ -298,6 +309,9 @@ public final class LockRequests implements ProcessHandler {
     private @Nullable Lease lease;
     private boolean lost;
 
+    /** Why its node may no longer wait; usually null. */
+    private @Nullable String revoked;
+
     /** Until when the holder counts on the lock; null if it has never asked. */
     private @Nullable Long promisedNanos;
 
@@ -325,7 +339,7 @@ public final class LockRequests implements ProcessHandler {
 
     private Term refuse(Throwable failure) {
       forget();
-      return error(failure);
+      return revoked == null ? error(failure) : TupleTerm.of(ERROR, BinaryTerm.utf8(revoked));
     }
 
     Duration promise(Lease held) {
@@ -382,9 +396,24 @@ public final class LockRequests implements ProcessHandler {
       Lease held = lease;
       if (held == null || !reason.equals(Atom.of("noconnection"))) {
         var unused = release();
-        return;
+      } else {
+        abandon(held);
       }
-      // The holder may only be cut off, and can count on its maximum or on the promise.
+    }
+
+    void revoke(String why) {
+      Lease held = lease;
+      if (held == null) {
+        revoked = why;
+        var unused = release();
+      } else {
+        lose(why);
+        abandon(held);
+      }
+    }
+
+    /** The holder may still run, and can count on its maximum or on the promise. */
+    private void abandon(Lease held) {
       forget();
       if (!hasMaximum) {
         Runnable close =

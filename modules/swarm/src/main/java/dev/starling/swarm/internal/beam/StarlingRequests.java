@@ -21,8 +21,10 @@ import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.wire.ValueCodec;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StarlingRequests {
   private static final Atom ERROR = Atom.of("error");
+  private static final Atom MISSED = Atom.of("missed");
+  private static final Atom UNKNOWN = Atom.of("unknown");
   private static final Atom STARLING = Atom.of("starling");
 
   private final LocalSwarm swarm;
@@ -45,6 +49,7 @@ public final class StarlingRequests {
   private final CollectionRequests collections;
   private final TagRequests tags;
   private final TopicRequests topics;
+  private final RightfulSubscriptions rightful;
 
   public StarlingRequests(LocalSwarm swarm, Subscribers subscribers, Executor reads) {
     this.swarm = swarm;
@@ -53,7 +58,13 @@ public final class StarlingRequests {
     this.maps = new MapRequests(swarm.shared());
     this.collections = new CollectionRequests(swarm.shared(), reads);
     this.tags = new TagRequests(swarm.monitor(), reads);
-    this.topics = new TopicRequests(swarm.topics(), reads);
+    this.topics = new TopicRequests(swarm, reads);
+    this.rightful = new RightfulSubscriptions(swarm.permissions());
+  }
+
+  /** Closes the subscriptions of nodes that have lost the right to them. Call on the event loop. */
+  public void handleRightsChanged() {
+    rightful.handleRightsChanged();
   }
 
   /** Adds all requests to {@code requests}. */
@@ -149,10 +160,8 @@ public final class StarlingRequests {
   }
 
   private CompletionStage<Term> send(RequestArguments args) {
-    return swarm
-        .comms()
-        .send(args.name(0), args.value(1), args.constant(2, Priority.class))
-        .outcome()
+    return Speakers.send(
+            swarm, args.node(), args.name(0), args.value(1), args.constant(2, Priority.class))
         .thenApply(StarlingRequests::outcome);
   }
 
@@ -193,54 +202,20 @@ public final class StarlingRequests {
       if (tuple.arity() == 2 && tuple.get(0).equals(TagRequests.TAGS)) {
         return tags.watch(tuple.get(1), events);
       } else if (tuple.arity() == 2 && tuple.get(0).equals(TopicRequests.TOPIC)) {
-        requireSend(args);
-        return topics.listen(tuple.get(1), false, events);
+        return topic(args, tuple, false, events);
       } else if (tuple.arity() == 2 && tuple.get(0).equals(Via.TAG)) {
         return sourceWithVia(args, tuple.get(1), events);
       }
       throw args.wrong(0, "an atom, {tags, Map} or {topic, Name}");
     }
     Topic topic = args.constant(0, Topic.class);
-    if (topic == Topic.MESSAGES) {
-      requireSend(args);
-    }
-    return source(
-        topic,
+    Consumer<SwarmEvent> listener =
         event -> {
           Term content = content(event);
           if (content != null) {
             events.accept(content);
           }
-        });
-  }
-
-  private Subscription sourceWithVia(RequestArguments args, Term topic, Consumer<Term> events) {
-    requireSend(args);
-    if (topic instanceof TupleTerm tuple
-        && tuple.arity() == 2
-        && tuple.get(0).equals(TopicRequests.TOPIC)) {
-      return topics.listen(tuple.get(1), true, events);
-    } else if (!topic.equals(RequestArguments.lowerCase(Topic.MESSAGES))) {
-      throw args.wrong(0, "{via, messages} or {via, {topic, Name}}");
-    }
-    return messages(
-        event -> {
-          Term content = Objects.requireNonNull(content(event));
-          events.accept(
-              event instanceof SwarmEvent.MessageReceived message
-                  ? Via.wrap(Comms.via(message), content)
-                  : content);
-        });
-  }
-
-  private void requireSend(RequestArguments args) {
-    String refusal = swarm.permissions().refusal(args.node(), Right.SEND);
-    if (refusal != null) {
-      throw new IllegalArgumentException(refusal);
-    }
-  }
-
-  private Subscription source(Topic topic, Consumer<SwarmEvent> listener) {
+        };
     return switch (topic) {
       case DATA ->
           swarm
@@ -252,14 +227,67 @@ public final class StarlingRequests {
                   listener);
       case COMMANDER -> swarm.topology().subscribe(listener);
       case NODES -> swarm.monitor().subscribe(listener);
-      case MESSAGES -> messages(listener);
+      case MESSAGES -> messages(args, events, listener);
     };
   }
 
-  /** Critical messages count as handled when they wait for the subscriber. */
+  private Subscription sourceWithVia(RequestArguments args, Term topic, Consumer<Term> events) {
+    if (topic instanceof TupleTerm tuple
+        && tuple.arity() == 2
+        && tuple.get(0).equals(TopicRequests.TOPIC)) {
+      return topic(args, tuple, true, events);
+    } else if (!topic.equals(RequestArguments.lowerCase(Topic.MESSAGES))) {
+      throw args.wrong(0, "{via, messages} or {via, {topic, Name}}");
+    }
+    return messages(
+        args,
+        events,
+        event -> {
+          Term content = Objects.requireNonNull(content(event));
+          events.accept(
+              event instanceof SwarmEvent.MessageReceived message
+                  ? Via.wrap(Comms.via(message), content)
+                  : content);
+        });
+  }
+
+  private Subscription topic(
+      RequestArguments args, TupleTerm topic, boolean withVia, Consumer<Term> events) {
+    return rightful.open(
+        args.node(),
+        () -> topics.listen(topic.get(1), withVia, events),
+        () -> events.accept(TupleTerm.of(MISSED, topic, UNKNOWN)));
+  }
+
+  private Subscription messages(
+      RequestArguments args, Consumer<Term> events, Consumer<SwarmEvent> listener) {
+    return rightful.open(
+        args.node(), () -> messages(listener), () -> events.accept(TupleTerm.of(MISSED, UNKNOWN)));
+  }
+
+  /**
+   * Critical messages count as handled when they wait for the subscriber. So it first gets those
+   * that have waited for a handler, whose events are usually over.
+   */
   private Subscription messages(Consumer<SwarmEvent> listener) {
+    Set<Long> backlog = new HashSet<>();
     Subscription events =
-        swarm.events().subscribe(event -> event instanceof SwarmEvent.MessageReceived, listener);
+        swarm
+            .events()
+            .subscribe(
+                event ->
+                    event instanceof SwarmEvent.MessageReceived message
+                        && !backlog.contains(message.number()),
+                listener);
+    swarm
+        .loop()
+        .input(
+            (core, now) -> {
+              for (SwarmEvent.MessageReceived message : core.comms().unhandled()) {
+                swarm.events().emitTo(events, message);
+                backlog.add(message.number());
+              }
+            });
     Subscription handler = swarm.comms().onMessage(message -> {});
     return () -> {
       handler.close();
@@ -296,7 +324,7 @@ public final class StarlingRequests {
           priority == null ? Atom.NIL : RequestArguments.lowerCase(priority),
           ValueCodec.toTerm(message.body()));
     } else if (event instanceof SwarmEvent.EventsMissed missed) {
-      return TupleTerm.of(Atom.of("missed"), IntegerTerm.of(missed.count()));
+      return TupleTerm.of(MISSED, IntegerTerm.of(missed.count()));
     }
     return null;
   }

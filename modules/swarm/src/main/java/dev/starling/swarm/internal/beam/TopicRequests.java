@@ -12,10 +12,8 @@ import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Receipt;
-import dev.starling.swarm.Topic;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
-import dev.starling.swarm.internal.topic.Topics;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.time.Duration;
 import java.util.Collection;
@@ -25,7 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** The requests of BEAM nodes for topics. */
-record TopicRequests(Topics topics, Executor reads) {
+record TopicRequests(LocalSwarm swarm, Executor reads) {
   static final Atom TOPIC = Atom.of("topic");
 
   private static final Codec<Value> VALUES = Codec.of(Value.class);
@@ -42,15 +40,11 @@ record TopicRequests(Topics topics, Executor reads) {
   }
 
   private Term list() {
-    return MapRequests.toTerm(topics.list(), BinaryTerm::utf8, TopicRequests::nodes);
+    return MapRequests.toTerm(swarm.topics().list(), BinaryTerm::utf8, TopicRequests::nodes);
   }
 
   private static Term nodes(Collection<String> names) {
     return new ListTerm(names.stream().<Term>map(Atom::of).toList());
-  }
-
-  private Topic<Value> topic(String name) {
-    return topics.topic(name, VALUES);
   }
 
   private CompletionStage<Term> publish(RequestArguments args, Priority priority) {
@@ -62,7 +56,9 @@ record TopicRequests(Topics topics, Executor reads) {
   }
 
   private CompletionStage<Term> publish(RequestArguments args, Priority priority, Duration wait) {
-    return topic(args.name(0))
+    return swarm
+        .topics()
+        .topic(args.name(0), Speakers.publisher(swarm, args.node()), VALUES)
         .publish(args.value(1), priority, wait)
         .thenApply(TopicRequests::receipt);
   }
@@ -88,7 +84,9 @@ record TopicRequests(Topics topics, Executor reads) {
     if (name == null) {
       throw new IllegalArgumentException("the name of a topic is an atom or text");
     }
-    return topic(name)
+    return swarm
+        .topics()
+        .topic(name, VALUES)
         .listen(
             event -> {
               if (event instanceof TopicEvent.Message<Value> message) {

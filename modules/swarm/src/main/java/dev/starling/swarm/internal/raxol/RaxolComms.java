@@ -12,6 +12,7 @@ import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.RequestArguments;
 import dev.starling.swarm.internal.beam.Requests;
+import dev.starling.swarm.internal.beam.Speakers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -50,10 +51,7 @@ final class RaxolComms {
   private static CompletionStage<Term> send(
       LocalSwarm swarm, RequestArguments args, int node, Priority priority) {
     Value message = args.value(node + 1);
-    return swarm
-        .comms()
-        .send(args.name(node), message, priority)
-        .outcome()
+    return Speakers.send(swarm, args.node(), args.name(node), message, priority)
         .thenApply(RaxolComms::answer);
   }
 

@@ -2,6 +2,8 @@ package dev.starling.swarm.internal.security;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Permissions {
   private final BiConsumer<String, Right> refusals;
+  private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
   private volatile Rights rights;
 
   /**
@@ -23,6 +26,17 @@ public final class Permissions {
 
   public void change(Rights changed) {
     rights = changed;
+    watchers.forEach(Runnable::run);
+  }
+
+  /** Runs an action after each change, on the thread that makes it. */
+  public void whenChanged(Runnable action) {
+    watchers.add(action);
+  }
+
+  /** Returns whether a node may speak in the names of others. */
+  public boolean mayRelay(String node) {
+    return rights.mayRelay(node);
   }
 
   /** Returns whether a node has a right. */
