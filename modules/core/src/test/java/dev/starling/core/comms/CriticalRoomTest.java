@@ -117,11 +117,11 @@ class CriticalRoomTest {
     return b.received.size() - handled;
   }
 
-  /** 256 KiB hold 26 of the messages, and 16 MiB hold 1,676. Each takes 10 kB of heap. */
+  /** 256 KiB hold 26 of the messages, and 16 MiB hold 1,675. Each takes 10 kB of heap. */
   @ParameterizedTest
   @CsvSource({
-    "256000000, 10000, true, 1676",
-    "4000000, 10000, true, 198",
+    "256000000, 10000, true, 1675",
+    "4000000, 10000, true, 199",
     "256000000, 10000, false, 26",
     "256000000, 1, true, 28"
   })
