@@ -119,6 +119,9 @@ public final class SwarmServer implements AutoCloseable {
    * server has not started the node, which then keeps running.
    */
   public Handover leave() {
+    if (ownsNode) {
+      handle.drain();
+    }
     handle.leaving();
     try {
       return ownsNode ? swarm.leave() : Handover.COMPLETE;

@@ -37,6 +37,7 @@ import org.springframework.util.unit.DataSize;
  * @param replicaRetention How long version vectors list earlier processes. Default: 24h.
  * @param criticalDeadline How long to retry a critical message. Default: 60s.
  * @param waitForAbsent Whether a critical message waits for a known node that is no member.
+ * @param redeliverOnFailure Whether a message from an outbox comes again if a handler throws.
  *     Default: with leaves.
  * @param fsync When a write to the data directory is complete. Default: always.
  * @param bufferMemory Memory for queues and buffers, such as 64MB. Default: half of the heap.
@@ -66,6 +67,7 @@ record NodeProperties(
     @Nullable Duration replicaRetention,
     @Nullable Duration criticalDeadline,
     @Nullable Boolean waitForAbsent,
+    @Nullable Boolean redeliverOnFailure,
     @Nullable Fsync fsync,
     @Nullable DataSize bufferMemory,
     @Nullable DataSize storeMemory,
@@ -93,6 +95,7 @@ record NodeProperties(
     ifSet(replicaRetention, builder::replicaRetention);
     ifSet(criticalDeadline, builder::criticalDeadline);
     ifSet(waitForAbsent, builder::waitForAbsent);
+    ifSet(redeliverOnFailure, builder::redeliverOnFailure);
     ifSet(fsync, builder::fsync);
     ifSet(bufferMemory, size -> builder.bufferMemory(size.toBytes()));
     ifSet(storeMemory, size -> builder.storeMemory(size.toBytes()));

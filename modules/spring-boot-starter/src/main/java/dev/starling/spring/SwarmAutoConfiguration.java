@@ -4,6 +4,7 @@ import dev.starling.erldist.callback.Advice;
 import dev.starling.spring.internal.jobs.CommanderJobs;
 import dev.starling.spring.internal.jobs.CommanderOnlyPostProcessor;
 import dev.starling.spring.internal.locks.SchedulerCheck;
+import dev.starling.spring.internal.node.MessageLifecycle;
 import dev.starling.spring.internal.node.NodeShutdown;
 import dev.starling.spring.internal.node.SoloNode;
 import dev.starling.spring.internal.node.SwarmLifecycle;
@@ -101,6 +102,20 @@ public class SwarmAutoConfiguration {
       CommanderJobs jobs,
       NodeShutdown shutdown) {
     return new SwarmLifecycle(swarm, context, jobs, shutdown);
+  }
+
+  @Bean
+  static MessageLifecycle.Gate starlingMessageGate() {
+    return new MessageLifecycle.Gate();
+  }
+
+  @Bean
+  MessageLifecycle starlingMessageLifecycle(
+      Swarm swarm,
+      MessageLifecycle.Gate gate,
+      ConfigurableApplicationContext context,
+      WorkProperties work) {
+    return new MessageLifecycle(swarm, gate, context, work.shutdown());
   }
 
   @Bean

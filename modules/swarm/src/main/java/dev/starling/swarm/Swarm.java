@@ -357,10 +357,11 @@ public interface Swarm extends AutoCloseable {
   }
 
   /**
-   * Leaves the swarm: ends the tasks of {@link Topology#whileCommander}, hands the command, the
-   * vote and the shared data over to nodes that stay, and closes all connections. Takes at most
-   * {@link SwarmBuilder#leaveTimeout}, and logs what it could not hand over. An interrupt from
-   * before the call does not shorten this. Closing twice has no effect.
+   * Leaves the swarm: withdraws its tags, lets handlers, subscribers and functions finish what has
+   * arrived, ends the tasks of {@link Topology#whileCommander}, hands the command, the vote and the
+   * shared data over to nodes that stay, and closes all connections. Takes at most {@link
+   * SwarmBuilder#leaveTimeout}, and logs what it could not hand over. An interrupt from before the
+   * call does not shorten this. Closing twice has no effect.
    */
   @Override
   void close();

@@ -87,6 +87,7 @@ public final class SwarmBuilder {
   private Duration antiEntropyInterval = OverlayConfig.DEFAULT.antiEntropyInterval();
   private Duration criticalDeadline = CommsConfig.DEFAULT.criticalDeadline();
   private WaitForAbsent waitForAbsent = WaitForAbsent.WITH_LEAVES;
+  private boolean redeliverOnFailure;
   private Quorum quorum = TopologyConfig.DEFAULT.quorum();
   private @Nullable Duration lease;
   private @Nullable LeaseStore leases;
@@ -419,6 +420,17 @@ public final class SwarmBuilder {
   }
 
   /**
+   * Whether a message from an {@link Outbox} stays pending if a handler of this node throws. All
+   * handlers then get it again, marked as redelivered, after pauses that grow from 0.1 to 30 s,
+   * until it expires or is canceled. Only the later stored messages of its sender wait for it.
+   * Default: false, so such a message counts as delivered, and the node reports a problem.
+   */
+  public SwarmBuilder redeliverOnFailure(boolean redeliver) {
+    this.redeliverOnFailure = redeliver;
+    return this;
+  }
+
+  /**
    * How many votes a commander needs, including its own. Default: 1, there is no vote and each
    * partition has its own commander.
    *
@@ -632,6 +644,7 @@ public final class SwarmBuilder {
             .withReplicaRetention(replicaRetention),
         CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
         waitForAbsent,
+        redeliverOnFailure,
         new TopologyConfig(quorum, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
         rights,
         rightsFile,

@@ -15,12 +15,14 @@ import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.lock.ShardGroups;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
+import dev.starling.swarm.internal.messaging.InboxProblems;
 import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.notes.RecordNotes;
 import dev.starling.swarm.internal.outbox.OutboxView;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;
 import dev.starling.testkit.world.CoreInput;
+import dev.starling.testkit.world.EventQueue;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -50,8 +52,7 @@ final class EventHubs {
     final EventHub events = new EventHub(Runnable::run, Long.MAX_VALUE);
 
     /** The simulator decides when a message counts as handled, so this inbox reports nothing. */
-    final MessageInbox inbox =
-        new MessageInbox(Runnable::run, Long.MAX_VALUE, new Ignored(), Duration.ofDays(1), () -> 0);
+    final MessageInbox inbox;
 
     final Queue<Runnable> due = new ArrayDeque<>();
     final VirtualWaits waits;
@@ -72,6 +73,14 @@ final class EventHubs {
 
     Listeners(SimulatedProcess process, EventHubs hubs, Runnable forget) {
       this.process = process;
+      MessageInbox.Host host =
+          new MessageInbox.Host(
+              this::after,
+              new InboxProblems(new ProcessAccess(process, hubs)::input),
+              process.redeliversOnFailure());
+      this.inbox =
+          new MessageInbox(
+              Runnable::run, Long.MAX_VALUE, new Ignored(), Duration.ofDays(1), () -> 0, host);
       this.waits = new VirtualWaits(process);
       this.calls = new VirtualCalls(process, hubs, waits);
       this.writes =
@@ -125,6 +134,14 @@ final class EventHubs {
       process.input(
           CoreInput.of(CoreInput.Kind.HANDLED, process.node()),
           (core, now) -> core.outbox().handleVerdict(message.number(), verdict));
+    }
+
+    private void after(Duration delay, Runnable task) {
+      CoreInput input = CoreInput.of(CoreInput.Kind.HANDLED, process.node());
+      EventQueue queue = process.world().eventQueue();
+      queue.at(
+          queue.nowNanos() + delay.toNanos(),
+          () -> process.input(input, (core, now) -> due.add(task)));
     }
 
     private Now now() {
@@ -189,6 +206,9 @@ final class EventHubs {
       waits.handleInput();
       shared.afterInput(process.core(), process.now());
       calls.checkConnections();
+      if (process.core().lifecycle().isLeaving()) {
+        inbox.beginStop();
+      }
       if (tasks.isTimed()) {
         updateTasks(); // Nothing else marks the end of a pause, or that a task is stuck.
       }

@@ -238,7 +238,7 @@ class TopicsTest {
     news.listen(slow::add, later::add);
     news.subscribe(seen::add);
     for (int i = 0; i < 100_002; i++) {
-      news.publish("x");
+      news.publish("x", CRITICAL);
     }
     assertEquals(Map.of("a", Reason.NOT_TAKEN), await(news.publish("x", CRITICAL)).failed());
     assertEquals(100_003, seen.size());

@@ -28,6 +28,14 @@ final class MessageOptions {
   private @Nullable Boolean waitForAbsent;
 
   @Option(
+      names = "--redeliver-on-failure",
+      fallbackValue = "true",
+      description =
+          "Keep a message from an outbox pending if a handler throws, and deliver it again. With"
+              + " --inbox, a message stays until it is deleted in any case.")
+  private boolean redeliverOnFailure;
+
+  @Option(
       names = "--buffer-memory",
       paramLabel = "SIZE",
       converter = SizeText.class,
@@ -55,6 +63,7 @@ final class MessageOptions {
 
   void applyTo(SwarmBuilder builder) {
     builder.criticalDeadline(criticalDeadline).busyPolling(busyPolling).pacing(pacing);
+    builder.redeliverOnFailure(redeliverOnFailure);
     if (waitForAbsent != null) {
       builder.waitForAbsent(waitForAbsent);
     }

@@ -42,6 +42,8 @@ public final class Lifecycle implements Protocol {
   /** How long a node may take to leave, unless its user sets another time. */
   public static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofSeconds(25);
 
+  public static final Readiness LEAVING = new Readiness(List.of("this node is leaving the swarm"));
+
   /**
    * With this many peers, their data is not compared after each input. Inputs are frequent then.
    */
@@ -288,7 +290,7 @@ public final class Lifecycle implements Protocol {
   /** Returns whether an orchestrator may stop another node because this one runs. */
   public Readiness readiness(Now now) {
     if (leaving != null) {
-      return new Readiness(List.of("this node is leaving the swarm"));
+      return LEAVING;
     }
     String refusal = sessions.twinRefusal();
     if (refusal != null) {

@@ -192,6 +192,11 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
     receptions.handleVerdict(number, verdict);
   }
 
+  /** Returns the id of the received message with this number; null once it has a verdict. */
+  public @Nullable LetterId idOfReceived(long number) {
+    return receptions.idOf(number);
+  }
+
   /** Returns for how long the oldest pending message has waited; 0 if there is none. */
   public long oldestMillis() {
     return oldestMillis;

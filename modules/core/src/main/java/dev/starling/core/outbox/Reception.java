@@ -29,6 +29,9 @@ final class Reception {
   /** The numbers of the events that handlers have, by position. */
   private final Map<Long, Long> offered = new LinkedHashMap<>();
 
+  /** The memory of those events. */
+  long offeredBytes;
+
   private long floor = 1;
   private long concluded;
   private long ask;

@@ -27,8 +27,12 @@ final class Receptions {
   /** The memory of a waiting message beside its body. */
   private static final long MESSAGE_BYTES = 400;
 
+  /** Beyond the limit, a sender may hold one of so many parts of the reserve that is left. */
+  private static final int RESERVE_PARTS = 64;
+
   /** A message that handlers have. */
-  private record Offer(Reception reception, long position, long bytes, long deadlineNanos) {}
+  private record Offer(
+      Reception reception, long position, LetterId id, long bytes, long deadlineNanos) {}
 
   private final OutboxChannel channel;
   private final Handlers handlers;
@@ -114,11 +118,17 @@ final class Receptions {
     long position = batch.position();
     for (StoredMessage.Item item : batch.items()) {
       LetterId id = new LetterId(batch.series(), item.number());
-      if (offeredBytes < maxBytes && reception.accept(position, id)) {
+      if (hasRoom(reception) && reception.accept(position, id)) {
         take(now, reception, via, position, handledOf(from, id), item);
       }
       position++;
     }
+  }
+
+  /** The reserve is as large as the limit, so that long or failing backlogs keep out no others. */
+  private boolean hasRoom(Reception reception) {
+    return offeredBytes < maxBytes
+        || reception.offeredBytes * RESERVE_PARTS < 2 * maxBytes - offeredBytes;
   }
 
   private void take(
@@ -140,7 +150,9 @@ final class Receptions {
       long bytes = MESSAGE_BYTES + ValueMemory.bytes(body);
       long deadlineNanos = reception.toNanos(item.deadlineMillis());
       offeredBytes += bytes;
-      offers.put(event.number(), new Offer(reception, position, bytes, deadlineNanos));
+      reception.offeredBytes += bytes;
+      LetterId id = new LetterId(known.key().series(), item.number());
+      offers.put(event.number(), new Offer(reception, position, id, bytes, deadlineNanos));
       reception.handleOffered(position, event.number());
       handlers.offer(event, deadlineNanos);
     }
@@ -149,6 +161,11 @@ final class Receptions {
   private Handled handledOf(String from, LetterId id) {
     Handled.Key key = new Handled.Key(from, id.series());
     return handled.getOrDefault(key, new Handled(key, List.of()));
+  }
+
+  @Nullable LetterId idOf(long number) {
+    Offer offer = offers.get(number);
+    return offer == null ? null : offer.id();
   }
 
   void handleVerdict(long number, Verdict verdict) {
@@ -160,7 +177,10 @@ final class Receptions {
 
   private @Nullable Offer release(long number) {
     Offer offer = offers.remove(number);
-    offeredBytes -= offer == null ? 0 : offer.bytes();
+    if (offer != null) {
+      offeredBytes -= offer.bytes();
+      offer.reception().offeredBytes -= offer.bytes();
+    }
     return offer;
   }
 

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.api.Right;
+import dev.starling.core.api.Value;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlangException;
 import dev.starling.erldist.node.ErrorClass;
@@ -10,15 +11,21 @@ import dev.starling.erldist.term.Term;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.Subscriptions;
+import dev.starling.swarm.internal.events.Unfinished;
 import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.wire.ValueCodec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** The functions of the program that other nodes can call. */
 final class ExposedFunctions {
@@ -27,6 +34,26 @@ final class ExposedFunctions {
   private final Permissions permissions;
   private final Executor executor;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The calls without an answer. Weak, since the program may drop a stage without completing it.
+   */
+  private final Set<Call> running =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  private static final class Call {
+    /** Null unless it is in the function. */
+    volatile @Nullable Thread thread;
+
+    CompletionStage<Value> run(RemoteCall request, RemoteFunction implementation) {
+      thread = Thread.currentThread();
+      try {
+        return implementation.call(request.node(), ValueCodec.fromTerms(request.arguments()));
+      } finally {
+        thread = null;
+      }
+    }
+  }
 
   /**
    * @param executor runs the functions
@@ -68,10 +95,30 @@ final class ExposedFunctions {
     if (refusal != null) {
       throw new ErlangException(ErrorClass.ERROR, BinaryTerm.utf8(refusal));
     }
-    return CompletableFuture.supplyAsync(
-            () -> implementation.call(call.node(), ValueCodec.fromTerms(call.arguments())),
-            executor)
-        .thenCompose(answer -> answer)
-        .thenApply(ValueCodec::toMessage);
+    Call started = new Call();
+    running.add(started);
+    CompletableFuture<Term> reply = new CompletableFuture<>();
+    var unused =
+        CompletableFuture.supplyAsync(() -> started.run(call, implementation), executor)
+            .thenCompose(answer -> answer)
+            .thenApply(ValueCodec::toMessage)
+            .whenComplete(
+                (result, failure) -> {
+                  if (failure == null) {
+                    reply.complete(result);
+                  } else {
+                    reply.completeExceptionally(failure);
+                  }
+                  running.remove(started); // Only now, with the reply on its way.
+                });
+    return reply;
+  }
+
+  /** Returns the calls that have begun until now. */
+  Unfinished unfinished() {
+    List<Call> begun = new ArrayList<>(running);
+    return () ->
+        begun.stream()
+            .anyMatch(call -> running.contains(call) && !Unfinished.awaitsStop(call.thread));
   }
 }

@@ -38,6 +38,7 @@ import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.Bundles;
 import dev.starling.swarm.internal.messaging.ConnectionReports;
 import dev.starling.swarm.internal.messaging.ErlTransport;
+import dev.starling.swarm.internal.messaging.InboxProblems;
 import dev.starling.swarm.internal.messaging.MeshCompletion;
 import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.messaging.PlainMessageServer;
@@ -57,6 +58,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the parts of a node, and passes messages and events from one to another. */
@@ -92,6 +95,7 @@ final class NodeParts {
   private final SwarmSettings settings;
   private final BufferMemory memory;
   private final Receivers receivers;
+  private final InboxProblems inboxProblems;
   private final long startedAtMillis = System.currentTimeMillis();
 
   /**
@@ -126,13 +130,15 @@ final class NodeParts {
     this.labels = new Labels(loop, loop.labels(), settings.tags(), CoreLoop.now());
     this.topics = new TopicHub(loop.topics(), labels, memory.share());
     this.reports = new DiscoveryReports(node, loop);
+    this.inboxProblems = new InboxProblems(loop::input);
     this.inbox =
         new MessageInbox(
             executor.listeners(),
             memory.share(),
             new MessageOutcomes(),
             settings.comms().criticalDeadline(),
-            System::nanoTime);
+            System::nanoTime,
+            new MessageInbox.Host(this::after, inboxProblems, settings.redeliverOnFailure()));
     this.commanderWatch =
         new CommanderWatch(
             node.name(), loop::topology, System::nanoTime, loop::input, executor::executeInternal);
@@ -161,6 +167,21 @@ final class NodeParts {
     boolean preferTls = settings.tls() != null && settings.tls().mode() == TlsMode.PREFER;
     node.addListener(
         new ConnectionReports(loop, transport, connector, mesh, preferTls, this::emit));
+  }
+
+  private void after(Duration delay, Runnable task) {
+    try {
+      var unused = node.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      // The node has ended.
+    }
+  }
+
+  /** Looks after the messages that wait for the program. Call this periodically. */
+  void checkQueues() {
+    inbox.expire();
+    topics.findFlooders(
+        (topic, senders) -> inboxProblems.flooded(senders, "messages of the topic " + topic));
   }
 
   private OutboxView startOutbox(@Nullable OutboxDisk store) {

@@ -12,6 +12,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.callback.OffloadedFuture;
@@ -85,9 +86,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   private final BeamView beam;
   private final ExposedFunctions functions;
   private final DiscoveryRunner discovery = new DiscoveryRunner();
+  private final Drain drain;
   private final Departure departure;
   private final Thread shutdownHook;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile boolean leaving;
 
   /**
    * Starts a node.
@@ -137,6 +140,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     this.beam = parts.beam();
     this.functions =
         new ExposedFunctions(parts.node, parts.permissions, parts.executor.functions());
+    this.drain = new Drain(parts, functions, settings.deployment().leaveTimeout());
     this.departure =
         new Departure(loop, parts.commanderWatch, settings.deployment().leaveTimeout());
     Consumer<String> log = ChangeLog.forShutdown(parts.node.name());
@@ -154,7 +158,7 @@ public final class SwarmNode implements Swarm, HostedNode {
       throw new SwarmException("cannot start " + parts.node.name() + ": " + Causes.describe(e), e);
     }
     ChangeLog.writeOwnMembership(parts.node.name(), describeStart());
-    loop.start(parts.inbox::expire);
+    loop.start(parts::checkQueues);
     Duration leaveTimeout = settings.deployment().leaveTimeout();
     loop.when(
         core -> core.lifecycle().isLeaving(),
@@ -232,7 +236,14 @@ public final class SwarmNode implements Swarm, HostedNode {
     log.accept("leaves, because the JVM shuts down");
     // Logging has a hook of its own, which may have closed its handlers by now.
     departure
-        .handOver(this::awaitPublished)
+        .handOver(
+            beginLeaving(),
+            nanos -> {
+              if (!closed.get() && !drain.awaitAccepted(nanos)) {
+                System.err.println(Drain.LATE);
+              }
+              awaitPublished();
+            })
         .missed()
         .forEach(what -> System.err.println(MISSED + what));
     if (parts.disk != null) {
@@ -242,6 +253,13 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (!closed.get()) {
       log.accept("has left the swarm");
     }
+  }
+
+  /** Comes before the handover, in which handlers get no locks. Returns the time spent. */
+  private long beginLeaving() {
+    leaving = true;
+    drain.begin();
+    return drain.spentNanos();
   }
 
   private void changeHook(Consumer<Thread> change) {
@@ -446,7 +464,7 @@ public final class SwarmNode implements Swarm, HostedNode {
 
   @Override
   public Readiness readiness() {
-    return loop.readiness();
+    return leaving ? Lifecycle.LEAVING : loop.readiness();
   }
 
   @Override
@@ -469,7 +487,7 @@ public final class SwarmNode implements Swarm, HostedNode {
 
   @Override
   public boolean keepsServing() {
-    return loop.keepsServing();
+    return !leaving && loop.keepsServing();
   }
 
   @Override
@@ -478,13 +496,33 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public void setStarting(boolean starting) {
+    parts.inbox.setStarting(starting);
+  }
+
+  @Override
+  public void beginStop() {
+    parts.inbox.beginStop();
+  }
+
+  @Override
+  public void drain() {
+    drain.begin();
+  }
+
+  @Override
+  public void finish(List<Subscription> subscriptions) {
+    drain.finish(subscriptions);
+  }
+
+  @Override
   public void endCallbacks(Predicate<String> keptTopics) {
+    drain.begin();
     // A task that outlasts this time is awaited again, and reported, when the node leaves.
     parts.commanderWatch.endUnnamed(
         views.shards::closeAll, settings.deployment().leaveTimeout().toNanos() / 2);
-    views.topics.detachSubscribers(keptTopics);
+    drain.endCallbacks(keptTopics, Long.MAX_VALUE);
     views.events.close();
-    parts.inbox.subscriptions.closeAll();
     functions.subscriptions.closeAll();
     beam.closeSubscriptions();
   }
@@ -507,7 +545,9 @@ public final class SwarmNode implements Swarm, HostedNode {
       views.locks.giveUpOwn();
       handover =
           departure.handOver(
-              () -> {
+              beginLeaving(),
+              nanos -> {
+                drain.end(nanos);
                 refuseCalls();
                 awaitPublished();
               });

@@ -50,6 +50,7 @@ public record SwarmSettings(
     OverlayConfig overlay,
     CommsConfig comms,
     WaitForAbsent waitForAbsent,
+    boolean redeliverOnFailure,
     TopologyConfig topology,
     Rights rights,
     @Nullable RightsInFile rightsFile,

@@ -157,6 +157,10 @@ public final class SimulatedProcess implements Transport {
     return setup == null ? Map.of() : setup.settings().tags();
   }
 
+  public boolean redeliversOnFailure() {
+    return setup != null && setup.settings().redeliverOnFailure();
+  }
+
   Duration leaveTimeout() {
     return setup == null
         ? Lifecycle.DEFAULT_LEAVE_TIMEOUT

@@ -8,6 +8,7 @@ import dev.starling.server.http.view.PeerProcesses;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.ClientInbox;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class NodeHandle {
   private final Duration timeout;
   private final CompletableFuture<Running> running = new CompletableFuture<>();
   private final Receiver receiver;
+  private volatile boolean draining;
   private volatile boolean leaving;
 
   /** Measures from the first health check on, because the JVM's beans would delay the start. */
@@ -108,6 +110,14 @@ public final class NodeHandle {
     throw new IllegalArgumentException("an inbox needs a node from Swarm.builder()");
   }
 
+  /** Called before the node ends. Waits while clients finish the messages that it has accepted. */
+  public void drain() {
+    draining = true;
+    if (!leaving && running.isDone() && running.join().swarm() instanceof HostedNode node) {
+      node.drain();
+    }
+  }
+
   /** Called when the node or the server ends. Ends all event streams. */
   public void leaving() {
     leaving = true;
@@ -141,6 +151,9 @@ public final class NodeHandle {
    */
   void requireReady() {
     requireLive();
+    if (draining) {
+      throw leavingError();
+    }
     Readiness readiness = running(Duration.ZERO).swarm().readiness();
     if (!readiness.isReady()) {
       throw new ApiError(
@@ -198,9 +211,13 @@ public final class NodeHandle {
     return inbox;
   }
 
+  private static ApiError leavingError() {
+    return new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is leaving its swarm.");
+  }
+
   private Running running(Duration wait) {
     if (leaving) {
-      throw new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is leaving its swarm.");
+      throw leavingError();
     }
     try {
       return running.get(wait.toNanos(), TimeUnit.NANOSECONDS);

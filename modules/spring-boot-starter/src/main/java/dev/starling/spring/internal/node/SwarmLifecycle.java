@@ -37,6 +37,9 @@ public final class SwarmLifecycle
   private final CountDownLatch started = new CountDownLatch(1);
   private volatile boolean running;
 
+  /** Whether the node gives the program its last messages. */
+  private volatile boolean drains;
+
   public SwarmLifecycle(
       Swarm swarm,
       ConfigurableApplicationContext context,
@@ -57,7 +60,7 @@ public final class SwarmLifecycle
       Thread.currentThread().interrupt();
       return;
     }
-    if (running) {
+    if (running || (drains && event instanceof SwarmEvent.MessageReceived)) {
       context.publishEvent(event);
     }
   }
@@ -108,11 +111,13 @@ public final class SwarmLifecycle
   /** A context that only stops may start again, as that of a test does, so its node stays. */
   @Override
   public void stop() {
+    drains = context.isClosed();
     running = false;
     jobs.stop();
     if (context.isClosed()) {
       shutdown.handleStopped();
     }
+    drains = false;
   }
 
   @Override

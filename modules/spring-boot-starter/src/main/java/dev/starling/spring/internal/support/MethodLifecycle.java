@@ -21,6 +21,7 @@ public abstract class MethodLifecycle<A extends Annotation>
   protected static final System.Logger LOG = System.getLogger("dev.starling.spring");
 
   protected final ConfigurableListableBeanFactory beans;
+  private final ConfigurableApplicationContext context;
   private final Class<A> annotation;
   private final Duration patience;
   private final List<Subscription> subscriptions = new ArrayList<>();
@@ -28,6 +29,7 @@ public abstract class MethodLifecycle<A extends Annotation>
   private volatile @Nullable Calls running;
 
   protected MethodLifecycle(ConfigurableApplicationContext context, Class<A> annotation) {
+    this.context = context;
     this.beans = context.getBeanFactory();
     this.annotation = annotation;
     this.patience =
@@ -44,6 +46,9 @@ public abstract class MethodLifecycle<A extends Annotation>
 
   /** Called when all methods are open. */
   protected void opened(List<Subscription> all) {}
+
+  /** Called before the methods are closed because the application ends. */
+  protected void ending(List<Subscription> all) {}
 
   protected final String resolve(String text) {
     return Objects.requireNonNullElse(
@@ -78,6 +83,9 @@ public abstract class MethodLifecycle<A extends Annotation>
   public void stop() {
     Calls calls = running;
     running = null;
+    if (context.isClosed()) {
+      ending(subscriptions);
+    }
     subscriptions.forEach(Subscription::close);
     subscriptions.clear();
     try {

@@ -12,6 +12,7 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.GenericArrayType;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
@@ -41,6 +43,7 @@ public final class TopicListeners extends MethodLifecycle<TopicListener> {
 
   private final Node node;
   private final List<BeanMethod<TopicListener>> listeners = new ArrayList<>();
+  private volatile @Nullable Swarm subscribed;
 
   public TopicListeners(ConfigurableApplicationContext context, Node node) {
     super(context, TopicListener.class);
@@ -111,7 +114,11 @@ public final class TopicListeners extends MethodLifecycle<TopicListener> {
     Receiver receiver =
         new Receiver(
             topic, method, forGaps.contains(method) ? List.of(method) : forGaps, !seesGaps, calls);
-    return node.subscribe(swarm -> swarm.topic(topic, codec(method)).listen(receiver::receive));
+    return node.subscribe(
+        swarm -> {
+          subscribed = swarm;
+          return swarm.topic(topic, codec(method)).listen(receiver::receive);
+        });
   }
 
   private static boolean takes(BeanMethod<TopicListener> method, Class<?> type) {
@@ -189,6 +196,14 @@ public final class TopicListeners extends MethodLifecycle<TopicListener> {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
       LOG.log(Level.WARNING, "other instances may not know the topic listeners yet", e);
+    }
+  }
+
+  /** Publishers count the messages in the queues as delivered. */
+  @Override
+  protected void ending(List<Subscription> all) {
+    if (subscribed instanceof HostedNode hosted) {
+      hosted.finish(all);
     }
   }
 

@@ -113,6 +113,11 @@ public final class EventHub {
     }
   }
 
+  /** Returns the received messages that listeners have in their queues. */
+  public Unfinished unfinishedMessages() {
+    return Unfinished.anyOf(subscribers.stream().map(Subscriber::unfinishedMessages).toList());
+  }
+
   /** Removes all listeners. They may still receive the events in their queues. */
   public void close() {
     subscribers.clear();
@@ -146,6 +151,8 @@ public final class EventHub {
   private final class Subscriber extends SerialQueue<Entry> implements Subscription {
     private final Predicate<SwarmEvent> wanted;
     private final Consumer<? super SwarmEvent> listener;
+    private final AtomicLong messagesDone = new AtomicLong();
+    private long messagesAdded;
     private volatile boolean closed;
 
     Subscriber(Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener) {
@@ -179,8 +186,15 @@ public final class EventHub {
         dropped.increment();
         force(new Gap(waiting.event().atMillis()));
         return true;
+      } else if (waiting.event() instanceof SwarmEvent.MessageReceived) {
+        messagesAdded++;
       }
       return false;
+    }
+
+    synchronized Unfinished unfinishedMessages() {
+      long upTo = messagesAdded;
+      return unfinishedWhile(() -> messagesDone.get() < upTo);
     }
 
     @Override
@@ -195,6 +209,9 @@ public final class EventHub {
         } catch (Throwable t) {
           failures.record("a listener threw an exception", t);
         }
+      }
+      if (event instanceof SwarmEvent.MessageReceived) {
+        messagesDone.incrementAndGet();
       }
     }
 

@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal.host;
 
+import dev.starling.swarm.Subscription;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +22,27 @@ public interface HostedNode {
   /** Logs a warning if the program reads a collection before its entries have arrived. */
   void reportEarlyReads();
 
+  /** Lets stored messages wait while the program registers its handlers, or ends that. */
+  void setStarting(boolean starting);
+
+  /** The program begins to stop, so it gets no further stored messages. */
+  void beginStop();
+
   /**
-   * Ends the present tasks and handlers of the program, and waits for the tasks as {@code close}
-   * does. The node goes on serving calls, and the jobs of the {@link JobBoard} stay.
+   * Takes no further messages for subscriptions of topics, and waits for the messages in their
+   * queues and in those of listeners.
+   */
+  void finish(List<Subscription> subscriptions);
+
+  /**
+   * Withdraws the tags, and waits for the accepted work as {@code close} does. A host calls it
+   * before it ends a part that takes messages.
+   */
+  void drain();
+
+  /**
+   * Withdraws the tags, ends the present tasks and handlers of the program, and waits for them as
+   * {@code close} does. The node goes on serving calls, and the jobs of the {@link JobBoard} stay.
    *
    * @param keptTopics selects by name the topics whose subscribers stay
    */

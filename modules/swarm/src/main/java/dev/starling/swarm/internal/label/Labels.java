@@ -27,6 +27,9 @@ public final class Labels {
   /** Whether an input is on its way that announces the newest labels of this process. */
   private final AtomicBoolean announcing = new AtomicBoolean();
 
+  /** Has the tags of this process once it no longer announces them. Written with the lock. */
+  private volatile @Nullable LabelRecord withdrawn;
+
   /**
    * Call before the core gets its first input.
    *
@@ -72,12 +75,46 @@ public final class Labels {
     return () -> listeners.remove(listener);
   }
 
+  /** Returns the tags of a node. This process can still read those that it has withdrawn. */
+  Map<String, String> tagsOf(String node) {
+    LabelRecord record = snapshot().of(node);
+    LabelRecord own = withdrawn;
+    if (own != null && own.node().equals(node)) {
+      record = own;
+    }
+    return record == null ? Map.of() : record.of(LabelKind.TAG);
+  }
+
+  /** Announces no tags from now on. Returns whether there were any. Call it once. */
+  public synchronized boolean withdrawTags() {
+    LabelRecord own = snapshot().own();
+    withdrawn = own;
+    own.of(LabelKind.TAG).keySet().forEach(key -> update(LabelKind.TAG, key, null));
+    announce();
+    return !own.of(LabelKind.TAG).isEmpty();
+  }
+
   private void change(LabelKind kind, String name, @Nullable String value) {
+    synchronized (this) {
+      LabelRecord own = withdrawn;
+      if (kind == LabelKind.TAG && own != null) {
+        withdrawn = own.with(kind, name, value);
+      } else {
+        update(kind, name, value);
+      }
+    }
+    announce();
+  }
+
+  private void update(LabelKind kind, String name, @Nullable String value) {
     snapshot.updateAndGet(
         current -> {
           LabelRecord own = current.own().with(kind, name, value);
           return own.equals(current.own()) ? current : new LabelSnapshot(own, current.others());
         });
+  }
+
+  private void announce() {
     if (announcing.compareAndSet(false, true)) {
       access.input(
           (core, now) -> {

@@ -1,7 +1,6 @@
 package dev.starling.swarm.internal.label;
 
 import dev.starling.core.message.LabelKind;
-import dev.starling.core.message.LabelRecord;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TagUpdate;
 import dev.starling.swarm.TaggedMember;
@@ -29,8 +28,7 @@ public final class Tags {
 
   /** Returns the tags of a node, which may be this one. */
   public Map<String, String> of(String node) {
-    LabelRecord record = labels.snapshot().of(node);
-    return record == null ? Map.of() : record.of(LabelKind.TAG);
+    return labels.tagsOf(node);
   }
 
   /** Returns the members that have tags and whose tags match, sorted by name. */

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 
 /**
  * Takes a node through the steps of {@link dev.starling.core.lifecycle.Lifecycle} that hand over
@@ -41,20 +42,22 @@ public final class Departure {
   /**
    * Hands over within the timeout. The node keeps running.
    *
-   * @param endWrites runs once the tasks have ended, before the data is handed over
+   * @param spentNanos the part of the timeout that is used up
+   * @param endWrites runs once the tasks have ended, before the data is handed over. It gets the
+   *     nanoseconds for which it may wait for the program
    */
-  public Handover handOver(Runnable endWrites) {
-    long startNanos = System.nanoTime();
+  public Handover handOver(long spentNanos, LongConsumer endWrites) {
+    long startNanos = System.nanoTime() - spentNanos;
     List<String> missed = new ArrayList<>();
     tasks.tasks().handleLeaving();
     loop.input((core, now) -> core.lifecycle().handleLeaving(now, Duration.ofNanos(timeoutNanos)));
     await(loop.when(core -> core.lifecycle().mayEndTasks()), timeoutNanos / 4);
     // Before the command is released, so that no other node takes over while a task runs here.
-    if (!tasks.end(timeoutNanos / 2)) {
+    if (!tasks.end(Math.min(timeoutNanos / 2, programNanos(startNanos)))) {
       missed.add("the end of its tasks: one still runs, and may overlap with the next commander's");
     }
     loop.input((core, now) -> core.lifecycle().handleTasksEnded(now));
-    endWrites.run();
+    endWrites.accept(programNanos(startNanos));
     if (!awaitWrites(leftNanos(startNanos))) {
       missed.add("writes that the disk has not stored");
     }
@@ -109,6 +112,11 @@ public final class Departure {
 
   private long leftNanos(long startNanos) {
     return timeoutNanos - (System.nanoTime() - startNanos);
+  }
+
+  /** The last eighth of the timeout is kept for the data and the vote. */
+  private long programNanos(long startNanos) {
+    return leftNanos(startNanos) - timeoutNanos / 8;
   }
 
   private boolean awaitWrites(long nanos) {

@@ -1,252 +1,165 @@
 package dev.starling.swarm.internal.messaging;
 
-import dev.starling.core.api.Priority;
-import dev.starling.core.api.SwarmEvent.MessageReceived;
-import dev.starling.core.port.StateJournal.Entry;
 import dev.starling.swarm.internal.events.BufferMemory;
+import dev.starling.swarm.internal.events.Unfinished;
 import dev.starling.swarm.internal.host.ClientInbox;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements {@link ClientInbox}.
- *
- * <p>The core bounds the critical messages. They expire as they do without a handler, and stored
- * ones, those of outboxes, with their lifetime. Of other messages, the oldest make room.
- */
+/** Implements {@link ClientInbox} on the messages of a {@link MessageInbox}, and with its lock. */
 final class HeldMessages implements ClientInbox {
   private static final long MAX_READ_BYTES = 4 << 20;
   static final Duration STALL = Duration.ofSeconds(30);
 
-  /** A client that outlives this node must not delete a message of the next run by an old id. */
-  private final String run = Long.toHexString(new SecureRandom().nextLong());
+  /** A stopping node does not wait for a client that has been silent for so long. */
+  private static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final Shelf critical = new Shelf();
-  private final Shelf stored = new Shelf();
-  private final Shelf others = new Shelf();
+  /** A client that outlives this node must not delete a message of the next run by an old id. */
+  private final String prefix = Long.toHexString(new SecureRandom().nextLong()) + "-";
+
   private final List<CompletableFuture<Void>> waiters = new ArrayList<>();
-  private final long maxBytes;
+  private final MessageInbox inbox;
+  private final WaitingMessages messages;
   private final MessageInbox.Outcomes outcomes;
   private final LongSupplier nanoClock;
-  private final LongAdder unhandled;
   private final Consumer<Boolean> stalls;
-
-  /** Stored messages take turns with the others, also for a client that reads one at a time. */
-  private boolean storedWasDeletedLast;
-
-  private long added;
-  private long lastStoredNumber = Long.MIN_VALUE;
   private boolean reportedStall;
-
-  private static final class Held {
-    final String id;
-    final MessageReceived message;
-    final StoredMessages.@Nullable Delivery delivery;
-    final long bytes;
-    final long atNanos;
-    boolean wasRead;
-
-    /** When it arrived, and later when it was first read. The deadline counts from here. */
-    long sinceNanos;
-
-    Held(
-        String id,
-        MessageReceived message,
-        StoredMessages.@Nullable Delivery delivery,
-        long atNanos) {
-      this.id = id;
-      this.message = message;
-      this.delivery = delivery;
-      this.bytes = BufferMemory.bytes(message);
-      this.atNanos = atNanos;
-      this.sinceNanos = atNanos;
-    }
-
-    Entry toEntry() {
-      return new Entry(id, message, wasRead, delivery == null ? null : delivery.remaining());
-    }
-
-    boolean isOver() {
-      return delivery != null && delivery.isOver();
-    }
-
-    /** Returns whether a client may act on it. From then on, a cancel cannot be confirmed. */
-    boolean read(long nowNanos) {
-      if (!wasRead) {
-        wasRead = true;
-        sinceNanos = nowNanos;
-      }
-      return delivery == null || delivery.begin();
-    }
-  }
-
-  /** Messages of one rank, the oldest first. */
-  private final class Shelf {
-    private final Map<String, Held> byId = new LinkedHashMap<>();
-    private long bytes;
-
-    void add(Held held) {
-      byId.put(held.id, held);
-      bytes += held.bytes;
-    }
-
-    @Nullable Held remove(String id) {
-      Held held = byId.remove(id);
-      bytes -= held == null ? 0 : held.bytes;
-      return held;
-    }
-
-    List<Held> removeIf(Predicate<Held> condition) {
-      List<Held> removed = byId.values().stream().filter(condition).toList();
-      removed.forEach(held -> remove(held.id));
-      return removed;
-    }
-
-    Held oldest() {
-      return byId.values().iterator().next();
-    }
-
-    boolean hasWaited(long nanos) {
-      return !byId.isEmpty() && nanoClock.getAsLong() - oldest().atNanos >= nanos;
-    }
-
-    boolean isOverfull() {
-      return byId.size() > MessageInbox.MAX_WAITING || (byId.size() > 1 && bytes > maxBytes);
-    }
-  }
+  private long activeNanos;
 
   /**
-   * Creates an empty inbox.
+   * Creates the view.
    *
-   * @param unhandled counts the messages that are given up
    * @param stalls told when a critical message has waited for {@link #STALL}, and when none has
    */
   HeldMessages(
-      long maxBytes,
+      MessageInbox inbox,
+      WaitingMessages messages,
       MessageInbox.Outcomes outcomes,
       LongSupplier nanoClock,
-      LongAdder unhandled,
       Consumer<Boolean> stalls) {
-    this.maxBytes = maxBytes;
+    this.inbox = inbox;
+    this.messages = messages;
     this.outcomes = outcomes;
     this.nanoClock = nanoClock;
-    this.unhandled = unhandled;
     this.stalls = stalls;
+    this.activeNanos = nanoClock.getAsLong() - ABSENT_NANOS;
   }
 
-  synchronized void add(MessageReceived message) {
-    put(message.priority() == Priority.CRITICAL ? critical : others, message, null);
-    while (others.isOverfull()) {
-      others.remove(others.oldest().id);
-      unhandled.increment();
+  /** Wakes the clients that wait, if there is a message for them. Call it with the lock. */
+  void wake() {
+    if (!waiters.isEmpty() && !peek(1).isEmpty()) {
+      activeNanos = nanoClock.getAsLong();
+      waiters.forEach(waiter -> waiter.complete(null));
+      waiters.clear();
     }
   }
 
-  /** Ignores a repetition: a message that arrives while this inbox opens is passed twice. */
-  synchronized void add(StoredMessages.Delivery delivery) {
-    if (delivery.message().number() > lastStoredNumber) {
-      lastStoredNumber = delivery.message().number();
-      put(stored, delivery.message(), delivery);
-    }
-  }
-
-  private void put(
-      Shelf shelf, MessageReceived message, StoredMessages.@Nullable Delivery delivery) {
-    added++;
-    shelf.add(new Held(run + "-" + added, message, delivery, nanoClock.getAsLong()));
-    waiters.forEach(waiter -> waiter.complete(null));
-    waiters.clear();
-  }
-
-  /** Drops what is too old, and reports a stall. Call this periodically. */
-  synchronized void expire(long deadlineNanos) {
-    stored.removeIf(Held::isOver);
-    long nowNanos = nanoClock.getAsLong();
-    List<Long> expired =
-        critical.removeIf(held -> nowNanos - held.sinceNanos >= deadlineNanos).stream()
-            .map(held -> held.message.number())
-            .toList();
-    if (!expired.isEmpty()) {
-      unhandled.add(expired.size());
-      outcomes.expired(expired);
-    }
-    boolean stalled = critical.hasWaited(STALL.toNanos()) || stored.hasWaited(STALL.toNanos());
+  /** Call it with the lock. */
+  void reportStall(boolean stalled) {
     if (stalled != reportedStall) {
       reportedStall = stalled;
       stalls.accept(stalled);
     }
   }
 
+  /** Returns the fresh messages up to a number, and the stored ones that a client has read. */
+  Unfinished unfinished(long last) {
+    Predicate<Waiting> isOwed =
+        each -> each.stored == null ? each.message.number() <= last : each.attempts > 0;
+    return () -> {
+      synchronized (inbox) {
+        return nanoClock.getAsLong() - activeNanos < ABSENT_NANOS && messages.peek(isOwed) != null;
+      }
+    };
+  }
+
   @Override
   public List<Entry> read(int limit) {
-    return list(limit, held -> held.read(nanoClock.getAsLong()));
+    return list(limit, this::begin);
+  }
+
+  /** Returns whether a client may act on a message. From then on, a cancel cannot be confirmed. */
+  private boolean begin(Waiting waiting) {
+    activeNanos = nanoClock.getAsLong();
+    if (waiting.attempts++ == 0) {
+      waiting.sinceNanos = activeNanos;
+    } else {
+      messages.endTurn(waiting); // The client may be failing on it.
+    }
+    return waiting.stored == null || waiting.stored.begin();
   }
 
   @Override
   public List<Entry> peek(int limit) {
-    return list(limit, held -> !held.isOver());
+    return list(limit, any -> true);
   }
 
-  private synchronized List<Entry> list(int limit, Predicate<Held> shown) {
+  private List<Entry> list(int limit, Predicate<Waiting> shown) {
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
-    Iterator<Held> first = critical.byId.values().iterator();
-    Iterator<Held> backlog = stored.byId.values().iterator();
-    Iterator<Held> fresh = others.byId.values().iterator();
-    boolean freshTurn = storedWasDeletedLast;
-    while (entries.size() < limit
-        && bytes < MAX_READ_BYTES
-        && (first.hasNext() || backlog.hasNext() || fresh.hasNext())) {
-      Held held;
-      if (first.hasNext()) {
-        held = first.next();
-      } else {
-        held = !backlog.hasNext() || (freshTurn && fresh.hasNext()) ? fresh.next() : backlog.next();
-        freshTurn = !freshTurn;
-      }
-      Entry entry = held.toEntry();
-      if (shown.test(held)) {
-        entries.add(entry);
-        bytes += held.bytes;
+    synchronized (inbox) {
+      for (Waiting each : messages.list(limit, next -> inbox.mayStart(next) && !next.isOver())) {
+        Entry entry =
+            new Entry(
+                prefix + each.message.number(),
+                each.message,
+                each.attempts > 0,
+                each.stored == null ? null : each.stored.remaining());
+        if (bytes < MAX_READ_BYTES && shown.test(each)) {
+          entries.add(entry);
+          bytes += BufferMemory.bytes(each.message);
+        }
       }
     }
     return entries;
   }
 
   @Override
-  public synchronized CompletableFuture<Void> filled() {
-    if (!peek(1).isEmpty()) {
-      return CompletableFuture.completedFuture(null);
+  public CompletableFuture<Void> filled() {
+    synchronized (inbox) {
+      if (!peek(1).isEmpty()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      CompletableFuture<Void> waiter = new CompletableFuture<>();
+      waiters.removeIf(CompletableFuture::isDone);
+      waiters.add(waiter);
+      return waiter;
     }
-    CompletableFuture<Void> waiter = new CompletableFuture<>();
-    waiters.removeIf(CompletableFuture::isDone);
-    waiters.add(waiter);
-    return waiter;
   }
 
   @Override
-  public synchronized boolean delete(String id) {
-    Held held = critical.remove(id);
-    if (held != null) {
-      outcomes.handled(List.of(held.message.number()));
+  public boolean delete(String id) {
+    synchronized (inbox) {
+      Waiting waiting = find(id);
+      if (waiting == null) {
+        return false;
+      }
+      activeNanos = nanoClock.getAsLong();
+      messages.take(waiting);
+      if (waiting.stored != null) {
+        return waiting.stored.handled();
+      } else if (waiting.isCritical()) {
+        outcomes.handled(List.of(waiting.message.number()));
+      }
       return true;
     }
-    held = stored.remove(id);
-    storedWasDeletedLast = held != null;
-    if (held != null && held.delivery != null) {
-      return held.delivery.handled();
+  }
+
+  private @Nullable Waiting find(String id) {
+    try {
+      return id.startsWith(prefix)
+          ? messages.listed(Long.parseLong(id.substring(prefix.length())))
+          : null;
+    } catch (NumberFormatException e) {
+      return null;
     }
-    return others.remove(id) != null;
   }
 }

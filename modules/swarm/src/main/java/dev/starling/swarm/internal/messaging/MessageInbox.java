@@ -6,65 +6,83 @@ import dev.starling.core.message.StoredMessage;
 import dev.starling.core.outbox.Handlers;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.Subscription;
-import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.events.FailureLog;
-import dev.starling.swarm.internal.events.SerialQueue;
+import dev.starling.swarm.internal.events.SerialRunner;
 import dev.starling.swarm.internal.events.Subscriptions;
+import dev.starling.swarm.internal.events.Unfinished;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers received messages to the handlers: one at a time, critical messages first.
+ * Delivers received messages to the handlers, one at a time and in the order of {@link
+ * WaitingMessages}, and decides which of them are confirmed.
  *
  * <p>Critical messages need no bound here, because a sender pauses when too many of its messages
  * are unhandled. They also wait if there is no handler. Other messages are dropped if the queue is
  * full or there is no handler.
  */
-public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
+public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   static final int MAX_WAITING = 10_000;
-  private static final int ACK_BATCH_SIZE = 64;
-  private static final long LONG_RUN_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long FIRST_PAUSE_MILLIS = 100;
+  private static final long LONGEST_PAUSE_MILLIS = 30_000;
 
   private static final Logger LOG = BackgroundLogger.of("dev.starling.messages");
 
   public final Subscriptions subscriptions = new Subscriptions();
 
   private final Outcomes outcomes;
-  private final long maxHeldBytes;
+  private final Host host;
+  private final long maxBytes;
   private final long maxWaitNanos;
   private final LongSupplier nanoClock;
   private final LongAdder unhandled = new LongAdder();
   private final FailureLog failures = new FailureLog(LOG, Level.WARNING, System::nanoTime);
-  private List<Handler> handlers = List.of();
+  private final WaitingMessages messages = new WaitingMessages();
+  private final Predicate<Waiting> mayStart = this::mayStart;
+  private final Acknowledgements acknowledgements;
+  private MessageHandlers handlers = new MessageHandlers(List.of(), failures);
 
-  /** The handlers of the message that was taken last. */
-  private List<Handler> current = List.of();
+  /** Takes all messages in place of the handlers, once it is opened. */
+  private @Nullable HeldMessages held;
 
-  /** The critical messages that are handled and not acknowledged. Only for the present run. */
-  private final List<Long> done = new ArrayList<>();
+  /** Written only with the lock. */
+  private volatile Phase phase = Phase.SERVING;
 
-  /** The message that handlers are working on, or null. */
-  private volatile @Nullable Started started;
+  private @Nullable Run current;
+  private @Nullable Run reported;
 
-  private volatile @Nullable Started reported;
+  /** The numbers of the newest fresh message, and of the last one that may start. */
+  private long newest = -1;
 
-  /** Takes all messages in place of this queue, once it is opened. */
-  private volatile @Nullable HeldMessages held;
+  private long last = Long.MAX_VALUE;
 
-  private @Nullable StoredMessages stored;
+  /** Whether handlers have got messages that were waiting for the whole program. */
+  private boolean tookBacklog;
+
+  private boolean warnedOfLateHandler;
 
   /** Only for the thread that adds messages. */
   private boolean wakeScheduled;
+
+  private enum Phase {
+    /** The program is still registering its handlers, so stored messages wait. */
+    STARTING,
+    SERVING,
+    /** Stored messages wait. A handler may fail because of the stop, so that confirms nothing. */
+    STOPPING,
+    /** The program's calls fail, so not even a handler that returns confirms its message. */
+    ENDED
+  }
 
   /** Receives the outcome of critical messages, given by their numbers. */
   public interface Outcomes {
@@ -75,24 +93,31 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
     void expired(List<Long> numbers);
   }
 
-  /** A message in the queue. Only a critical one has a time, and only the others have a size. */
-  record Waiting(
-      MessageReceived message, long bytes, long atNanos, StoredMessages.@Nullable Delivery stored)
-      implements Item {
-    Waiting(MessageReceived message, long bytes, long atNanos) {
-      this(message, bytes, atNanos, null);
-    }
+  /** Runs a short task later, unless the node has ended. */
+  public interface Timer {
+    void after(Duration delay, Runnable task);
   }
 
-  private record Started(String from, long atNanos) {}
+  /** What the inbox needs of its real or simulated node. */
+  public record Host(Timer timer, InboxProblems problems, boolean redeliverOnFailure) {}
 
-  /** Compared by identity, since the same action may be subscribed twice. */
-  private static final class Handler {
-    final Consumer<? super MessageReceived> action;
+  /** One call of the handlers. */
+  record Run(Waiting waiting, MessageHandlers handlers, long atNanos) {}
 
-    Handler(Consumer<? super MessageReceived> action) {
-      this.action = action;
-    }
+  /** Creates an inbox outside of a node, which has no timer and reports no problems. */
+  MessageInbox(
+      Executor executor,
+      long maxBytes,
+      Outcomes outcomes,
+      Duration maxWait,
+      LongSupplier nanoClock) {
+    this(
+        executor,
+        maxBytes,
+        outcomes,
+        maxWait,
+        nanoClock,
+        new Host((delay, task) -> {}, new InboxProblems(input -> {}), false));
   }
 
   /**
@@ -106,12 +131,15 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
       long maxBytes,
       Outcomes outcomes,
       Duration maxWait,
-      LongSupplier nanoClock) {
-    super(executor, MAX_WAITING, maxBytes);
+      LongSupplier nanoClock,
+      Host host) {
+    super(executor);
     this.outcomes = outcomes;
-    this.maxHeldBytes = maxBytes;
+    this.maxBytes = maxBytes;
     this.maxWaitNanos = maxWait.toNanos();
     this.nanoClock = nanoClock;
+    this.host = host;
+    this.acknowledgements = new Acknowledgements(outcomes, host.timer());
   }
 
   /** Returns how many messages were lost because handlers were too slow or absent. */
@@ -125,35 +153,29 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
   }
 
   Subscription subscribe(Consumer<? super MessageReceived> action) {
-    Handler handler = new Handler(action);
-    expire();
+    // A new object, since the same action may be subscribed twice.
+    Consumer<MessageReceived> handler = message -> action.accept(message);
+    dropOld();
     synchronized (this) {
-      List<Handler> more = new ArrayList<>(handlers);
-      more.add(handler);
-      handlers = List.copyOf(more);
+      warnOfLateHandler();
+      handlers = handlers.with(handler);
       warnOfIdleHandlers();
     }
     wake();
     return subscriptions.add(() -> remove(handler));
   }
 
-  private synchronized void remove(Handler handler) {
-    handlers = handlers.stream().filter(other -> other != handler).toList();
+  private synchronized void remove(Consumer<MessageReceived> handler) {
+    handlers = handlers.without(handler);
   }
 
-  /** Passes the waiting critical messages, and all that come later, to an inbox for clients. */
+  /** Lets clients take all messages from now on, also those that wait. */
   synchronized HeldMessages hold(Consumer<Boolean> stalls) {
-    if (held != null) {
-      return held;
+    if (held == null) {
+      held = new HeldMessages(this, messages, outcomes, nanoClock, stalls);
+      warnOfIdleHandlers();
     }
-    HeldMessages opened = new HeldMessages(maxHeldBytes, outcomes, nanoClock, unhandled, stalls);
-    dropUrgentWhile(any -> true).forEach(waiting -> opened.add(waiting.message()));
-    if (stored != null) {
-      stored.all().forEach(opened::add);
-    }
-    held = opened;
-    warnOfIdleHandlers();
-    return opened;
+    return held;
   }
 
   private void warnOfIdleHandlers() {
@@ -164,34 +186,49 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
     }
   }
 
+  private void warnOfLateHandler() {
+    if (tookBacklog && !handlers.isEmpty() && !warnedOfLateHandler) {
+      warnedOfLateHandler = true;
+      LOG.log(
+          Level.WARNING,
+          "a handler is added with onMessage after others have confirmed messages, which it will"
+              + " not get; if it needs them all, register one handler that calls both");
+    }
+  }
+
   /**
-   * Returns where the core puts the messages of outboxes. They rank below other critical ones.
+   * Returns where the core puts the messages of outboxes.
    *
-   * @param arrivals runs what follows an arrival, at once or after the input
+   * @param arrivals runs what follows an arrival or a withdrawal, at once or after the input
    */
-  public synchronized Handlers takeStored(
+  public Handlers takeStored(
       LongSupplier clock,
       Executor arrivals,
       BiConsumer<MessageReceived, StoredMessage.Verdict> verdicts) {
-    stored =
-        new StoredMessages(clock, verdicts, next -> arrivals.execute(() -> handleArrival(next)));
-    return stored;
+    return new StoredMessages(
+        clock,
+        (message, verdict) -> {
+          verdicts.accept(message, verdict);
+          host.problems().concluded(message);
+          if (verdict == StoredMessage.Verdict.UNSURE) {
+            arrivals.execute(() -> change(() -> {})); // Later ones may have waited for its pause.
+          }
+        },
+        next -> {
+          Waiting waiting = new Waiting(next.message(), next, nanoClock.getAsLong());
+          arrivals.execute(() -> change(() -> messages.add(waiting)));
+        });
   }
 
-  private void handleArrival(StoredMessages.Delivery delivery) {
+  /** Makes a change after which a message may be able to start. */
+  private void change(Runnable withLock) {
     synchronized (this) {
-      // A run that is ending has either seen the message, or has ended by now.
+      withLock.run();
       if (held != null) {
-        held.add(delivery);
+        held.wake();
       }
     }
     wake();
-  }
-
-  @Override
-  protected @Nullable Waiting waitingElsewhere() {
-    StoredMessages.Delivery next = stored == null || held != null ? null : stored.first();
-    return next == null ? null : new Waiting(next.message(), 0, 0, next);
   }
 
   /** Adds a received message. */
@@ -207,15 +244,7 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
    *     few messages. Other messages do not wait for it, because their queue could overflow
    */
   public void add(MessageReceived message, Executor afterRow) {
-    synchronized (this) {
-      if (held != null) {
-        held.add(message);
-      } else if (message.priority() == Priority.CRITICAL) {
-        forceUrgent(new Waiting(message, 0, nanoClock.getAsLong()));
-      } else if (!offerToHandlers(new Waiting(message, BufferMemory.bytes(message), 0))) {
-        unhandled.increment();
-      }
-    }
+    addFresh(new Waiting(message, null, nanoClock.getAsLong()));
     if (message.priority() != Priority.CRITICAL) {
       wake();
     } else if (!wakeScheduled) {
@@ -229,102 +258,215 @@ public final class MessageInbox extends SerialQueue<MessageInbox.Waiting> {
     }
   }
 
-  private synchronized boolean offerToHandlers(Waiting waiting) {
-    return !isPaused() && offer(waiting);
+  private synchronized void addFresh(Waiting waiting) {
+    newest = waiting.message.number();
+    if (waiting.isCritical()) {
+      messages.add(waiting);
+    } else if (hasReceiver()) {
+      messages.add(waiting);
+      unhandled.add(messages.trim(MAX_WAITING, maxBytes, held != null));
+    } else {
+      unhandled.increment();
+    }
+    if (held != null) {
+      held.wake();
+    }
+  }
+
+  private boolean hasReceiver() {
+    return held != null || !handlers.isEmpty();
+  }
+
+  private boolean runsHandlers() {
+    return held == null && !handlers.isEmpty();
+  }
+
+  /** Drops what has waited too long, and reports what holds messages up. Call this periodically. */
+  public synchronized void expire() {
+    dropOld();
+    long nowNanos = nanoClock.getAsLong();
+    long longAgoNanos = nowNanos - HeldMessages.STALL.toNanos();
+    boolean waitsLong =
+        messages.peek(each -> each.isCritical() && each.atNanos() - longAgoNanos <= 0) != null;
+    String stall = null;
+    if (held != null) {
+      held.reportStall(waitsLong);
+    } else if (current != null && current.atNanos() - longAgoNanos <= 0) {
+      stall = reportLongRun(current);
+    } else if (waitsLong && phase == Phase.STARTING) {
+      stall = "critical messages wait until the application has started";
+    } else if (waitsLong && handlers.isEmpty() && phase == Phase.SERVING) {
+      stall = "critical messages wait for a handler; register one with comms().onMessage";
+    }
+    host.problems().stalled(stall);
+    Set<String> flooders = messages.findFlooders(nowNanos);
+    if (hasReceiver() && stall == null) {
+      host.problems().flooded(flooders, "messages");
+    }
+  }
+
+  private String reportLongRun(Run run) {
+    String text =
+        "a message handler has been busy with a message from %s for %s s; no other message is handled until it returns"
+            .formatted(run.waiting().from(), HeldMessages.STALL.toSeconds());
+    if (!run.equals(reported)) {
+      reported = run;
+      LOG.log(Level.WARNING, text);
+    }
+    return text;
   }
 
   /**
-   * If there is no handler, drops critical messages that have waited too long for one, and all
-   * others that the last handler left behind. Also logs if a handler does not return. Call this
-   * periodically.
+   * Unless handlers will get them, drops the fresh critical messages that have waited too long, and
+   * all others that the last handler left behind.
    */
-  public void expire() {
-    reportLongRun();
-    if (held != null) {
-      held.expire(maxWaitNanos);
+  private synchronized void dropOld() {
+    messages.removeEnded();
+    if (runsHandlers()) {
+      return;
     }
-    List<Waiting> expired = List.of();
-    synchronized (this) {
-      if (isPaused()) {
-        expired = dropUrgentWhile(old -> nanoClock.getAsLong() - old.atNanos() >= maxWaitNanos);
-        unhandled.add(size() + expired.size());
-        clear();
-      }
-    }
+    long nowNanos = nanoClock.getAsLong();
+    List<Waiting> dropped =
+        messages.removeFresh(
+            each -> each.isCritical() ? nowNanos - each.sinceNanos >= maxWaitNanos : held == null);
+    unhandled.add(dropped.size());
+    List<Long> expired =
+        dropped.stream().filter(Waiting::isCritical).map(old -> old.message.number()).toList();
     if (!expired.isEmpty()) {
-      outcomes.expired(expired.stream().map(old -> old.message().number()).toList());
+      outcomes.expired(expired);
     }
   }
 
-  private void reportLongRun() {
-    Started run = started;
-    if (run != null
-        && !run.equals(reported)
-        && nanoClock.getAsLong() - run.atNanos() >= LONG_RUN_NANOS) {
-      reported = run;
-      LOG.log(
-          Level.WARNING,
-          "a message handler has been busy with a message from {0} for {1} s; no other message is"
-              + " handled until it returns",
-          run.from(),
-          TimeUnit.NANOSECONDS.toSeconds(LONG_RUN_NANOS));
+  /** Lets stored messages wait while the program registers its handlers, or ends that. */
+  public void setStarting(boolean starting) {
+    change(
+        () -> {
+          if (!isStopping()) {
+            phase = starting ? Phase.STARTING : Phase.SERVING;
+          }
+        });
+  }
+
+  private boolean isStopping() {
+    return phase.compareTo(Phase.STOPPING) >= 0;
+  }
+
+  /** No further stored message starts. Their senders keep them for the next process. */
+  public synchronized void beginStop() {
+    if (!isStopping()) {
+      phase = Phase.STOPPING;
     }
   }
 
-  @Override
-  protected boolean isPaused() {
-    return handlers.isEmpty();
+  /** Messages that arrive from now on do not start. */
+  public synchronized void refuseLater() {
+    last = Math.min(last, newest);
   }
 
-  @Override
-  protected void taken(Waiting waiting) {
-    current = handlers;
-  }
-
-  /** First acknowledges handled messages if this one is not critical. */
-  @Override
-  protected void handle(Waiting waiting) {
-    MessageReceived message = waiting.message();
-    boolean critical = message.priority() == Priority.CRITICAL && waiting.stored() == null;
-    if (!critical || done.size() >= ACK_BATCH_SIZE) {
-      acknowledge();
+  /** Returns the fresh messages that have arrived until now, and a stored one that has started. */
+  public synchronized Unfinished unfinished() {
+    long upTo = Math.min(last, newest);
+    Predicate<Waiting> isOwed = each -> each.stored == null && each.message.number() <= upTo;
+    if (held != null) {
+      return held.unfinished(upTo);
     }
-    if (waiting.stored() == null) {
-      callAll(message);
+    return unfinishedWhile(
+        () ->
+            (current != null
+                    && (current.waiting().stored != null || isOwed.test(current.waiting())))
+                || messages.peek(isOwed) != null);
+  }
+
+  /** Returns the message that handlers have, for as long as they have had it less than a time. */
+  public Unfinished running(Duration patience) {
+    return unfinishedWhile(
+        () -> current != null && nanoClock.getAsLong() - current.atNanos() < patience.toNanos());
+  }
+
+  /** Confirms what was handled, and nothing after it. Returns how many fresh messages are left. */
+  public int end() {
+    int left;
+    synchronized (this) {
+      phase = Phase.ENDED;
+      last = Long.MIN_VALUE;
+      left = messages.removeFresh(any -> true).size();
+    }
+    unhandled.add(left);
+    acknowledgements.flush();
+    return left;
+  }
+
+  /** Call it with the lock. */
+  boolean mayStart(Waiting waiting) {
+    return waiting.stored == null
+        ? waiting.message.number() <= last
+        : phase == Phase.SERVING && (!waiting.pauses || waiting.isOver());
+  }
+
+  @Override
+  protected boolean hasNext() {
+    return runsHandlers() && messages.peek(mayStart) != null;
+  }
+
+  @Override
+  protected @Nullable Run next() {
+    Waiting waiting = runsHandlers() ? messages.peek(mayStart) : null;
+    current = null;
+    if (waiting != null) {
+      messages.take(waiting);
+      tookBacklog |= waiting.stored != null || (phase == Phase.STARTING && waiting.isCritical());
+      current = new Run(waiting, handlers, nanoClock.getAsLong());
+    }
+    return current;
+  }
+
+  @Override
+  protected void handle(Run run) {
+    Waiting waiting = run.waiting();
+    StoredMessages.Delivery stored = waiting.stored;
+    if (stored != null && !stored.start()) {
+      return;
+    }
+    if (stored == null && waiting.isCritical()) {
+      acknowledgements.flushSoon();
     } else {
-      waiting.stored().run(() -> callAll(message));
+      acknowledgements.flush();
     }
-    if (critical) {
-      done.add(message.number());
+    Throwable thrown = run.handlers().call(waiting.forHandlers());
+    if (!waiting.isCritical() || phase == Phase.ENDED || (thrown != null && isStopping())) {
+      return;
     }
+    if (thrown != null && stored != null && host.redeliverOnFailure()) {
+      retry(waiting, thrown);
+      stored.failed();
+      return;
+    }
+    if (thrown != null) {
+      host.problems().failed(waiting.message, thrown);
+    }
+    if (stored != null) {
+      stored.handled();
+    } else {
+      acknowledgements.add(waiting.message.number());
+    }
+  }
+
+  private void retry(Waiting waiting, Throwable thrown) {
+    long before;
+    synchronized (this) {
+      before = waiting.attempts++;
+      waiting.pauses = true;
+      messages.putBack(waiting);
+    }
+    if (before > 0) {
+      host.problems().retrying(waiting.message, thrown);
+    }
+    long millis = Math.min(FIRST_PAUSE_MILLIS << Math.min(before, 16), LONGEST_PAUSE_MILLIS);
+    host.timer().after(Duration.ofMillis(millis), () -> change(() -> waiting.pauses = false));
   }
 
   @Override
   protected void drained() {
-    acknowledge();
-  }
-
-  private void acknowledge() {
-    if (!done.isEmpty()) {
-      outcomes.handled(List.copyOf(done));
-      done.clear();
-    }
-  }
-
-  private void callAll(MessageReceived message) {
-    started = new Started(message.from(), nanoClock.getAsLong());
-    for (Handler handler : current) {
-      call(handler, message);
-    }
-    started = null;
-  }
-
-  private void call(Handler handler, MessageReceived message) {
-    try {
-      handler.action.accept(message);
-    } catch (Throwable t) {
-      failures.record(
-          "a message handler threw an exception for a message from " + message.from(), t);
-    }
+    acknowledgements.flush();
   }
 }

@@ -4,14 +4,12 @@ import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.message.StoredMessage.Verdict;
 import dev.starling.core.outbox.Handlers;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Received messages of outboxes that wait for handlers. Here it is decided whether a handler starts
@@ -22,12 +20,12 @@ public final class StoredMessages implements Handlers {
   private final BiConsumer<MessageReceived, Verdict> verdicts;
   private final Consumer<Delivery> arrivals;
 
-  /** Those without a verdict, by the number of their event and in its order. */
-  private final Map<Long, Delivery> open = new LinkedHashMap<>();
+  /** Those without a verdict, by the number of their event. */
+  private final Map<Long, Delivery> open = new HashMap<>();
 
   private enum Phase {
     WAITING,
-    /** A client has read it, and may or may not act on it. */
+    /** A client has read it, or a handler has failed on it. It may have had its effect. */
     SHOWN,
     /** Handlers have it, and will return. */
     RUNNING,
@@ -54,6 +52,7 @@ public final class StoredMessages implements Handlers {
     private final MessageReceived message;
     private final long deadlineNanos;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
+    private volatile boolean withdrawn;
 
     private Delivery(MessageReceived message, long deadlineNanos) {
       this.message = message;
@@ -66,7 +65,7 @@ public final class StoredMessages implements Handlers {
 
     /** Returns whether it was handled or withdrawn, or its lifetime has ended. */
     public boolean isOver() {
-      return phase.get() == Phase.OVER || nanoClock.getAsLong() - deadlineNanos >= 0;
+      return withdrawn || phase.get() == Phase.OVER || nanoClock.getAsLong() - deadlineNanos >= 0;
     }
 
     /** Returns whether a client may read it, once more or for the first time. */
@@ -89,17 +88,28 @@ public final class StoredMessages implements Handlers {
       return wasOpen;
     }
 
-    /** Runs the handlers, unless it is over. */
-    void run(Runnable handlers) {
-      if (!isOver() && phase.compareAndSet(Phase.WAITING, Phase.RUNNING)) {
-        handlers.run();
-        handled();
-      } else {
+    /** Returns whether handlers may run. Then {@link #handled} or {@link #failed} follows. */
+    boolean start() {
+      boolean starts =
+          !isOver()
+              && (phase.compareAndSet(Phase.WAITING, Phase.RUNNING)
+                  || phase.compareAndSet(Phase.SHOWN, Phase.RUNNING));
+      if (!starts) {
+        withdraw();
+      }
+      return starts;
+    }
+
+    /** It stays without a verdict, unless it was withdrawn while the handlers ran. */
+    void failed() {
+      phase.set(Phase.SHOWN);
+      if (withdrawn) {
         withdraw();
       }
     }
 
     private void withdraw() {
+      withdrawn = true;
       if (phase.compareAndSet(Phase.WAITING, Phase.OVER)) {
         report(Verdict.SKIPPED);
       } else if (phase.compareAndSet(Phase.SHOWN, Phase.OVER)) {
@@ -132,20 +142,6 @@ public final class StoredMessages implements Handlers {
     }
     if (delivery != null) {
       delivery.withdraw();
-    }
-  }
-
-  /** Returns the oldest message without a verdict; null if there is none. */
-  @Nullable Delivery first() {
-    synchronized (open) {
-      return open.isEmpty() ? null : open.values().iterator().next();
-    }
-  }
-
-  /** Returns all messages without a verdict, the oldest first. */
-  List<Delivery> all() {
-    synchronized (open) {
-      return List.copyOf(open.values());
     }
   }
 }

@@ -6,17 +6,27 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicEvent.Cause;
-import dev.starling.swarm.internal.events.SerialQueue;
+import dev.starling.swarm.internal.events.SerialRunner;
+import dev.starling.swarm.internal.events.Turns;
+import dev.starling.swarm.internal.events.Unfinished;
 import dev.starling.swarm.internal.notes.RecordNotes;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that wait for one subscriber, with the gaps between them. Thread-safe. */
+/**
+ * The messages that wait for one subscriber, with the gaps between them. Critical ones come first,
+ * and publishers take turns. A gap of an unknown publisher keeps its place among all messages,
+ * because a subscriber that recovers from it must get no older one afterwards. Thread-safe.
+ */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
-final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
+final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   static final int MAX_WAITING = 100_000;
 
   /** A queue holds this many bytes, however much the others hold. */
@@ -25,19 +35,29 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
   /** Estimated size of a waiting message without its value. */
   private static final int MESSAGE_BYTES = 64;
 
+  /** In a full queue, a publisher may hold one of so many parts of the reserve that is left. */
+  private static final int RESERVE_PARTS = 8;
+
   final String topic;
   private final Codec<T> codec;
   private final Consumer<? super TopicEvent<T>> listener;
   private final TopicHub hub;
   private volatile boolean closed;
 
-  /** The number of messages in the queue. */
-  private int messages;
+  private final Turns<Entry> critical = new Turns<>();
+  private final Turns<Entry> others = new Turns<>();
+  private final Deque<Entry> commonGaps = new ArrayDeque<>(0);
+  private final Predicate<Entry> isBeforeGap =
+      entry -> commonGaps.isEmpty() || entry.number < commonGaps.element().number;
+  private long entries;
+  private @Nullable Entry current;
+
+  /** Whether the current entry should end its turn after one value. */
+  private volatile boolean contended;
 
   /** Messages that arrived together, with their size. All queues of their topic share them. */
   record Waiting(
-      String from, @Nullable String via, Priority priority, List<Value> values, long bytes)
-      implements Item {
+      String from, @Nullable String via, Priority priority, List<Value> values, long bytes) {
     static Waiting of(String from, @Nullable String via, Priority priority, List<Value> values) {
       long bytes = 0;
       for (Value value : values) {
@@ -47,17 +67,48 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
     }
   }
 
-  /** All messages that were missed in a row. Changed only while it is in the queue. */
-  private static final class Gap implements Item {
+  /** The rest of a batch, or a gap: all messages that were missed in a row. */
+  static final class Entry implements Turns.Item {
+    final long number;
+    final String from;
+    final long atNanos = System.nanoTime();
+
+    /** Null for a gap. */
+    final @Nullable Waiting batch;
+
+    /** The index of the next value. Changed only outside of the queue, and the rest only in it. */
+    int index;
+
     long slow;
     long lost;
 
     /** Why further ones may be missing; null if the counts are complete. */
     @Nullable String doubt;
 
+    Entry(long number, String from, @Nullable Waiting batch) {
+      this.number = number;
+      this.from = from;
+      this.batch = batch;
+    }
+
+    @Override
+    public String from() {
+      return from;
+    }
+
+    @Override
+    public long atNanos() {
+      return atNanos;
+    }
+
     @Override
     public long bytes() {
-      return 0;
+      return batch == null ? 0 : batch.bytes();
+    }
+
+    @Override
+    public int messages() {
+      return batch == null ? 0 : batch.values().size() - index;
     }
   }
 
@@ -67,7 +118,7 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
       Consumer<? super TopicEvent<T>> listener,
       Executor executor,
       TopicHub hub) {
-    super(executor, MAX_WAITING, Long.MAX_VALUE);
+    super(executor);
     this.topic = topic;
     this.codec = codec;
     this.listener = listener;
@@ -90,21 +141,41 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
       return false;
     }
     int count = batch.values().size();
-    if (messages + count > MAX_WAITING || bytes() >= Math.max(OWN_BYTES, hub.freeBytes.get())) {
-      gap().slow += count;
+    Turns<Entry> rank = rankOf(batch);
+    if (!hasRoom(rank, batch.from(), count)) {
+      gapOf(rank, batch.from()).slow += count;
       hub.count(Cause.SLOW, count);
       return false;
     }
-    force(batch);
-    messages += count;
+    rank.add(new Entry(++entries, batch.from(), batch));
     hub.freeBytes.addAndGet(-batch.bytes());
+    updateContended();
     return true;
+  }
+
+  private Turns<Entry> rankOf(Waiting batch) {
+    return batch.priority() == Priority.CRITICAL ? critical : others;
+  }
+
+  /** Beyond the limits lies a reserve of the same size, for publishers that hold little. */
+  private boolean hasRoom(Turns<Entry> rank, String from, int count) {
+    long maxBytes = Math.max(OWN_BYTES, hub.freeBytes.get());
+    return (rank.messages() + count <= MAX_WAITING && rank.bytes() < maxBytes)
+        || (rank.messagesOf(from) + count <= (2 * MAX_WAITING - rank.messages()) / RESERVE_PARTS
+            && rank.bytesOf(from) < (2 * maxBytes - rank.bytes()) / RESERVE_PARTS);
+  }
+
+  private void updateContended() {
+    Waiting batch = current == null ? null : current.batch;
+    contended =
+        batch != null
+            && critical.messages() + others.messages() > rankOf(batch).messagesOf(batch.from());
   }
 
   void lost(long count) {
     synchronized (this) {
       if (!closed) {
-        gap().lost += count;
+        commonGap().lost += count;
         hub.count(Cause.LOST, count);
       }
     }
@@ -114,45 +185,99 @@ final class SubscriberQueue<T> extends SerialQueue<SerialQueue.Item> {
   void mayHaveMissed(String why) {
     synchronized (this) {
       if (!closed) {
-        gap().doubt = why;
+        commonGap().doubt = why;
       }
     }
     wake();
   }
 
-  private Gap gap() {
-    if (last() instanceof Gap last) {
-      return last;
+  private Entry gapOf(Turns<Entry> rank, String from) {
+    Entry last = rank.last(from);
+    if (last == null) {
+      return commonGap(); // One for each publisher would have no bound.
+    } else if (last.batch != null) {
+      last = new Entry(++entries, from, null);
+      rank.add(last);
     }
-    Gap gap = new Gap();
-    force(gap);
-    return gap;
+    return last;
+  }
+
+  private Entry commonGap() {
+    if (commonGaps.isEmpty() || commonGaps.getLast().number != entries) {
+      commonGaps.add(new Entry(++entries, "", null));
+    }
+    return commonGaps.getLast();
   }
 
   synchronized void close() {
     closed = true;
-    hub.freeBytes.addAndGet(bytes());
-    clear();
+    hub.freeBytes.addAndGet(critical.bytes() + others.bytes());
+    critical.clear();
+    others.clear();
+    commonGaps.clear();
+  }
+
+  synchronized void addFlooders(Set<String> flooders) {
+    critical.addFlooders(System.nanoTime(), flooders);
+    others.addFlooders(System.nanoTime(), flooders);
+  }
+
+  /** Returns the messages that have arrived until now. */
+  synchronized Unfinished unfinished() {
+    long upTo = entries;
+    Predicate<Entry> isOwed = entry -> entry.number <= upTo;
+    return unfinishedWhile(
+        () ->
+            (current != null && isOwed.test(current))
+                || critical.peek(isOwed) != null
+                || others.peek(isOwed) != null);
   }
 
   @Override
-  protected void taken(Item item) {
-    hub.freeBytes.addAndGet(item.bytes());
-    messages -= item instanceof Waiting batch ? batch.values().size() : 0;
+  protected boolean hasNext() {
+    return !commonGaps.isEmpty()
+        || critical.peek(isBeforeGap) != null
+        || others.peek(isBeforeGap) != null;
   }
 
   @Override
-  protected void handle(Item item) {
-    if (item instanceof Waiting batch) {
-      for (int i = 0; i < batch.values().size() && !closed; i++) {
-        deliver(batch, batch.values().get(i));
+  protected @Nullable Entry next() {
+    if (!closed && current != null && current.batch != null && current.messages() > 0) {
+      Turns<Entry> rank = rankOf(current.batch);
+      rank.putBack(current);
+      rank.endTurn(current.from);
+      hub.freeBytes.addAndGet(-current.bytes());
+    }
+    Entry next = takeFrom(critical);
+    next = next != null ? next : takeFrom(others);
+    current = next != null ? next : commonGaps.poll();
+    updateContended();
+    return current;
+  }
+
+  private @Nullable Entry takeFrom(Turns<Entry> rank) {
+    Entry entry = rank.peek(isBeforeGap);
+    if (entry != null) {
+      rank.remove(entry);
+      rank.endTurn(entry.from);
+      hub.freeBytes.addAndGet(entry.bytes());
+    }
+    return entry;
+  }
+
+  @Override
+  protected void handle(Entry entry) {
+    Waiting batch = entry.batch;
+    if (batch == null) {
+      miss(entry.lost, Cause.LOST, "dropped by their publisher's node, or lost on the way");
+      miss(entry.slow, Cause.SLOW, "the subscriber is too slow, and its queue was full");
+      if (entry.doubt != null) {
+        report(0, Cause.LOST, entry.doubt);
       }
-    } else if (item instanceof Gap gap) {
-      miss(gap.lost, Cause.LOST, "dropped by their publisher's node, or lost on the way");
-      miss(gap.slow, Cause.SLOW, "the subscriber is too slow, and its queue was full");
-      if (gap.doubt != null) {
-        report(0, Cause.LOST, gap.doubt);
-      }
+      return;
+    }
+    for (boolean goesOn = true; goesOn && entry.messages() > 0; goesOn = !closed && !contended) {
+      deliver(batch, batch.values().get(entry.index++));
     }
   }
 

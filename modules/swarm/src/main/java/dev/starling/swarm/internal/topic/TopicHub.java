@@ -17,12 +17,15 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The subscribers of one process, their labels, and the counters of its topics. Thread-safe. */
@@ -170,6 +173,18 @@ public final class TopicHub implements TopicManager.Subscribers {
           gap.count(),
           gap.detail());
     }
+  }
+
+  /** Tells of each topic which publishers are faster than one of its subscribers. */
+  public void findFlooders(BiConsumer<String, Set<String>> found) {
+    queues.forEach(
+        (topic, all) -> {
+          Set<String> flooders = new HashSet<>();
+          all.forEach(queue -> queue.addFlooders(flooders));
+          if (!flooders.isEmpty()) {
+            found.accept(topic, flooders);
+          }
+        });
   }
 
   /** Waits until the published messages have left for the healthy links. */

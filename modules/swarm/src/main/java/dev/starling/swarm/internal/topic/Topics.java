@@ -23,6 +23,7 @@ import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicException;
 import dev.starling.swarm.TopicException.Reason;
 import dev.starling.swarm.TopicSubscription;
+import dev.starling.swarm.internal.events.Unfinished;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.Lifetime;
@@ -277,12 +278,27 @@ public final class Topics {
     queues.stream().filter(queue -> !kept.test(queue.topic)).forEach(hub::detach);
   }
 
+  /** Takes no further messages for a subscription, and returns those that it has. */
+  public Unfinished detach(Subscription subscription) {
+    if (subscription instanceof Opened opened) {
+      hub.detach(opened.queue());
+      return opened.queue().unfinished();
+    }
+    return () -> false;
+  }
+
+  /** Returns the messages that subscribers have in their queues. */
+  public Unfinished unfinished() {
+    return Unfinished.anyOf(queues.stream().map(SubscriberQueue::unfinished).toList());
+  }
+
   private Opened open(SubscriberQueue<?> queue) {
     hub.add(queue);
     queues.add(queue);
     Opened opened =
         new Opened(
             calls.open(),
+            queue,
             () -> {
               queues.remove(queue);
               hub.remove(queue);
@@ -325,7 +341,7 @@ public final class Topics {
     }
   }
 
-  private record Opened(CompletableFuture<Void> announced, Runnable end)
+  private record Opened(CompletableFuture<Void> announced, SubscriberQueue<?> queue, Runnable end)
       implements TopicSubscription {
     @Override
     public void close() {

@@ -1,0 +1,99 @@
+package dev.starling.swarm.internal.messaging;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.outbox.LetterId;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reports what keeps received messages from the program. Thread-safe. */
+public final class InboxProblems {
+  private static final Problems.Cause FAILED = cause("handler-failed");
+  private static final Problems.Cause RETRYING = cause("handler-retrying");
+  private static final Problems.Cause STALLED = cause("handler-stalled");
+  private static final Problems.Cause FLOODS = cause("sender-floods");
+
+  private final Consumer<BiConsumer<SwarmCore, Now>> inputs;
+
+  /** The number of the message that is tried again, by sender. */
+  private final Map<String, Long> retried = new ConcurrentHashMap<>();
+
+  private volatile boolean stalled;
+
+  /** Creates a reporter that passes its inputs to a core. */
+  public InboxProblems(Consumer<BiConsumer<SwarmCore, Now>> inputs) {
+    this.inputs = inputs;
+  }
+
+  private static Problems.Cause cause(String code) {
+    return new Problems.Cause(Problem.Kind.PROCESS, code);
+  }
+
+  /** A handler has thrown, and its critical message is confirmed nevertheless. */
+  void failed(MessageReceived message, Throwable thrown) {
+    String text =
+        ("a handler has thrown " + thrown.getClass().getName())
+            + " for a critical message from it, which counts as delivered. A message comes again"
+            + " only if it is sent through the outbox, and this node has redeliverOnFailure"
+            + " (redeliver-on-failure)";
+    inputs.accept((core, now) -> core.problems().occurred(now, FAILED, message.from(), 1, text));
+  }
+
+  /** A handler keeps throwing for a stored message. */
+  void retrying(MessageReceived message, Throwable thrown) {
+    retried.put(message.from(), message.number());
+    inputs.accept(
+        (core, now) -> {
+          LetterId id = core.outbox().idOfReceived(message.number());
+          if (id != null) {
+            String text =
+                ("a handler throws " + thrown.getClass().getName())
+                    + (" for its stored message " + id)
+                    + ", which is tried again while its later ones wait; remove the cause, or"
+                    + " cancel the message on its sender";
+            core.problems().report(now.epochMillis(), RETRYING, message.from(), text);
+          }
+        });
+  }
+
+  /** A stored message has its verdict. */
+  void concluded(MessageReceived message) {
+    if (retried.remove(message.from(), message.number())) {
+      inputs.accept((core, now) -> core.problems().solved(RETRYING, message.from()));
+    }
+  }
+
+  /** Reports why no message is handled; null if they are. Call it on one thread only. */
+  void stalled(@Nullable String why) {
+    if (why != null) {
+      inputs.accept(
+          (core, now) -> core.problems().report(now.epochMillis(), STALLED, "messages", why));
+    } else if (stalled) {
+      inputs.accept((core, now) -> core.problems().solved(STALLED, "messages"));
+    }
+    stalled = why != null;
+  }
+
+  /**
+   * Reports senders that are faster than the program.
+   *
+   * @param what what they send
+   */
+  public void flooded(Set<String> senders, String what) {
+    if (!senders.isEmpty()) {
+      String text =
+          ("it sends " + what + " faster than the program of this node handles them")
+              + ", so they are late or lost; check that sender, or make the program faster";
+      inputs.accept(
+          (core, now) ->
+              senders.forEach(from -> core.problems().occurred(now, FLOODS, from, 1, text)));
+    }
+  }
+}

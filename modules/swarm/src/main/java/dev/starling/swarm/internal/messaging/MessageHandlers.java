@@ -1,0 +1,47 @@
+package dev.starling.swarm.internal.messaging;
+
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.swarm.internal.events.FailureLog;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The handlers that the program has given to {@code onMessage}. Immutable. */
+final class MessageHandlers {
+  private final List<Consumer<MessageReceived>> all;
+  private final FailureLog failures;
+
+  MessageHandlers(List<Consumer<MessageReceived>> all, FailureLog failures) {
+    this.all = all;
+    this.failures = failures;
+  }
+
+  MessageHandlers with(Consumer<MessageReceived> handler) {
+    return new MessageHandlers(Stream.concat(all.stream(), Stream.of(handler)).toList(), failures);
+  }
+
+  MessageHandlers without(Consumer<MessageReceived> handler) {
+    return new MessageHandlers(
+        all.stream().filter(other -> !other.equals(handler)).toList(), failures);
+  }
+
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /** Calls each handler. Returns what one has thrown; null if all have returned. */
+  @Nullable Throwable call(MessageReceived message) {
+    Throwable thrown = null;
+    for (Consumer<MessageReceived> handler : all) {
+      try {
+        handler.accept(message);
+      } catch (Throwable t) {
+        thrown = t;
+        failures.record(
+            "a message handler threw an exception for a message from " + message.from(), t);
+      }
+    }
+    return thrown;
+  }
+}

@@ -1,0 +1,77 @@
+package dev.starling.swarm.internal.messaging;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.swarm.internal.events.BufferMemory;
+import dev.starling.swarm.internal.events.Turns;
+import dev.starling.swarm.internal.notes.RecordNotes;
+import org.jspecify.annotations.Nullable;
+
+/** A received message that the program has not handled yet. Guarded by its {@link MessageInbox}. */
+final class Waiting implements Turns.Item {
+  final MessageReceived message;
+
+  /** Null unless it comes from an outbox. */
+  final StoredMessages.@Nullable Delivery stored;
+
+  private final long bytes;
+  private final long atNanos;
+
+  /** When it arrived, and later when a client first read it. The deadline counts from here. */
+  long sinceNanos;
+
+  /** How often handlers have failed on it, or clients have read it. */
+  long attempts;
+
+  /** Whether it waits for its next attempt, and with it the later stored ones of its sender. */
+  boolean pauses;
+
+  Waiting(MessageReceived message, StoredMessages.@Nullable Delivery stored, long atNanos) {
+    this.message = message;
+    this.stored = stored;
+    this.bytes = isCritical() ? 0 : BufferMemory.bytes(message);
+    this.atNanos = atNanos;
+    this.sinceNanos = atNanos;
+  }
+
+  /** Stored messages are critical, too. */
+  boolean isCritical() {
+    return message.priority() == Priority.CRITICAL;
+  }
+
+  /** Returns whether it is a stored message that the program must not get any more. */
+  boolean isOver() {
+    return stored != null && stored.isOver();
+  }
+
+  /** Returns the message, with a mark if this is not its first attempt. */
+  MessageReceived forHandlers() {
+    if (attempts == 0) {
+      return message;
+    }
+    MessageReceived again =
+        new MessageReceived(
+            message.atMillis(), message.number(), from(), message.priority(), true, message.body());
+    String via = RecordNotes.VIA.get(message);
+    if (via != null) {
+      RecordNotes.VIA.put(again, via);
+    }
+    return again;
+  }
+
+  @Override
+  public String from() {
+    return message.from();
+  }
+
+  /** Returns 0 for a critical message, whose memory the core bounds. */
+  @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  @Override
+  public long atNanos() {
+    return atNanos;
+  }
+}

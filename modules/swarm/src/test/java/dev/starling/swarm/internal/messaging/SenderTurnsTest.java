@@ -1,0 +1,139 @@
+package dev.starling.swarm.internal.messaging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.core.api.Value;
+import dev.starling.core.outbox.Handlers;
+import dev.starling.swarm.internal.host.ClientInbox;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One sender floods a node, whose program uses handlers or the inbox for clients. */
+class SenderTurnsTest implements MessageInbox.Outcomes {
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final List<String> handled = new ArrayList<>();
+  private long nowNanos;
+  private long numbers;
+  private final MessageInbox inbox =
+      new MessageInbox(tasks::add, 1L << 30, this, Duration.ofDays(1), () -> nowNanos);
+  private final Handlers stored =
+      inbox.takeStored(() -> 0, Runnable::run, (message, verdict) -> {});
+
+  @Override
+  public void handled(List<Long> confirmed) {}
+
+  @Override
+  public void expired(List<Long> dropped) {}
+
+  /** Returns what lets the program take all messages. */
+  private Runnable program(boolean isClient) {
+    if (!isClient) {
+      inbox.subscribe(message -> handled.add(message.body().as(String.class)));
+      return () -> tasks.remove().run();
+    }
+    ClientInbox held = inbox.hold(stalled -> {});
+    return () -> {
+      for (var page = held.read(3); !page.isEmpty(); page = held.read(3)) {
+        for (ClientInbox.Entry entry : page) {
+          handled.add(entry.message().body().as(String.class));
+          assertTrue(held.delete(entry.id()));
+        }
+      }
+    };
+  }
+
+  private void receive(String from, String kind, int count) {
+    Priority priority = kind.equals("high") ? Priority.HIGH : Priority.CRITICAL;
+    for (int i = 0; i < count; i++) {
+      var message = new MessageReceived(0, ++numbers, from, priority, false, Value.of(from + i));
+      if (kind.equals("stored")) {
+        stored.offer(message, 1);
+      } else {
+        inbox.add(message);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false,critical",
+    "false,stored",
+    "false,high",
+    "true,critical",
+    "true,stored",
+    "true,high"
+  })
+  void sendersAlternateEachInItsOrder(boolean isClient, String kind) {
+    Runnable program = program(isClient);
+    receive("a", kind, 4);
+    receive("b", kind, 2);
+    program.run();
+    assertEquals(List.of("a0", "b0", "a1", "b1", "a2", "a3"), handled);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFullQueueCostsOnlyTheSenderThatHasFilledIt(boolean isClient) {
+    Runnable program = program(isClient);
+    receive("b", "high", 1);
+    receive("a", "high", 10_100);
+    receive("c", "high", 2);
+    program.run();
+    assertEquals(10_000, handled.size());
+    assertTrue(handled.containsAll(List.of("b0", "c0", "c1")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,4,200", "false,5,3", "true,4,200", "true,5,3"})
+  void onlyALastingCriticalFloodLetsStoredMessagesOfOthersPass(
+      boolean isClient, int seconds, int place) {
+    Runnable program = program(isClient);
+    receive("a", "critical", 200);
+    receive("b", "stored", 1);
+    nowNanos = TimeUnit.SECONDS.toNanos(seconds);
+    inbox.expire();
+    program.run();
+    assertEquals(place, handled.indexOf("b0"));
+  }
+
+  @Test
+  void aMessageThatAClientNeverDeletesHoldsUpOnlyItsSender() {
+    ClientInbox held = inbox.hold(stalled -> {});
+    receive("a", "stored", 2);
+    receive("b", "stored", 1);
+    assertEquals(
+        List.of("a0", "a0", "b0"),
+        Stream.generate(() -> held.read(1).get(0).message().body().as(String.class))
+            .limit(3)
+            .toList());
+  }
+
+  @Test
+  void aStopWaitsForAClientOnlyWhileThatIsActive() {
+    ClientInbox held = inbox.hold(stalled -> {});
+    receive("a", "stored", 2);
+    String id = held.read(1).get(0).id();
+    inbox.beginStop();
+    assertEquals(List.of(), held.read(9));
+    assertTrue(inbox.unfinished().remains());
+    assertTrue(held.delete(id));
+    assertFalse(inbox.unfinished().remains());
+    receive("a", "critical", 1);
+    assertTrue(inbox.unfinished().remains());
+    nowNanos = TimeUnit.SECONDS.toNanos(3);
+    assertFalse(inbox.unfinished().remains());
+  }
+}
