@@ -289,6 +289,23 @@ class ProxiesTest {
         .anyMatch(frame -> frame.toString().contains("LocksEndpoint.acquire"));
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"NGINX_OF_DEPLOY", "HAPROXY_OF_DEPLOY"})
+  @Tag("long")
+  void aLongWaitGetsTheAnswerOfTheNode(Proxy kind) throws Exception {
+    try (Proxy.Running proxy = kind.start(folder, server.port());
+        Lease held = swarm.lock("long" + kind).acquire(Duration.ofMinutes(1));
+        Socket client =
+            request(
+                proxy.port(),
+                "POST /starling/api/v1/locks/" + held.name() + "?wait=65s&ttl=1m",
+                "Authorization: Bearer " + TOKEN,
+                "Content-Length: 0")) {
+      client.setSoTimeout(120_000);
+      assertEquals("409", new String(client.getInputStream().readNBytes(12), UTF_8).substring(9));
+    }
+  }
+
   @Test
   @Tag("long")
   void aQuietStreamOutlastsTheTimeoutsOfTheProxies() throws Exception {
