@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +113,32 @@ class CertsCommandTest {
     assertFalse(a.isRevoked(Handshake.between(b, a)));
     assertFalse(b.isRevoked(Handshake.between(a, b)));
     assertThrows(SSLException.class, () -> Handshake.between(install(A, old, "late"), b));
+  }
+
+  @Test
+  void backdatesButNotBehindARevocation() throws IOException {
+    Path old = directory.resolve("old");
+    certs(old, A);
+    assertEquals(List.of(-181L, 364L), daysFromNow(old));
+    certs(old, "--revoke", A);
+    certs(old, A);
+    assertTrue(daysFromNow(old).get(0) >= -1);
+    install(A, old, "renewed");
+
+    // A new authority does not know the revocation yet when it makes its certificates.
+    Path next = directory.resolve("next");
+    certs(next, A);
+    Files.writeString(
+        next.resolve("ca.pem"),
+        Files.readString(old.resolve("ca.pem")) + Files.readString(next.resolve("ca.pem")));
+    install(A, next, "moved");
+  }
+
+  private static List<Long> daysFromNow(Path authority) throws IOException {
+    var certificate = PemFiles.certificates(authority.resolve(A + ".pem")).get(0);
+    return Stream.of(certificate.getNotBefore(), certificate.getNotAfter())
+        .map(date -> Duration.between(Instant.now(), date.toInstant()).toDays())
+        .toList();
   }
 
   /** The first release kept no replaced certificates. */

@@ -194,7 +194,9 @@ public final class SwarmBuilder {
   /** Same as {@link #tls(Path, Path, Path)}, with the mode {@link TlsMode#REQUIRE} or another. */
   public SwarmBuilder tls(Path certificate, Path key, Path authorities, TlsMode mode) {
     this.tls =
-        new SwarmSettings.Tls(self -> new TlsFiles(self, certificate, key, authorities), mode);
+        new SwarmSettings.Tls(
+            (self, atAnyDate) -> new TlsFiles(self, certificate, key, authorities, atAnyDate),
+            mode);
     return this;
   }
 
@@ -209,7 +211,9 @@ public final class SwarmBuilder {
       Supplier<KeyStore.PrivateKeyEntry> own,
       Supplier<List<X509Certificate>> authorities,
       TlsMode mode) {
-    this.tls = new SwarmSettings.Tls(self -> new TlsFiles(self, own, authorities), mode);
+    this.tls =
+        new SwarmSettings.Tls(
+            (self, atAnyDate) -> new TlsFiles(self, own, authorities, atAnyDate), mode);
     return this;
   }
 

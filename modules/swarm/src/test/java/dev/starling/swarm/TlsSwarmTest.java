@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,6 +69,43 @@ class TlsSwarmTest {
   }
 
   @Test
+  void aBaseWarnsOfTheCertificateOfALeafUntilItShowsANewOne() throws Exception {
+    String name = "truck@" + HOST;
+    authority.issue(name, List.of(), Duration.ofHours(3));
+    try (Swarm base = node("a", TlsMode.REQUIRE).start()) {
+      try (Swarm truck = leaf(name).start()) {
+        connect(truck, base);
+        awaitProblems(base, Problem.Kind.CERTIFICATE, List.of(name + " [leaf-certificate]"));
+      }
+      try (Swarm truck = node("truck", TlsMode.REQUIRE).leaf(true).start()) {
+        connect(truck, base);
+        awaitProblems(base, Problem.Kind.CERTIFICATE, List.of());
+      }
+    }
+  }
+
+  @Test
+  void onlyALeafStartsWithAnExpiredCertificateAndPeersStillRefuseIt() throws Exception {
+    String name = "old@" + HOST;
+    authority.issue(name, List.of(), Duration.ofMinutes(-30));
+    assertThrows(SwarmException.class, () -> leaf(name).leaf(false).start().close());
+    assertThrows(SwarmException.class, () -> leaf(name).name("other@" + HOST).start().close());
+    try (Swarm base = node("a", TlsMode.REQUIRE).start();
+        Swarm truck = leaf(name).start()) {
+      truck.counter("trips").add(1).toCompletableFuture().join();
+      awaitProblems(truck, Problem.Kind.CERTIFICATE, List.of("certificate of this node"));
+      assertThrows(ExecutionException.class, () -> connect(truck, base));
+    }
+  }
+
+  private static SwarmBuilder leaf(String name) {
+    return node("leaf")
+        .name(name)
+        .leaf(true)
+        .tls(authority.certificate(name), authority.key(name), authority.certificate());
+  }
+
+  @Test
   void doesNotStartWithTheCertificateOfAnotherHost() {
     SwarmBuilder elsewhere =
         node("a", TlsMode.REQUIRE).name("a@localhost").epmd(EpmdMode.NONE).distPort(9_100);
@@ -80,16 +118,20 @@ class TlsSwarmTest {
   }
 
   private static void awaitPlainNodes(Swarm swarm, List<String> nodes) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (!plainNodes(swarm).equals(nodes) && System.nanoTime() < end) {
-      LockSupport.parkNanos(5_000_000);
-    }
-    assertEquals(nodes, plainNodes(swarm));
+    awaitProblems(swarm, Problem.Kind.PLAIN, nodes);
   }
 
-  private static List<String> plainNodes(Swarm swarm) {
+  private static void awaitProblems(Swarm swarm, Problem.Kind kind, List<String> nodes) {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    while (!subjects(swarm, kind).equals(nodes) && System.nanoTime() < end) {
+      LockSupport.parkNanos(5_000_000);
+    }
+    assertEquals(nodes, subjects(swarm, kind));
+  }
+
+  private static List<String> subjects(Swarm swarm, Problem.Kind kind) {
     return swarm.problems().stream()
-        .filter(problem -> problem.kind() == Problem.Kind.PLAIN)
+        .filter(problem -> problem.kind() == kind)
         .map(Problem::subject)
         .toList();
   }

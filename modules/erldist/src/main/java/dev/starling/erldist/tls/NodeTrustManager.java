@@ -13,26 +13,41 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
+import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /** Accepts certificates of the given authorities. Errors say what is wrong with a certificate. */
 final class NodeTrustManager extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager authorities;
 
   private final Revocations revocations;
+  private final @Nullable Instant time;
 
-  private NodeTrustManager(X509ExtendedTrustManager authorities, Revocations revocations) {
+  private NodeTrustManager(
+      X509ExtendedTrustManager authorities, Revocations revocations, @Nullable Instant time) {
+    this.time = time;
     this.authorities = authorities;
     this.revocations = revocations;
   }
 
   static NodeTrustManager of(List<X509Certificate> authorities, Revocations revocations)
+      throws GeneralSecurityException, IOException {
+    return at(null, authorities, revocations);
+  }
+
+  /** Checks certificates as if it were another time, unless that is null. */
+  static NodeTrustManager at(
+      @Nullable Instant time, List<X509Certificate> authorities, Revocations revocations)
       throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
@@ -40,10 +55,17 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
       store.setCertificateEntry("authority-" + store.size(), authority);
     }
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
+    if (time == null) {
+      factory.init(store);
+    } else {
+      PKIXBuilderParameters parameters = new PKIXBuilderParameters(store, null);
+      parameters.setRevocationEnabled(false);
+      parameters.setDate(Date.from(time));
+      factory.init(new CertPathTrustManagerParameters(parameters));
+    }
     for (TrustManager manager : factory.getTrustManagers()) {
       if (manager instanceof X509ExtendedTrustManager extended) {
-        return new NodeTrustManager(extended, revocations);
+        return new NodeTrustManager(extended, revocations, time);
       }
     }
     throw new IllegalStateException("every Java platform verifies X.509 certificates");
@@ -51,7 +73,7 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
 
   /** Returns the same authorities with further revocations. */
   NodeTrustManager and(Revocations more) {
-    return new NodeTrustManager(authorities, revocations.and(more));
+    return new NodeTrustManager(authorities, revocations.and(more), time);
   }
 
   boolean isRevoked(Certificate... chain) {
@@ -124,10 +146,10 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     }
   }
 
-  private static String describe(X509Certificate[] chain, CertificateException problem) {
+  private String describe(X509Certificate[] chain, CertificateException problem) {
     for (X509Certificate certificate : chain) {
       try {
-        certificate.checkValidity();
+        certificate.checkValidity(Date.from(time == null ? Instant.now() : time));
       } catch (CertificateExpiredException e) {
         return "the certificate expired at " + certificate.getNotAfter().toInstant();
       } catch (CertificateNotYetValidException e) {

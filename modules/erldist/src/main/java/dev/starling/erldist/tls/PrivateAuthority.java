@@ -1,6 +1,7 @@
 package dev.starling.erldist.tls;
 
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.NominalStart;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,8 +56,14 @@ public final class PrivateAuthority {
   private static final Duration CLOCK_DIFFERENCE = Duration.ofHours(1);
   private static final long KEYTOOL_SECONDS = 60;
 
-  /** How long before it is made a certificate starts, if it is valid for whole days. */
+  /**
+   * How long before it is made a certificate has its {@link NominalStart}, if it is valid for whole
+   * days.
+   */
   private static final Duration USUAL_HEAD_START = Duration.ofDays(1);
+
+  /** For a vehicle whose clock has stood still while it was parked. */
+  private static final long BACKDATED_DAYS = 180;
 
   private static final int MAX_REPLACED = 500;
 
@@ -175,7 +182,7 @@ public final class PrivateAuthority {
     // Certificates whose files are lost, or of another authority, started before this time.
     Instant lastStart = Instant.now().minus(USUAL_HEAD_START).truncatedTo(ChronoUnit.SECONDS);
     for (X509Certificate issued : known) {
-      lastStart = Revocations.later(lastStart, issued.getNotBefore().toInstant());
+      lastStart = Revocations.later(lastStart, NominalStart.of(issued));
     }
     PemFile file = new PemFile(certificate());
     try {
@@ -351,12 +358,14 @@ public final class PrivateAuthority {
     // keytool accepts only whole days, and other hosts may have a clock that is slow.
     long days = validity.plus(CLOCK_DIFFERENCE).toDays() + 1;
     Instant now = Instant.now();
-    Instant start = now.minus(Duration.ofDays(days).minus(validity));
-    if (Files.exists(certificate())) {
-      start =
-          Revocations.later(start, Revocations.in(new PemFile(certificate())).earliestStart(alias));
-    }
-    long secondsAgo = Duration.between(start, now).toSeconds();
+    Instant earliest =
+        Files.exists(certificate())
+            ? Revocations.in(new PemFile(certificate())).earliestStart(alias)
+            : Instant.MIN;
+    Instant start = Revocations.later(now.minus(Duration.ofDays(days).minus(validity)), earliest);
+    // Earlier releases compare a revocation with the backdated start.
+    long backdatedDays = Math.min(BACKDATED_DAYS, ChronoUnit.DAYS.between(earliest, start));
+    long secondsAgo = Duration.between(start, now).plusDays(backdatedDays).toSeconds();
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -370,7 +379,9 @@ public final class PrivateAuthority {
                 "-startdate",
                 (secondsAgo < 0 ? "+" : "-") + Math.abs(secondsAgo) + "S",
                 "-validity",
-                Long.toString(days)));
+                Long.toString(days + backdatedDays),
+                "-ext",
+                NominalStart.toOption(start)));
     command.addAll(options);
     keytool(store, command);
   }

@@ -1,5 +1,6 @@
 package dev.starling.erldist.tls;
 
+import dev.starling.erldist.internal.NominalStart;
 import java.io.IOException;
 import java.security.cert.CRLException;
 import java.security.cert.Certificate;
@@ -59,7 +60,7 @@ record Revocations(Set<X509CRL> lists, Map<String, Instant> names) {
   boolean include(Certificate... chain) {
     if (chain[0] instanceof X509Certificate own && !names.isEmpty()) {
       String name = CertifiedNames.commonName(own);
-      if (name != null && own.getNotBefore().toInstant().isBefore(earliestStart(name))) {
+      if (name != null && NominalStart.of(own).isBefore(earliestStart(name))) {
         return true;
       }
     }

@@ -12,6 +12,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
@@ -52,7 +54,18 @@ public final class TlsFiles implements TlsIdentity {
    *     it expired, was issued by another authority, or is valid for other nodes
    */
   public TlsFiles(NodeName self, Path certificate, Path key, Path authorities) throws IOException {
-    this(self, new KeySource.InFiles(certificate, key, authorities));
+    this(self, certificate, key, authorities, false);
+  }
+
+  /**
+   * Same, for a host whose clock may not be set yet.
+   *
+   * @param atAnyDate whether the own certificate may be expired or not valid yet. Those of peers,
+   *     and later ones of this node, must be valid in any case
+   */
+  public TlsFiles(NodeName self, Path certificate, Path key, Path authorities, boolean atAnyDate)
+      throws IOException {
+    this(self, new KeySource.InFiles(certificate, key, authorities), atAnyDate);
   }
 
   /**
@@ -66,16 +79,26 @@ public final class TlsFiles implements TlsIdentity {
       Supplier<KeyStore.PrivateKeyEntry> own,
       Supplier<List<X509Certificate>> authorities)
       throws IOException {
-    this(self, new KeySource.InStores(own, authorities));
+    this(self, own, authorities, false);
   }
 
-  private TlsFiles(NodeName self, KeySource source) throws IOException {
+  /** Same, with {@code atAnyDate} as in {@link #TlsFiles(NodeName, Path, Path, Path, boolean)}. */
+  public TlsFiles(
+      NodeName self,
+      Supplier<KeyStore.PrivateKeyEntry> own,
+      Supplier<List<X509Certificate>> authorities,
+      boolean atAnyDate)
+      throws IOException {
+    this(self, new KeySource.InStores(own, authorities), atAnyDate);
+  }
+
+  private TlsFiles(NodeName self, KeySource source, boolean atAnyDate) throws IOException {
     this.self = self;
     this.source = source;
-    this.loaded = load();
+    this.loaded = load(atAnyDate);
   }
 
-  private Loaded load() throws IOException {
+  private Loaded load(boolean atAnyDate) throws IOException {
     // The version first: a file that changes while it is read is then read again.
     Object version = source.version();
     KeySource.Keys keys = source.read();
@@ -83,7 +106,18 @@ public final class TlsFiles implements TlsIdentity {
     try {
       NodeTrustManager trusted = NodeTrustManager.of(keys.authorities(), keys.revoked());
       X509Certificate[] chain = own.chain().toArray(X509Certificate[]::new);
-      trusted.checkClientTrusted(chain, own.key().getAlgorithm());
+      try {
+        trusted.checkClientTrusted(chain, own.key().getAlgorithm());
+      } catch (CertificateException e) {
+        if (!atAnyDate) {
+          throw e;
+        }
+        Instant allBegun =
+            Collections.max(
+                own.chain().stream().map(each -> each.getNotBefore().toInstant()).toList());
+        NodeTrustManager.at(allBegun, keys.authorities(), keys.revoked())
+            .checkClientTrusted(chain, own.key().getAlgorithm());
+      }
       NodeTrustManager.requireName(chain[0], self);
       return new Loaded(version, new NodeKeyManager(own), trusted);
     } catch (GeneralSecurityException e) {
@@ -103,7 +137,7 @@ public final class TlsFiles implements TlsIdentity {
     }
     try {
       if (!source.version().equals(loaded.version())) {
-        loaded = load();
+        loaded = load(false);
         problems.succeeded();
         LOGGER.log(Level.INFO, "new certificates from " + source.name() + " are in use");
       }

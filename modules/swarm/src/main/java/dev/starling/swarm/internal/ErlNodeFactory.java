@@ -13,6 +13,7 @@ import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.internal.security.CookieInFile;
+import dev.starling.swarm.internal.security.WatchedIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -82,11 +83,12 @@ final class ErlNodeFactory {
    * @return the certificates of the node; null without TLS
    * @throws SwarmException if the files are not usable
    */
-  static @Nullable TlsFiles addTls(ErlNodeBuilder builder, SwarmSettings settings) {
+  static @Nullable WatchedIdentity addTls(ErlNodeBuilder builder, SwarmSettings settings) {
     if (settings.tls() == null) {
       return null;
     }
-    TlsFiles identity = tlsFiles(builder.name(), settings.tls());
+    WatchedIdentity identity =
+        new WatchedIdentity(tlsFiles(builder.name(), settings.tls(), settings.leaf()));
     boolean plainAllowed = settings.tls().mode() == TlsMode.PREFER;
     builder.connections(endpoint -> endpoint.tls(identity).plainAllowed(plainAllowed));
     return identity;
@@ -98,9 +100,9 @@ final class ErlNodeFactory {
     return new DiscoveryRunner.LocalNode(node, epmdPort, settings.leaf());
   }
 
-  private static TlsFiles tlsFiles(NodeName name, SwarmSettings.Tls tls) {
+  private static TlsFiles tlsFiles(NodeName name, SwarmSettings.Tls tls, boolean isLeaf) {
     try {
-      return tls.certificates().load(name);
+      return tls.certificates().load(name, isLeaf);
     } catch (IOException e) {
       throw new SwarmException("tls: " + Causes.describe(e), e);
     }

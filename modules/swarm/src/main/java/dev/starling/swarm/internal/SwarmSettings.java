@@ -102,7 +102,7 @@ public record SwarmSettings(
   /** Loads the certificates of a node. */
   @FunctionalInterface
   public interface Certificates {
-    TlsFiles load(NodeName self) throws IOException;
+    TlsFiles load(NodeName self, boolean atAnyDate) throws IOException;
   }
 
   /** A discovery strategy, given by name. */

@@ -1,29 +1,42 @@
 package dev.starling.swarm.internal.security;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem;
-import dev.starling.erldist.tls.TlsFiles;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import dev.starling.erldist.internal.NominalStart;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import io.netty.util.concurrent.EventExecutor;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Shows a problem while the certificate of this node is about to expire. */
+/**
+ * Shows a problem while the certificate of this node is about to expire or does not fit its clock.
+ * Also watches those of leaves, whose own problems nobody may see.
+ */
 public final class CertificateWatch {
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(15);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
   private static final Duration MAX_NOTICE = Duration.ofDays(14);
 
   /** Tools that renew certificates do so earlier, after about two thirds of the lifetime. */
   private static final int SHARE_OF_LIFETIME = 5;
 
   private static final String SUBJECT = "certificate of this node";
+  private static final Problems.Cause OF_LEAF =
+      new Problems.Cause(Problem.Kind.CERTIFICATE, "leaf-certificate");
 
-  private final TlsFiles certificates;
+  private final WatchedIdentity certificates;
   private final CoreLoop loop;
+  private Set<String> reported = Set.of();
 
-  public CertificateWatch(TlsFiles certificates, CoreLoop loop) {
+  public CertificateWatch(WatchedIdentity certificates, CoreLoop loop) {
     this.certificates = certificates;
     this.loop = loop;
   }
@@ -31,30 +44,58 @@ public final class CertificateWatch {
   public void start(EventExecutor eventLoop) {
     var unused =
         eventLoop.scheduleWithFixedDelay(
-            this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+            () -> loop.input(this::check), 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
-  private void check() {
-    X509Certificate certificate = certificates.certificate();
-    Instant end = certificate.getNotAfter().toInstant();
-    loop.input(
-        (core, now) -> {
-          if (isDue(
-              certificate.getNotBefore().toInstant(),
-              end,
-              Instant.ofEpochMilli(now.epochMillis()))) {
-            core.problems()
-                .report(
-                    now.epochMillis(),
-                    Problem.Kind.CERTIFICATE,
-                    SUBJECT,
-                    "it expires at "
-                        + end.truncatedTo(ChronoUnit.SECONDS)
-                        + "; replace its file before, or this node cannot connect any more");
-          } else {
-            core.problems().solved(Problem.Kind.CERTIFICATE, SUBJECT);
+  private void check(SwarmCore core, Now now) {
+    Instant time = Instant.ofEpochMilli(now.epochMillis());
+    String own = describe(certificates.files.certificate(), time);
+    if (own == null) {
+      core.problems().solved(Problem.Kind.CERTIFICATE, SUBJECT);
+    } else {
+      core.problems().report(now.epochMillis(), Problem.Kind.CERTIFICATE, SUBJECT, own);
+    }
+    Set<String> due = new HashSet<>();
+    certificates.peers.forEach(
+        (node, shown) -> {
+          shown.isOfLeaf |= core.peers().isLeaf(node);
+          // A vehicle that is out of service must not be listed for ever.
+          if (shown.isOfLeaf
+              && isDue(shown.start, shown.end, time)
+              && time.isBefore(shown.end.plus(MAX_NOTICE))) {
+            due.add(node);
+            String text =
+                ("its certificate expires at " + shown.end)
+                    + "; renew it before, or this leaf cannot connect any more. A new one is seen"
+                    + " here when the leaf connects again";
+            core.problems().report(now.epochMillis(), OF_LEAF, node, text);
           }
         });
+    reported.stream()
+        .filter(node -> !due.contains(node))
+        .forEach(node -> core.problems().solved(OF_LEAF, node));
+    reported = due;
+  }
+
+  /** Returns what is wrong with the dates of the own certificate; null if nothing is. */
+  static @Nullable String describe(X509Certificate certificate, Instant now) {
+    Instant start = certificate.getNotBefore().toInstant();
+    Instant end = certificate.getNotAfter().toInstant();
+    String clock = ", and the clock of this node shows " + LocalDate.ofInstant(now, ZoneOffset.UTC);
+    if (now.isBefore(start)) {
+      return "it is not valid before "
+          + start
+          + clock
+          + "; the node connects once its clock is set";
+    } else if (now.isAfter(end)) {
+      return "it has expired at "
+          + end
+          + clock
+          + "; the node connects once its file is replaced, or its clock is corrected";
+    }
+    return isDue(NominalStart.of(certificate), end, now)
+        ? "it expires at " + end + "; replace its file before, or this node cannot connect any more"
+        : null;
   }
 
   /** Returns whether a certificate should have been renewed by now. */

@@ -1,0 +1,76 @@
+package dev.starling.swarm.internal.security;
+
+import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.connection.TlsIdentity;
+import dev.starling.erldist.internal.NominalStart;
+import dev.starling.erldist.tls.TlsFiles;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+/** The TLS of a node, which notes the dates of its peers for the {@link CertificateWatch}. */
+public final class WatchedIdentity implements TlsIdentity {
+  private static final int MAX_PEERS = 5_120;
+
+  final TlsFiles files;
+
+  /** By node, the latest connection last. Only for the event loop. */
+  final Map<String, Shown> peers = new LinkedHashMap<>();
+
+  /** The certificate with which a peer has connected. */
+  static final class Shown {
+    final Instant start;
+    final Instant end;
+
+    /** Stays true when a parked leaf is no member any more. */
+    boolean isOfLeaf;
+
+    Shown(X509Certificate certificate) {
+      this.start = NominalStart.of(certificate);
+      this.end = certificate.getNotAfter().toInstant();
+    }
+  }
+
+  public WatchedIdentity(TlsFiles files) {
+    this.files = files;
+  }
+
+  @Override
+  public void verify(NodeName peer, SSLSession session) throws CertificateException {
+    files.verify(peer, session);
+    try {
+      peers.remove(peer.toString());
+      peers.put(peer.toString(), new Shown((X509Certificate) session.getPeerCertificates()[0]));
+    } catch (SSLPeerUnverifiedException e) {
+      throw new CertificateException(e);
+    }
+    if (peers.size() > MAX_PEERS) {
+      peers.remove(peers.keySet().iterator().next());
+    }
+  }
+
+  @Override
+  public SSLEngine dial() {
+    return files.dial();
+  }
+
+  @Override
+  public SSLEngine accept() {
+    return files.accept();
+  }
+
+  @Override
+  public void refresh() {
+    files.refresh();
+  }
+
+  @Override
+  public boolean isRevoked(SSLSession session) {
+    return files.isRevoked(session);
+  }
+}
