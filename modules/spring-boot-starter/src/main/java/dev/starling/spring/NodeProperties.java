@@ -37,8 +37,8 @@ import org.springframework.util.unit.DataSize;
  * @param replicaRetention How long version vectors list earlier processes. Default: 24h.
  * @param criticalDeadline How long to retry a critical message. Default: 60s.
  * @param waitForAbsent Whether a critical message waits for a known node that is no member.
- * @param redeliverOnFailure Whether a message from an outbox comes again if a handler throws.
  *     Default: with leaves.
+ * @param redeliverOnFailure Whether a message from an outbox comes again if a handler throws.
  * @param fsync When a write to the data directory is complete. Default: always.
  * @param bufferMemory Memory for queues and buffers, such as 64MB. Default: half of the heap.
  * @param storeMemory Memory for shared data. Default: a quarter of the heap.

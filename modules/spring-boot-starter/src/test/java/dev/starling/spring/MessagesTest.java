@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.event.EventListener;
@@ -129,8 +128,8 @@ class MessagesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"after-tasks, false", "after-beans, true"})
-  void aNodeThatStaysForTasksHasItsTagsOnlyIfItServes(String moment, boolean serves) {
+  @ValueSource(strings = {"after-tasks", "after-beans"})
+  void aNodeThatStaysForTasksIsNotListed(String moment) {
     var context =
         contexts.start(
             "a",
@@ -151,6 +150,6 @@ class MessagesTest {
                   .toList();
             });
     context.close();
-    assertEquals(List.of(serves, serves), listed.join());
+    assertEquals(List.of(false, false), listed.join());
   }
 }

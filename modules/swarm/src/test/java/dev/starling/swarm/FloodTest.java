@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +66,23 @@ class FloodTest {
     assertTrue(publish(samePublisher ? faulty : sound, "alarm", Priority.CRITICAL));
     release.complete(null);
     assertTrue(List.of(heard.take(), heard.take(), heard.take()).contains("alarm"));
+  }
+
+  @Test
+  void aGapFollowsTheOlderMessagesOfOtherPublishers() throws Exception {
+    base.topic("news", String.class).subscribe(this::hear, missed -> hear("gap"));
+    for (int i = 0; i < 200; i++) {
+      publish(sound, "old", Priority.CRITICAL);
+    }
+    for (int i = 0; publish(faulty, "new" + " ".repeat(50_000), Priority.CRITICAL); i++) {
+      assertTrue(i < 100);
+    }
+    release.complete(null);
+    int old = 0;
+    for (String text = heard.take(); !text.equals("gap"); text = heard.take()) {
+      old += text.equals("old") ? 1 : 0;
+    }
+    assertEquals(200, old);
   }
 
   @Tag("slow")

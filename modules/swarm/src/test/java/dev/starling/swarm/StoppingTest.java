@@ -156,6 +156,21 @@ class StoppingTest {
   }
 
   @Test
+  void aSubscriberThatIsBehindTakesNoMore() {
+    truck
+        .topic("orders", Integer.class)
+        .subscribe(
+            number -> {
+              until(() -> base.topics().isEmpty());
+              work(number);
+            },
+            missed -> {});
+    base.topic("orders", Integer.class).publish(1, Priority.CRITICAL).toCompletableFuture().join();
+    truck.close();
+    assertEquals(List.of(1), done);
+  }
+
+  @Test
   void aRunningFunctionAnswers() {
     truck.expose(
         "route",

@@ -100,7 +100,7 @@ final class TopicChecker {
     }
 
     @Override
-    public void lost(String topic, long count) {
+    public void lost(String topic, String from, Priority priority, long count) {
       subscription(topic).accounted += count;
       reportedLost += count;
     }

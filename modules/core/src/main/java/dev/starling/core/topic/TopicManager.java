@@ -115,7 +115,7 @@ public final class TopicManager implements Protocol {
     }
 
     /** Messages of a topic were lost on their way to this node. */
-    default void lost(String topic, long count) {}
+    default void lost(String topic, String from, Priority priority, long count) {}
 
     /**
      * Messages may be missing, and nobody can count them.
@@ -418,7 +418,7 @@ public final class TopicManager implements Protocol {
         received.remove(received.keySet().iterator().next());
       }
       if (lost > 0) {
-        subscribers.lost(message.topic(), lost);
+        subscribers.lost(message.topic(), from, priority, lost);
       }
       return values.isEmpty() || deliver(from, via, priority, message);
     }
@@ -431,7 +431,7 @@ public final class TopicManager implements Protocol {
         return subscribers.take(message.topic(), from, via, priority, message.values());
       }
       if (!peers.rights().mayRelay(from) || !peers.rights().allows(speaker, Right.SEND)) {
-        subscribers.lost(message.topic(), message.values().size());
+        subscribers.lost(message.topic(), from, priority, message.values().size());
         return false;
       }
       return subscribers.take(

@@ -50,9 +50,14 @@ final class Drain {
   }
 
   /** Attracts no further work, and waits for what has come. The node still serves afterwards. */
-  void begin() {
+  void begin(Predicate<String> keptTopics) {
     parts.inbox.beginStop();
     Future<?> known = unlist();
+    // One that is behind would collect a second backlog, which counts as delivered. The others
+    // stay, since tasks and handlers may depend on them.
+    Runnable detachSlow = parts.views.topics.detachIfBehind(keptTopics);
+    spend(parts.views.topics.unfinished(), budgetNanos / 16);
+    detachSlow.run();
     spend(() -> !known.isDone(), Long.MAX_VALUE);
     awaitAccepted(Long.MAX_VALUE);
   }
@@ -93,11 +98,10 @@ final class Drain {
         && finished;
   }
 
-  /** Takes no further publications for some subscriptions, and waits for them and the listeners. */
+  /** Takes no further publications for some subscriptions, and waits for those that they have. */
   void finish(List<Subscription> subscriptions) {
     List<Unfinished> queues = subscriptions.stream().map(parts.views.topics::detach).toList();
-    Unfinished events = parts.views.events.unfinishedMessages();
-    warnUnless(spend(Unfinished.anyOf(queues), Long.MAX_VALUE) && spend(events, Long.MAX_VALUE));
+    warnUnless(spend(Unfinished.anyOf(queues), Long.MAX_VALUE));
   }
 
   /** Ends the present handlers and subscribers, except for those of the kept topics. */

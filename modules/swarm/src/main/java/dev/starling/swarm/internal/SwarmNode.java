@@ -258,7 +258,8 @@ public final class SwarmNode implements Swarm, HostedNode {
   /** Comes before the handover, in which handlers get no locks. Returns the time spent. */
   private long beginLeaving() {
     leaving = true;
-    drain.begin();
+    drain.begin(topic -> false);
+    parts.inbox.beginLeaving();
     return drain.spentNanos();
   }
 
@@ -506,22 +507,22 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
-  public void drain() {
-    drain.begin();
+  public void drain(Predicate<String> keptTopics) {
+    despiteInterrupt(() -> drain.begin(keptTopics));
   }
 
   @Override
   public void finish(List<Subscription> subscriptions) {
-    drain.finish(subscriptions);
+    despiteInterrupt(() -> drain.finish(subscriptions));
   }
 
   @Override
   public void endCallbacks(Predicate<String> keptTopics) {
-    drain.begin();
+    drain(keptTopics);
     // A task that outlasts this time is awaited again, and reported, when the node leaves.
     parts.commanderWatch.endUnnamed(
         views.shards::closeAll, settings.deployment().leaveTimeout().toNanos() / 2);
-    drain.endCallbacks(keptTopics, Long.MAX_VALUE);
+    despiteInterrupt(() -> drain.endCallbacks(keptTopics, Long.MAX_VALUE));
     views.events.close();
     functions.subscriptions.closeAll();
     beam.closeSubscriptions();
@@ -535,11 +536,24 @@ public final class SwarmNode implements Swarm, HostedNode {
 
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
-      return;
+    if (closed.compareAndSet(false, true)) {
+      despiteInterrupt(this::handOverAndStop);
     }
-    // Frameworks often close from an interrupted thread. That must not cut short the waiting.
+  }
+
+  /** Frameworks often close from an interrupted thread. That must not cut short the waiting. */
+  private static void despiteInterrupt(Runnable step) {
     boolean interrupted = Thread.interrupted();
+    try {
+      step.run();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private void handOverAndStop() {
     Handover handover = new Handover(List.of("anything, because closing the node has failed"));
     try {
       views.locks.giveUpOwn();
@@ -557,9 +571,6 @@ public final class SwarmNode implements Swarm, HostedNode {
     } finally {
       departure.handleLeft(handover);
       changeHook(Runtime.getRuntime()::removeShutdownHook);
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

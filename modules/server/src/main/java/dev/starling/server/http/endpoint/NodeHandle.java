@@ -114,7 +114,7 @@ public final class NodeHandle {
   public void drain() {
     draining = true;
     if (!leaving && running.isDone() && running.join().swarm() instanceof HostedNode node) {
-      node.drain();
+      node.drain(topic -> false);
     }
   }
 

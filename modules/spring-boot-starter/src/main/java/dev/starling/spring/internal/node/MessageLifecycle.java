@@ -1,6 +1,7 @@
 package dev.starling.spring.internal.node;
 
 import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.spring.internal.caches.EvictionTopic;
 import dev.starling.spring.internal.support.BeanMethod;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
@@ -53,15 +54,17 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
     @Override
     public synchronized Object postProcessBeforeInitialization(Object bean, String name) {
       if (bean instanceof HostedNode node && !open) {
-        node.setStarting(true);
         nodes.add(node);
       }
+      // Each bean prolongs the wait. It ends by itself if one of them waits for a stored message.
+      nodes.forEach(node -> node.setStarting(true));
       return bean;
     }
 
     private synchronized void open() {
       open = true;
       nodes.forEach(node -> node.setStarting(false));
+      nodes.clear();
     }
   }
 
@@ -157,11 +160,7 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   public void stop() {
     running = false;
     if (node != null && context.isClosed()) {
-      if (moment == Shutdown.AFTER_BEANS) {
-        node.finish(List.of()); // Handlers go on, but event listeners end next.
-      } else {
-        node.drain();
-      }
+      node.drain(topic -> moment == Shutdown.AFTER_BEANS || topic.startsWith(EvictionTopic.PREFIX));
     }
   }
 

@@ -2,7 +2,9 @@ package dev.starling.swarm.internal.events;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the items
  */
 public abstract class SerialRunner<T> {
+  private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final Executor executor;
 
   /** Whether a run is scheduled or under way. Written only with the lock. */
@@ -40,7 +44,19 @@ public abstract class SerialRunner<T> {
 
   /** Returns work that remains while a run is under way and a condition holds with the lock. */
   protected final Unfinished unfinishedWhile(BooleanSupplier condition) {
-    return () -> holds(condition) && !Unfinished.awaitsStop(thread);
+    long sinceNanos = System.nanoTime();
+    return () -> holds(condition) && !Unfinished.awaitsStop(thread) && !isBehindCaller(sinceNanos);
+  }
+
+  /** An executor with one thread cannot start this run while another of its runs stops the node. */
+  private boolean isBehindCaller(long sinceNanos) {
+    return thread == null
+        && System.nanoTime() - sinceNanos > START_NANOS
+        && Stream.of(Thread.currentThread().getStackTrace())
+            .anyMatch(
+                frame ->
+                    frame.getClassName().equals(SerialRunner.class.getName())
+                        && frame.getMethodName().equals("run"));
   }
 
   private synchronized boolean holds(BooleanSupplier condition) {

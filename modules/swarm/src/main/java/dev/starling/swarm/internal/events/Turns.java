@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -134,18 +135,32 @@ public final class Turns<T extends Turns.Item> {
     return found;
   }
 
+  /** Returns the lowest value that the first item of any sender has. */
+  public long leastOfFirst(ToLongFunction<T> value) {
+    long least = Long.MAX_VALUE;
+    for (Line line : lines.values()) {
+      least = Math.min(least, value.applyAsLong(line.items.element()));
+    }
+    return least;
+  }
+
   /** Returns the newest item of a sender; null if it has none. */
   public @Nullable T last(String from) {
     Line line = lines.get(from);
     return line == null ? null : line.items.getLast();
   }
 
-  /** Returns the oldest or newest item of the sender that has the most bytes or messages. */
-  public T ofLargest(boolean inBytes, boolean oldest) {
-    Line largest =
-        Collections.max(
-            lines.values(),
-            Comparator.comparingLong(line -> inBytes ? line.ownBytes : line.ownMessages));
+  /**
+   * Returns the oldest or newest item of the sender that has the most bytes or messages.
+   *
+   * @param likely spares the search if it has more than half
+   */
+  public T ofLargest(String likely, boolean inBytes, boolean oldest) {
+    ToLongFunction<Line> size = line -> inBytes ? line.ownBytes : line.ownMessages;
+    Line largest = lines.get(likely);
+    if (largest == null || 2 * size.applyAsLong(largest) <= (inBytes ? bytes : messages)) {
+      largest = Collections.max(lines.values(), Comparator.comparingLong(size));
+    }
     return oldest ? largest.items.getFirst() : largest.items.getLast();
   }
 

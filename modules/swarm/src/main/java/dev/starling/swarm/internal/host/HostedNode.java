@@ -22,7 +22,10 @@ public interface HostedNode {
   /** Logs a warning if the program reads a collection before its entries have arrived. */
   void reportEarlyReads();
 
-  /** Lets stored messages wait while the program registers its handlers, or ends that. */
+  /**
+   * Lets stored messages wait while the program registers its handlers, or ends that. They wait for
+   * at most 30 s after the last call.
+   */
   void setStarting(boolean starting);
 
   /** The program begins to stop, so it gets no further stored messages. */
@@ -30,15 +33,17 @@ public interface HostedNode {
 
   /**
    * Takes no further messages for subscriptions of topics, and waits for the messages in their
-   * queues and in those of listeners.
+   * queues.
    */
   void finish(List<Subscription> subscriptions);
 
   /**
    * Withdraws the tags, and waits for the accepted work as {@code close} does. A host calls it
    * before it ends a part that takes messages.
+   *
+   * @param keptTopics selects the topics whose subscribers stay even if they are behind
    */
-  void drain();
+  void drain(Predicate<String> keptTopics);
 
   /**
    * Withdraws the tags, ends the present tasks and handlers of the program, and waits for them as

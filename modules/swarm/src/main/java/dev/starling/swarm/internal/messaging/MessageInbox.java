@@ -58,6 +58,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** Written only with the lock. */
   private volatile Phase phase = Phase.SERVING;
 
+  private long startingNanos;
   private @Nullable Run current;
   private @Nullable Run reported;
 
@@ -78,8 +79,12 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     /** The program is still registering its handlers, so stored messages wait. */
     STARTING,
     SERVING,
-    /** Stored messages wait. A handler may fail because of the stop, so that confirms nothing. */
+    /**
+     * Stored messages wait. A handler may fail because of the stop, so that confirms none of them.
+     */
     STOPPING,
+    /** The node refuses locks, so a failure confirms no fresh message either. */
+    LEAVING,
     /** The program's calls fail, so not even a handler that returns confirms its message. */
     ENDED
   }
@@ -216,8 +221,18 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
         },
         next -> {
           Waiting waiting = new Waiting(next.message(), next, nanoClock.getAsLong());
-          arrivals.execute(() -> change(() -> messages.add(waiting)));
+          arrivals.execute(() -> addStored(waiting));
         });
+  }
+
+  private void addStored(Waiting waiting) {
+    synchronized (this) {
+      messages.add(waiting);
+      if (held == null && messages.hasCompany(waiting)) {
+        return; // Looking for work would pass all senders that pause.
+      }
+    }
+    change(() -> {});
   }
 
   /** Makes a change after which a message may be able to start. */
@@ -264,7 +279,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       messages.add(waiting);
     } else if (hasReceiver()) {
       messages.add(waiting);
-      unhandled.add(messages.trim(MAX_WAITING, maxBytes, held != null));
+      unhandled.add(messages.trim(waiting.from(), MAX_WAITING, maxBytes, held != null));
     } else {
       unhandled.increment();
     }
@@ -288,6 +303,9 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     long longAgoNanos = nowNanos - HeldMessages.STALL.toNanos();
     boolean waitsLong =
         messages.peek(each -> each.isCritical() && each.atNanos() - longAgoNanos <= 0) != null;
+    if (waitsLong && phase == Phase.STARTING && startingNanos - longAgoNanos <= 0) {
+      setStarting(false); // The start may be waiting for one of these messages.
+    }
     String stall = null;
     if (held != null) {
       held.reportStall(waitsLong);
@@ -343,6 +361,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
         () -> {
           if (!isStopping()) {
             phase = starting ? Phase.STARTING : Phase.SERVING;
+            startingNanos = nanoClock.getAsLong();
           }
         });
   }
@@ -358,6 +377,13 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     }
   }
 
+  /** The node begins its handover. */
+  public synchronized void beginLeaving() {
+    if (phase != Phase.ENDED) {
+      phase = Phase.LEAVING;
+    }
+  }
+
   /** Messages that arrive from now on do not start. */
   public synchronized void refuseLater() {
     last = Math.min(last, newest);
@@ -366,7 +392,8 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** Returns the fresh messages that have arrived until now, and a stored one that has started. */
   public synchronized Unfinished unfinished() {
     long upTo = Math.min(last, newest);
-    Predicate<Waiting> isOwed = each -> each.stored == null && each.message.number() <= upTo;
+    Predicate<Waiting> isOwed =
+        each -> each.stored == null && !each.pauses && each.message.number() <= upTo;
     if (held != null) {
       return held.unfinished(upTo);
     }
@@ -399,8 +426,8 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** Call it with the lock. */
   boolean mayStart(Waiting waiting) {
     return waiting.stored == null
-        ? waiting.message.number() <= last
-        : phase == Phase.SERVING && (!waiting.pauses || waiting.isOver());
+        ? waiting.message.number() <= last && !waiting.pauses
+        : phase == Phase.SERVING && (!waiting.pauses || waiting.stored.isWithdrawn());
   }
 
   @Override
@@ -433,7 +460,11 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       acknowledgements.flush();
     }
     Throwable thrown = run.handlers().call(waiting.forHandlers());
-    if (!waiting.isCritical() || phase == Phase.ENDED || (thrown != null && isStopping())) {
+    if (!waiting.isCritical() || phase == Phase.ENDED) {
+      return;
+    }
+    if (thrown != null && (stored == null ? phase == Phase.LEAVING : isStopping())) {
+      pause(waiting); // The later ones of its sender could not be confirmed before it.
       return;
     }
     if (thrown != null && stored != null && host.redeliverOnFailure()) {
@@ -451,13 +482,15 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     }
   }
 
+  /** Returns the number of its earlier failures. */
+  private synchronized long pause(Waiting waiting) {
+    waiting.pauses = true;
+    messages.putBack(waiting);
+    return waiting.attempts++;
+  }
+
   private void retry(Waiting waiting, Throwable thrown) {
-    long before;
-    synchronized (this) {
-      before = waiting.attempts++;
-      waiting.pauses = true;
-      messages.putBack(waiting);
-    }
+    long before = pause(waiting);
     if (before > 0) {
       host.problems().retrying(waiting.message, thrown);
     }

@@ -68,6 +68,11 @@ public final class StoredMessages implements Handlers {
       return withdrawn || phase.get() == Phase.OVER || nanoClock.getAsLong() - deadlineNanos >= 0;
     }
 
+    /** Cheaper than {@link #isOver}. The core also withdraws what has expired. */
+    boolean isWithdrawn() {
+      return withdrawn;
+    }
+
     /** Returns whether a client may read it, once more or for the first time. */
     public boolean begin() {
       return !isOver()

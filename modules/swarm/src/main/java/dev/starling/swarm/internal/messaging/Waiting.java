@@ -23,7 +23,7 @@ final class Waiting implements Turns.Item {
   /** How often handlers have failed on it, or clients have read it. */
   long attempts;
 
-  /** Whether it waits for its next attempt, and with it the later stored ones of its sender. */
+  /** Whether it waits for its next attempt, and with it the later ones of its sender and rank. */
   boolean pauses;
 
   Waiting(MessageReceived message, StoredMessages.@Nullable Delivery stored, long atNanos) {

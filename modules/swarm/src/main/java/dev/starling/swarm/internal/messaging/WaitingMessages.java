@@ -46,6 +46,11 @@ final class WaitingMessages {
     rankOf(waiting).add(waiting);
   }
 
+  /** Returns whether other messages of its sender and rank wait. */
+  boolean hasCompany(Waiting waiting) {
+    return rankOf(waiting).messagesOf(waiting.from()) > 1;
+  }
+
   void putBack(Waiting waiting) {
     rankOf(waiting).putBack(waiting);
   }
@@ -54,10 +59,10 @@ final class WaitingMessages {
    * Bounds the messages that are not critical, at the cost of the sender that has the most. A
    * single one may be larger than {@code maxBytes}. Returns how many were dropped.
    */
-  int trim(int maxMessages, long maxBytes, boolean dropsOldest) {
+  int trim(String lastSender, int maxMessages, long maxBytes, boolean dropsOldest) {
     int before = others.messages();
     while (others.messages() > (others.bytes() > maxBytes ? 1 : maxMessages)) {
-      Waiting dropped = others.ofLargest(others.bytes() > maxBytes, dropsOldest);
+      Waiting dropped = others.ofLargest(lastSender, others.bytes() > maxBytes, dropsOldest);
       overflowing.add(dropped.from());
       remove(dropped);
     }

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that wait for one subscriber, with the gaps between them. Critical ones come first,
- * and publishers take turns. A gap of an unknown publisher keeps its place among all messages,
- * because a subscriber that recovers from it must get no older one afterwards. Thread-safe.
+ * and publishers take turns. A gap follows all older messages, because a subscriber that recovers
+ * from it must get none of them afterwards. The later messages of its publisher wait for it, or all
+ * if that is unknown. Thread-safe.
  */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
@@ -38,6 +39,12 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   /** In a full queue, a publisher may hold one of so many parts of the reserve that is left. */
   private static final int RESERVE_PARTS = 8;
 
+  /** Then another message has its turn, since a slow subscriber does not slow publishers down. */
+  private static final int CRITICAL_TURNS = 3;
+
+  /** Beyond this, a publisher without waiting messages gets no gap of its own. */
+  private static final int MAX_OWN_GAPS = 1_024;
+
   final String topic;
   private final Codec<T> codec;
   private final Consumer<? super TopicEvent<T>> listener;
@@ -47,8 +54,8 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   private final Turns<Entry> critical = new Turns<>();
   private final Turns<Entry> others = new Turns<>();
   private final Deque<Entry> commonGaps = new ArrayDeque<>(0);
-  private final Predicate<Entry> isBeforeGap =
-      entry -> commonGaps.isEmpty() || entry.number < commonGaps.element().number;
+  private int ownGaps;
+  private long criticalInRow;
   private long entries;
   private @Nullable Entry current;
 
@@ -69,7 +76,7 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
 
   /** The rest of a batch, or a gap: all messages that were missed in a row. */
   static final class Entry implements Turns.Item {
-    final long number;
+    long number;
     final String from;
     final long atNanos = System.nanoTime();
 
@@ -89,6 +96,11 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
       this.number = number;
       this.from = from;
       this.batch = batch;
+    }
+
+    /** A gap that has grown has the number of the newest entry, and comes behind it. */
+    long place() {
+      return 2 * number + (batch == null ? 1 : 0);
     }
 
     @Override
@@ -141,7 +153,7 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
       return false;
     }
     int count = batch.values().size();
-    Turns<Entry> rank = rankOf(batch);
+    Turns<Entry> rank = rankOf(batch.priority());
     if (!hasRoom(rank, batch.from(), count)) {
       gapOf(rank, batch.from()).slow += count;
       hub.count(Cause.SLOW, count);
@@ -153,8 +165,8 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
     return true;
   }
 
-  private Turns<Entry> rankOf(Waiting batch) {
-    return batch.priority() == Priority.CRITICAL ? critical : others;
+  private Turns<Entry> rankOf(Priority priority) {
+    return priority == Priority.CRITICAL ? critical : others;
   }
 
   /** Beyond the limits lies a reserve of the same size, for publishers that hold little. */
@@ -169,13 +181,14 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
     Waiting batch = current == null ? null : current.batch;
     contended =
         batch != null
-            && critical.messages() + others.messages() > rankOf(batch).messagesOf(batch.from());
+            && critical.messages() + others.messages()
+                > rankOf(batch.priority()).messagesOf(batch.from());
   }
 
-  void lost(long count) {
+  void lost(String from, Priority priority, long count) {
     synchronized (this) {
       if (!closed) {
-        commonGap().lost += count;
+        gapOf(rankOf(priority), from).lost += count;
         hub.count(Cause.LOST, count);
       }
     }
@@ -193,12 +206,14 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
 
   private Entry gapOf(Turns<Entry> rank, String from) {
     Entry last = rank.last(from);
-    if (last == null) {
-      return commonGap(); // One for each publisher would have no bound.
-    } else if (last.batch != null) {
+    if (last == null && ownGaps >= MAX_OWN_GAPS) {
+      return commonGap();
+    } else if (last == null || last.batch != null) {
       last = new Entry(++entries, from, null);
       rank.add(last);
+      ownGaps++;
     }
+    last.number = entries;
     return last;
   }
 
@@ -215,6 +230,7 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
     critical.clear();
     others.clear();
     commonGaps.clear();
+    ownGaps = 0;
   }
 
   synchronized void addFlooders(Set<String> flooders) {
@@ -235,29 +251,41 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
 
   @Override
   protected boolean hasNext() {
-    return !commonGaps.isEmpty()
-        || critical.peek(isBeforeGap) != null
-        || others.peek(isBeforeGap) != null;
+    return commonGaps.size() + ownGaps + critical.messages() + others.messages() > 0;
   }
 
   @Override
   protected @Nullable Entry next() {
     if (!closed && current != null && current.batch != null && current.messages() > 0) {
-      Turns<Entry> rank = rankOf(current.batch);
+      Turns<Entry> rank = rankOf(current.batch.priority());
       rank.putBack(current);
       rank.endTurn(current.from);
       hub.freeBytes.addAndGet(-current.bytes());
     }
-    Entry next = takeFrom(critical);
-    next = next != null ? next : takeFrom(others);
+    Predicate<Entry> isReady = readiness();
+    boolean yields = criticalInRow >= CRITICAL_TURNS;
+    Entry next = takeFrom(yields ? others : critical, isReady);
+    next = next != null ? next : takeFrom(yields ? critical : others, isReady);
     current = next != null ? next : commonGaps.poll();
     updateContended();
     return current;
   }
 
-  private @Nullable Entry takeFrom(Turns<Entry> rank) {
-    Entry entry = rank.peek(isBeforeGap);
+  private Predicate<Entry> readiness() {
+    long barrier = commonGaps.isEmpty() ? Long.MAX_VALUE : commonGaps.element().number;
+    long oldest =
+        ownGaps == 0
+            ? 0
+            : Math.min(critical.leastOfFirst(Entry::place), others.leastOfFirst(Entry::place));
+    return entry -> entry.number < barrier && (entry.batch != null || entry.place() == oldest);
+  }
+
+  private @Nullable Entry takeFrom(Turns<Entry> rank, Predicate<Entry> isReady) {
+    Entry entry = rank.peek(isReady);
     if (entry != null) {
+      ownGaps -= entry.batch == null ? 1 : 0;
+      criticalInRow =
+          rank.equals(critical) && others.messages() + ownGaps > 0 ? criticalInRow + 1 : 0;
       rank.remove(entry);
       rank.endTurn(entry.from);
       hub.freeBytes.addAndGet(entry.bytes());

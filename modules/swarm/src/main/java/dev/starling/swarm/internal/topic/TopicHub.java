@@ -143,8 +143,8 @@ public final class TopicHub implements TopicManager.Subscribers {
   }
 
   @Override
-  public void lost(String topic, long count) {
-    of(topic).forEach(queue -> queue.lost(count));
+  public void lost(String topic, String from, Priority priority, long count) {
+    of(topic).forEach(queue -> queue.lost(from, priority, count));
   }
 
   @Override

@@ -32,7 +32,9 @@ import dev.starling.swarm.internal.notes.RecordNotes;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -285,6 +287,21 @@ public final class Topics {
       return opened.queue().unfinished();
     }
     return () -> false;
+  }
+
+  /**
+   * Returns what detaches the subscribers that have not finished their present messages by then.
+   */
+  public Runnable detachIfBehind(Predicate<String> kept) {
+    Map<SubscriberQueue<?>, Unfinished> present = new HashMap<>();
+    queues.forEach(queue -> present.put(queue, queue.unfinished()));
+    return () ->
+        present.forEach(
+            (queue, work) -> {
+              if (!kept.test(queue.topic) && work.remains()) {
+                hub.detach(queue);
+              }
+            });
   }
 
   /** Returns the messages that subscribers have in their queues. */

@@ -122,6 +122,34 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
   }
 
   @Test
+  void aFailureInTheHandoverHoldsBackOnlyWhatCouldNotBeConfirmed() {
+    Runnable program = program(false);
+    inbox.subscribe(message -> assertEquals("b", message.from()));
+    inbox.beginLeaving();
+    receive("a", "critical", 2);
+    receive("b", "critical", 2);
+    program.run();
+    assertEquals(List.of("a0", "b0", "b1"), handled);
+    assertEquals(2, inbox.end());
+  }
+
+  @Test
+  void aStartThatStandsStillGetsTheStoredMessages() {
+    inbox.setStarting(true);
+    Runnable program = program(false);
+    receive("a", "stored", 1);
+    nowNanos = TimeUnit.SECONDS.toNanos(20);
+    inbox.setStarting(true);
+    nowNanos = TimeUnit.SECONDS.toNanos(49);
+    inbox.expire();
+    assertTrue(tasks.isEmpty());
+    nowNanos = TimeUnit.SECONDS.toNanos(50);
+    inbox.expire();
+    program.run();
+    assertEquals(List.of("a0"), handled);
+  }
+
+  @Test
   void aStopWaitsForAClientOnlyWhileThatIsActive() {
     ClientInbox held = inbox.hold(stalled -> {});
     receive("a", "stored", 2);
