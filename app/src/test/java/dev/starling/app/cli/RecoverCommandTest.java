@@ -7,6 +7,7 @@ import dev.starling.app.FakeNode;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -78,6 +79,45 @@ class RecoverCommandTest {
   private Run recover(String... arguments) {
     String[] first = {"recover", "--data-dir", directory.toString()};
     return Run.of(Stream.of(first, arguments).flatMap(Arrays::stream).toArray(String[]::new));
+  }
+
+  private SwarmBuilder member(String node, String swarm) {
+    return Swarm.builder()
+        .name(node + "@127.0.0.1")
+        .cookie("secret")
+        .epmdPort(epmdPort)
+        .swarmName(swarm);
+  }
+
+  private Swarm leafOf(Swarm base, String swarm) throws Exception {
+    Swarm leaf = member("truck", swarm).leaf(true).dataDirectory(directory).start();
+    base.overlay().updateEntity(swarm, value("of " + swarm)).toCompletableFuture().join();
+    leaf.connect(swarm + "@127.0.0.1").toCompletableFuture().get(60, TimeUnit.SECONDS);
+    leaf.awaitReady(Duration.ofSeconds(60));
+    return leaf;
+  }
+
+  @Test
+  void showsWhatALeafHasLeftBehindAndRestoresOnlyTheValues() throws Exception {
+    String body = "x".repeat(200_000);
+    try (Swarm base = member("bench", "bench").start();
+        Swarm leaf = leafOf(base, "bench")) {
+      leaf.outbox()
+          .send("hq@127.0.0.1", Value.of(body), Duration.ofDays(1))
+          .toCompletableFuture()
+          .join();
+    }
+    try (Swarm base = member("hq", "hq").start();
+        Swarm leaf = leafOf(base, "hq")) {
+      assertEquals(List.of(), leaf.outbox().pending());
+    }
+
+    String shown = recover().out();
+    assertTrue(shown.contains("of bench") && shown.contains(": 1 messages, complete"), shown);
+    assertTrue(recover("--json").out().contains("\"hq@127.0.0.1\",\"value\":\"" + body + "\""));
+    Run restored = recover("--restore", "--url", api.url().toString());
+    assertEquals("restored 1 values; 0 were there already\n", restored.out());
+    assertTrue(restored.err().contains("messages are not sent again"), restored.err());
   }
 
   @Test

@@ -53,6 +53,7 @@ import dev.starling.core.session.ProtocolList;
 import dev.starling.core.session.SessionManager;
 import dev.starling.core.session.Sessions;
 import dev.starling.core.session.SilentConnections;
+import dev.starling.core.session.SwarmMove;
 import dev.starling.core.session.SwarmName;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.Contacts;
@@ -109,6 +110,7 @@ public final class SwarmCore implements Timed {
   private final OutboxManager outbox;
   private final PartialView view;
   private final SessionManager sessions;
+  private final SwarmMove move;
   private final JournalStatus storage;
   private final Lifecycle lifecycle;
   private final ProtocolList protocols = new ProtocolList();
@@ -294,6 +296,20 @@ public final class SwarmCore implements Timed {
 
     this.sampler = new LinkSampler(monitor.members(), comms, links);
     SwarmName swarm = new SwarmName(config.swarm(), problems);
+    this.move =
+        new SwarmMove(
+            kept.home(),
+            swarm,
+            incarnation,
+            peers,
+            links,
+            durability,
+            overlay,
+            outbox,
+            topology,
+            problems);
+    overlay.holdWhile(move::isHolding);
+    outbox.holdWhile(move::isHolding);
     this.incarnation =
         new OwnIncarnation(
             self,
@@ -356,8 +372,8 @@ public final class SwarmCore implements Timed {
 
   /**
    * Lists the protocols in the order in which they are called. The view selects whom the connector
-   * dials, the lifecycle reads locks and labels, topics need labels and messages, and the links
-   * send what all others have left.
+   * dials, the lifecycle reads locks and labels, a move holds back the overlay and the outbox,
+   * topics need labels and messages, and the links send what all others have left.
    */
   private void listProtocols() {
     protocols
@@ -373,7 +389,8 @@ public final class SwarmCore implements Timed {
         .add(labels, LabelMessage.class, labels::handleMessage)
         .add(lifecycle)
         .add(majority)
-        .add(overlay, OverlayMessage.class, overlay::handleMessage)
+        .add(move, OverlayMessage.class, move::handleMessage)
+        .add(overlay)
         .add(comms, CommsMessage.class, comms::handleMessage)
         .add(topics)
         .add(outbox)
@@ -563,7 +580,8 @@ public final class SwarmCore implements Timed {
 
   /** Returns the complete state that the journal contains. */
   private StateJournal.Image image() {
-    return new StateJournal.Image(incarnation.micros(), vote, overlay.staged(), locks.image());
+    return new StateJournal.Image(
+        incarnation.micros(), vote, overlay.staged(), locks.image(), move.home());
   }
 
   /**

@@ -13,6 +13,7 @@ import dev.starling.core.api.Value;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.SetAside;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.UnsentMessages;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -68,8 +69,10 @@ public final class RecoverCommand extends AppCommand {
   @Override
   public Integer call() throws NotReachableException, ApiException {
     List<SetAside> found;
+    List<UnsentMessages.Found> messages;
     try {
       found = SetAside.in(directory);
+      messages = UnsentMessages.in(directory);
     } catch (SwarmException e) {
       err().println("starling recover: " + e.getMessage());
       return ExitCode.FAILED;
@@ -83,20 +86,27 @@ public final class RecoverCommand extends AppCommand {
       }
       found =
           found.stream().filter(each -> each.files().stream().anyMatch(files::contains)).toList();
+      messages = messages.stream().filter(each -> files.contains(each.file())).toList();
     }
     boolean done = true;
     if (restore) {
       done = restore(found);
+      if (!messages.isEmpty()) {
+        err()
+            .println(
+                "starling recover: messages are not sent again, because they were meant for another"
+                    + " swarm; --json shows their bodies");
+      }
     } else if (json.isSet()) {
-      printJson(found);
+      printJson(found, messages);
     } else {
-      print(found);
+      print(found, messages);
     }
     out().flush();
     return done ? ExitCode.DONE : ExitCode.FAILED;
   }
 
-  private void print(List<SetAside> found) {
+  private void print(List<SetAside> found, List<UnsentMessages.Found> messages) {
     if (found.isEmpty()) {
       out().println("nothing was set aside in " + directory);
       return;
@@ -113,19 +123,25 @@ public final class RecoverCommand extends AppCommand {
                       Restoration.id(key),
                       Printable.shorten(JsonValueWriter.write(value), MAX_VALUE_CHARS)));
     }
+    for (UnsentMessages.Found each : messages) {
+      String body = Printable.shorten(JsonValueWriter.write(each.body()), MAX_VALUE_CHARS);
+      table.row(each.file(), "message", each.to() + ", " + each.id(), body);
+    }
     if (!table.isEmpty()) {
       table.print(out());
     }
     for (SetAside each : found) {
+      long unsent = messages.stream().filter(it -> each.files().contains(it.file())).count();
+      String content = unsent > 0 ? unsent + " messages" : each.values().size() + " values";
       String state =
-          each.isComplete() ? "complete" : each.values().isEmpty() ? "nothing readable" : "damaged";
-      out()
-          .println(
-              String.join(", ", each.files()) + ": " + each.values().size() + " values, " + state);
+          each.isComplete()
+              ? "complete"
+              : each.values().isEmpty() && unsent == 0 ? "nothing readable" : "damaged";
+      out().println(String.join(", ", each.files()) + ": " + content + ", " + state);
     }
   }
 
-  private void printJson(List<SetAside> found) {
+  private void printJson(List<SetAside> found, List<UnsentMessages.Found> messages) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (JsonGenerator generator = JsonValueWriter.generator(bytes)) {
       generator.writeStartArray();
@@ -140,6 +156,16 @@ public final class RecoverCommand extends AppCommand {
           JsonValueWriter.write(entry.getValue(), generator);
           generator.writeEndObject();
         }
+      }
+      for (UnsentMessages.Found each : messages) {
+        generator.writeStartObject();
+        generator.writeStringProperty("file", each.file());
+        generator.writeStringProperty("kind", "message");
+        generator.writeStringProperty("id", each.id());
+        generator.writeStringProperty("to", each.to());
+        generator.writeName("value");
+        JsonValueWriter.write(each.body(), generator);
+        generator.writeEndObject();
       }
       generator.writeEndArray();
     }

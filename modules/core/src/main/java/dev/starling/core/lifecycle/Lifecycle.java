@@ -243,9 +243,10 @@ public final class Lifecycle implements Protocol {
         anyMember = true;
         hasAll &= has;
         hasSource |= source;
-        joined |= source && own.isElder(node);
+        joined |= source && (own.isElder(node) || overlay.wasHeld());
         // Without discovery, the program has just connected to this member to get its data.
         awaitsElder |= !has && (stage == null ? !options.discovers() : own.isElder(node));
+        awaitsElder |= !has && overlay.wasHeld();
       }
     }
     expectsData = !hasAll;

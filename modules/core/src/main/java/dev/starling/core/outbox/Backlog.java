@@ -10,8 +10,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The pending messages for one receiver, in their order and by their deadlines. */
@@ -123,6 +125,18 @@ final class Backlog {
   /** Returns whether messages wait because their age is unknown. */
   boolean isHeld() {
     return all.values().stream().anyMatch(series -> series.clock.isHeld());
+  }
+
+  /** Returns the series of earlier processes that have pending messages. */
+  Stream<Long> restoredSeries() {
+    return all.keySet().stream().filter(id -> id != own.id);
+  }
+
+  Stream<Letter> lettersOf(Set<Long> ids) {
+    return all.values().stream()
+        .filter(series -> ids.contains(series.id))
+        .flatMap(series -> series.byNumber.values().stream())
+        .map(message -> message.letter);
   }
 
   @Nullable Pending find(LetterId id) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -47,6 +48,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
   /** The receivers whose senders are pumped at the end of the event loop's turn. */
   private final Set<String> awake = new LinkedHashSet<>();
 
+  private BooleanSupplier held = () -> false;
   private Receptions receptions;
   private @Nullable OutboxStore store;
   private long tickedNanos;
@@ -187,6 +189,21 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
     Objects.requireNonNull(store).sync(done);
   }
 
+  /** Sends nothing to other nodes while a condition holds. */
+  public void holdWhile(BooleanSupplier condition) {
+    held = condition;
+  }
+
+  /** Returns the series of earlier processes that have pending messages. */
+  public List<Long> restoredSeries() {
+    return senders.values().stream().flatMap(sender -> sender.backlog.restoredSeries()).toList();
+  }
+
+  /** Returns the pending messages of some series. */
+  public EarlierMessages messagesOf(List<Long> series) {
+    return new EarlierMessages(senders, store, series);
+  }
+
   /** The handlers are done with the received message that has this number. */
   public void handleVerdict(long number, StoredMessage.Verdict verdict) {
     receptions.handleVerdict(number, verdict);
@@ -224,7 +241,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
   }
 
   private @Nullable Path pathTo(String node) {
-    if (closed || !maySend()) {
+    if (closed || !maySend() || (held.getAsBoolean() && !node.equals(self))) {
       return null;
     }
     return node.equals(self) ? new Path(self, 0, OutboxChannel.Support.YES) : channel.pathTo(node);

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,9 @@ public final class TacticalOverlay implements Protocol {
 
   /** The leases of the writes within {@link #under}. */
   private List<Tenure> tenures = List.of();
+
+  private BooleanSupplier held = () -> false;
+  private boolean wasHeld;
 
   /** Whether the expiry of stored entries is known. */
   private boolean started;
@@ -466,9 +470,26 @@ public final class TacticalOverlay implements Protocol {
     return replica.staged();
   }
 
+  /** Returns the data from before an incarnation of this node. */
+  public EarlierData before(long incarnation) {
+    return new EarlierData(replica, shares, incarnation);
+  }
+
+  /** A member that greets while a condition holds is ignored until {@link #handleConnected}. */
+  public void holdWhile(BooleanSupplier condition) {
+    held = condition;
+  }
+
+  /** Returns whether a member had to wait, because the stored data may be of another swarm. */
+  public boolean wasHeld() {
+    return wasHeld;
+  }
+
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (greeting.introduces(Feature.OVERLAY)) {
+    if (held.getAsBoolean()) {
+      wasHeld = true;
+    } else if (greeting.introduces(Feature.OVERLAY)) {
       handleConnected(now, greeting.node());
     }
   }

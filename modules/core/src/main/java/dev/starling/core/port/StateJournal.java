@@ -42,6 +42,18 @@ public interface StateJournal {
    */
   record Superseded(CausalStore<OverlayKey, Value.Dictionary> writes) implements Entry {}
 
+  /** What the directory remembers of its swarm. It replaces the previous entry. */
+  record HomeChanged(Home home) implements Entry {}
+
+  /** What a leaf had from an earlier swarm. It goes to the same place as {@link Superseded}. */
+  sealed interface LeftBehind extends Entry {}
+
+  /** The shared data of an earlier swarm. */
+  record LeftValues(CausalStore<OverlayKey, Value.Dictionary> writes) implements LeftBehind {}
+
+  /** Some of the messages that were meant for an earlier swarm. */
+  record LeftMessages(List<UnsentMessage> messages) implements LeftBehind {}
+
   /**
    * The complete stored state.
    *
@@ -49,13 +61,24 @@ public interface StateJournal {
    * @param vote its last vote
    * @param store the shared state
    * @param locks its copy of the table of locks
+   * @param home the swarm to which it belongs
    */
   record Image(
       long incarnation,
       Vote vote,
       CausalStore<OverlayKey, Value.Dictionary> store,
-      LockChanges locks) {
+      LockChanges locks,
+      Home home) {
     public static final Image EMPTY = new Image(0, Vote.NONE, CausalStore.empty());
+
+    /** Creates an image that remembers no swarm. */
+    public Image(
+        long incarnation,
+        Vote vote,
+        CausalStore<OverlayKey, Value.Dictionary> store,
+        LockChanges locks) {
+      this(incarnation, vote, store, locks, Home.NONE);
+    }
 
     /** Creates an image without locks. */
     public Image(long incarnation, Vote vote, CausalStore<OverlayKey, Value.Dictionary> store) {
@@ -71,11 +94,13 @@ public interface StateJournal {
         for (Delta<OverlayKey, Value.Dictionary> delta : changes.deltas()) {
           after = after.apply(delta);
         }
-        return new Image(incarnation, vote, after, locks);
+        return new Image(incarnation, vote, after, locks, home);
       } else if (entry instanceof Voted promised) {
-        return new Image(incarnation, promised.vote(), store, locks);
+        return new Image(incarnation, promised.vote(), store, locks, home);
       } else if (entry instanceof IncarnationChanged changed) {
-        return new Image(Math.max(incarnation, changed.incarnation()), vote, store, locks);
+        return new Image(Math.max(incarnation, changed.incarnation()), vote, store, locks, home);
+      } else if (entry instanceof HomeChanged changed) {
+        return new Image(incarnation, vote, store, locks, changed.home());
       }
       return this;
     }

@@ -8,6 +8,7 @@ import dev.starling.journal.JournalException;
 import dev.starling.journal.OpenedJournal;
 import dev.starling.journal.Options;
 import dev.starling.swarm.internal.disk.JournalRecords;
+import dev.starling.swarm.internal.disk.MoveRecords;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +129,8 @@ final class VirtualJournal implements ProcessJournal {
           checkpointAsked = false;
         } else if (item.entry() instanceof Superseded superseded) {
           files.writeAside(records.encode(new Image(0, Vote.NONE, superseded.writes())));
+        } else if (item.entry() instanceof LeftBehind left) {
+          files.writeAside(MoveRecords.encode(left));
         } else if (item.entry() != null) {
           for (byte[] record : records.encode(item.entry())) {
             files.append(record);

@@ -9,6 +9,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.overlay.store.ShareListener;
 import dev.starling.core.port.EventSink;
 import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Replica;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Finds the shares of counters and the wills in the store, and creates the events of counters. */
 public final class ShareIndex implements ShareListener {
@@ -57,6 +59,13 @@ public final class ShareIndex implements ShareListener {
   static OverlayKey shareKey(String counter, String holder) {
     return new OverlayKey(
         OverlayKind.ANNOTATION, SharedKey.prefix(SharedKind.COUNTER, counter) + holder);
+  }
+
+  /** Returns whether a key is the share to which one of some processes adds. */
+  public static boolean isShareOf(OverlayKey key, Predicate<Replica> processes) {
+    SharedKey place = SharedKey.of(key);
+    Tally tally = place == null ? null : Tally.parse(place.key());
+    return tally != null && processes.test(tally.process());
   }
 
   static OverlayKey willKey(String tally) {

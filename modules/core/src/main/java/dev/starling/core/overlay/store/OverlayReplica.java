@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -330,6 +331,22 @@ public final class OverlayReplica {
       changes += delta.entries().size();
     }
     return changes;
+  }
+
+  /** Keeps only a part of the store and of the staged writes. The caller stores the result. */
+  public void reduce(
+      Now now,
+      UnaryOperator<CausalStore<OverlayKey, Value.Dictionary>> ofStore,
+      UnaryOperator<Delta<OverlayKey, Value.Dictionary>> ofDelta) {
+    CausalStore<OverlayKey, Value.Dictionary> before = store;
+    records.forget(before.vector().toMap().keySet());
+    past.forget();
+    for (int left = waiting.size(); left > 0; left--) {
+      waiting.add(waiting.remove().stream().map(ofDelta).toList());
+    }
+    setStore(ofStore.apply(before));
+    staged = waiting.isEmpty() ? store : ofStore.apply(staged);
+    before.forEachDifference(store, key -> emitChange(now, key, before));
   }
 
   /** Discards all staged writes. */

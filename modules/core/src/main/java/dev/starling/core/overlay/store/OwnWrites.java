@@ -55,9 +55,14 @@ final class OwnWrites {
       }
     }
     if (remembered > MAX_REMEMBERED) {
-      forgotten = true;
-      replaced.clear();
+      forget();
     }
+  }
+
+  /** From now on, only values that still exist are written again. */
+  void forget() {
+    forgotten = true;
+    replaced.clear();
   }
 
   /**

@@ -328,6 +328,8 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     for (Item item : batch) {
       if (item.entry() instanceof Superseded superseded) {
         writeAside(superseded);
+      } else if (item.entry() instanceof LeftBehind left) {
+        files.writeAside(MoveRecords.encode(left));
       } else if (item.entry() != null) {
         for (byte[] record : records.encode(item.entry())) {
           files.append(record);

@@ -50,7 +50,8 @@ final class ImageRepair {
             // votes.
             isVoteValid ? image.vote() : Vote.NONE,
             store,
-            image.locks());
+            image.locks(),
+            image.home());
   }
 
   private CausalStore<OverlayKey, Value.Dictionary> repair(

@@ -8,6 +8,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.overlay.catchup.SnapshotRanges;
+import dev.starling.core.port.Home;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
@@ -83,7 +84,10 @@ public final class JournalRecords {
       return promise(promised.vote());
     } else if (entry instanceof StateJournal.Locks locks) {
       return locks(locks.changes());
-    } else if (entry instanceof StateJournal.Superseded) {
+    } else if (entry instanceof StateJournal.HomeChanged changed) {
+      return MoveRecords.encode(changed.home());
+    } else if (entry instanceof StateJournal.Superseded
+        || entry instanceof StateJournal.LeftBehind) {
       throw new IllegalArgumentException("superseded state is not part of the journal");
     }
     List<Delta<OverlayKey, Value.Dictionary>> deltas = ((StateJournal.Changes) entry).deltas();
@@ -126,6 +130,7 @@ public final class JournalRecords {
           private final Iterator<byte[]> first =
               Stream.of(
                       List.of(incarnation(image.incarnation())),
+                      MoveRecords.encode(image.home()),
                       promise(image.vote()),
                       locks(image.locks()))
                   .flatMap(List::stream)
@@ -329,6 +334,7 @@ public final class JournalRecords {
     private VersionVector vector = VersionVector.EMPTY;
     private final List<Delta<OverlayKey, Value.Dictionary>> parts = new ArrayList<>();
     private final LockRecords locks = new LockRecords();
+    private Home home = Home.NONE;
     private long records;
     private int refused;
     private @Nullable String refusal;
@@ -341,6 +347,7 @@ public final class JournalRecords {
     public void add(byte[] record) {
       TupleTerm tuple = pair(record);
       Term content = tuple.get(1);
+      home = MoveRecords.apply(home, tuple);
       if (locks.add(tuple)) {
         records++;
         return;
@@ -399,7 +406,7 @@ public final class JournalRecords {
 
     public StateJournal.Image image() {
       return new StateJournal.Image(
-          image.incarnation(), image.vote(), image.store(), locks.table());
+          image.incarnation(), image.vote(), image.store(), locks.table(), home);
     }
 
     /** Returns the number of records that were added. */
