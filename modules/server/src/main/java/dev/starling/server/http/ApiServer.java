@@ -82,8 +82,15 @@ public final class ApiServer implements AutoCloseable {
     this.port = socket.port();
     this.workers = new RequestWorkers(MAX_REQUESTS, limits, this::handle);
     this.listener =
-        new HttpListener(socket, settings.tls(), settings.idleTimeout(), limits, workers::handle);
+        new HttpListener(socket, settings.tls(), settings.idleTimeout(), limits, this::admit);
     listener.repeat(() -> workers.runIfFree(settings::refresh), Settings.REFRESH_INTERVAL);
+  }
+
+  private void admit(Exchange exchange) {
+    if (access.outranksReaders(exchange)) {
+      exchange.grantReservedPlaces();
+    }
+    workers.handle(exchange);
   }
 
   /** Starts a server for {@code node}. The server takes ownership of {@code socket}. */

@@ -107,6 +107,26 @@ class InboxCallsTest {
   }
 
   @Test
+  void readersCannotTakeThePlacesOfTheProgram() throws Exception {
+    List<CompletableFuture<HttpResponse<String>>> readers = new ArrayList<>();
+    while (readers.size() <= 64) {
+      readers.add(
+          node.start(
+              Api.READ_TOKEN, "GET inbox?wait=5m", "", HttpResponse.BodyHandlers.ofString()));
+    }
+    Await.until("one is refused", () -> readers.stream().anyMatch(CompletableFuture::isDone));
+    node.callWith(Api.READ_TOKEN, 503, "GET inbox", "");
+    assertEquals("[]", node.get("inbox?waitMs=10").toString());
+
+    var lines = HttpResponse.BodyHandlers.ofLines();
+    for (int i = 0; i <= 64; i++) {
+      var stream = node.start(Api.READ_TOKEN, "GET events", "", lines).join();
+      assertEquals(i < 64 ? 200 : 503, stream.statusCode());
+    }
+    assertEquals(200, node.start(ServedNode.TOKEN, "GET events", "", lines).join().statusCode());
+  }
+
+  @Test
   void unusableTimesSendNothing() {
     String timed = message("high", 1).replace("}", ",\"lifetimeMs\":5}");
     node.assertRefused(422, "waitMs", "POST messages?wait=8d", timed);

@@ -8,6 +8,7 @@ import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.LimitCounters;
 import dev.starling.server.http.transport.LimitCounters.Limit;
+import dev.starling.server.http.transport.Places;
 import dev.starling.server.json.EventJson;
 import dev.starling.server.json.Json;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ public final class EventsEndpoint implements Endpoint {
   private final NodeHandle node;
   private final Duration keepAlive;
   private final LimitCounters limits;
-  private final Semaphore places = new Semaphore(MAX_READERS);
+  private final Places places = new Places(MAX_READERS);
 
   /**
    * Creates the endpoint.
@@ -71,7 +71,7 @@ public final class EventsEndpoint implements Endpoint {
     try {
       var unused =
           exchange.cancelledIfClientLeaves(ended).whenComplete((none, why) -> log.wakeReaders());
-      withPlace(() -> stream(log, start, exchange, ended::isDone));
+      withPlace(exchange, () -> stream(log, start, exchange, ended::isDone));
     } finally {
       ended.complete(null);
     }
@@ -83,8 +83,8 @@ public final class EventsEndpoint implements Endpoint {
   }
 
   /** Runs a stream in one of the places that all streams of events share. */
-  void withPlace(Stream stream) throws InterruptedException {
-    if (!places.tryAcquire()) {
+  void withPlace(Exchange exchange, Stream stream) throws InterruptedException {
+    if (!places.tryTake(exchange)) {
       limits.increment(Limit.EVENT_STREAMS);
       throw new ApiError(
           HttpStatus.SERVICE_UNAVAILABLE,
@@ -96,7 +96,7 @@ public final class EventsEndpoint implements Endpoint {
     } catch (IOException e) {
       LOG.log(System.Logger.Level.DEBUG, "an event stream was closed by the client", e);
     } finally {
-      places.release();
+      places.release(exchange);
     }
   }
 
@@ -105,7 +105,7 @@ public final class EventsEndpoint implements Endpoint {
   }
 
   public int readers() {
-    return MAX_READERS - places.availablePermits();
+    return places.taken();
   }
 
   private void stream(EventLog log, Start start, Exchange exchange, BooleanSupplier ended)

@@ -45,7 +45,7 @@ record SubscribeEndpoint(NodeHandle node, EventsEndpoint streams) implements End
     if (exchange.method().equals("HEAD")) {
       exchange.contentType(produces());
     } else {
-      streams.withPlace(() -> stream(topic, exchange));
+      streams.withPlace(exchange, () -> stream(topic, exchange));
     }
   }
 

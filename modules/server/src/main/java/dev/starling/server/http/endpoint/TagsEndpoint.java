@@ -98,7 +98,7 @@ final class TagsEndpoint {
       Monitor monitor = node.swarm().monitor();
       exchange.contentType(produces()).header("Cache-Control", "no-store");
       if (!exchange.method().equals("HEAD")) {
-        streams.withPlace(() -> stream(monitor, filter, exchange));
+        streams.withPlace(exchange, () -> stream(monitor, filter, exchange));
       }
     }
 

@@ -120,10 +120,19 @@ public final class Access {
     }
   }
 
-  private void checkToken(Exchange exchange) {
+  /** Returns whether a request has the token for writing, on a node that also has readers. */
+  public boolean outranksReaders(Exchange exchange) {
+    return forReading != null && isToken(forAll, tokenOf(exchange));
+  }
+
+  private static String tokenOf(Exchange exchange) {
     String given = String.valueOf(exchange.header("Authorization"));
     boolean bearer = given.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
-    String token = bearer ? given.substring(SCHEME.length()).strip() : "";
+    return bearer ? given.substring(SCHEME.length()).strip() : "";
+  }
+
+  private void checkToken(Exchange exchange) {
+    String token = tokenOf(exchange);
     if (isToken(forAll, token)) {
       return;
     }

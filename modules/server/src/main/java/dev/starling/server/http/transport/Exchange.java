@@ -60,6 +60,7 @@ public final class Exchange {
   private boolean ignoresBody;
   private boolean mayChange = true;
   private boolean mayWait = true;
+  private boolean privileged;
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private HttpStatus status = HttpStatus.OK;
   private byte[] content = new byte[0];
@@ -126,6 +127,15 @@ public final class Exchange {
   /** Returns whether this request may wait as long as it has asked. */
   public boolean mayWait() {
     return mayWait;
+  }
+
+  /** Lets this request use the places that are kept from clients with the token for reading. */
+  public void grantReservedPlaces() {
+    privileged = true;
+  }
+
+  public boolean mayUseReservedPlaces() {
+    return privileged;
   }
 
   /** Notes that the client has only the token for reading. */

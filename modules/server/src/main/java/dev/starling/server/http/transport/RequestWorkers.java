@@ -4,7 +4,6 @@ import dev.starling.server.http.transport.LimitCounters.Limit;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,10 +30,10 @@ public final class RequestWorkers {
 
   private final LimitCounters limits;
   private final Function<Exchange, ChannelFuture> handler;
-  private final Semaphore places;
-  private final Semaphore lockPlaces = new Semaphore(MAX_WAITING_OF_A_KIND);
-  private final Semaphore outcomePlaces = new Semaphore(MAX_WAITING_OF_A_KIND);
-  private final Semaphore inboxPlaces = new Semaphore(MAX_WAITING_OF_A_KIND);
+  private final Places places;
+  private final Places lockPlaces = new Places(MAX_WAITING_OF_A_KIND);
+  private final Places outcomePlaces = new Places(MAX_WAITING_OF_A_KIND);
+  private final Places inboxPlaces = new Places(MAX_WAITING_OF_A_KIND);
   private final ThreadPoolExecutor threads;
 
   /**
@@ -48,11 +47,14 @@ public final class RequestWorkers {
       int maxRequests, LimitCounters limits, Function<Exchange, ChannelFuture> handler) {
     this.limits = limits;
     this.handler = handler;
-    this.places = new Semaphore(maxRequests);
+    this.places = new Places(maxRequests);
     this.threads =
         new ThreadPoolExecutor(
             0,
-            maxRequests + WAITING_KINDS * MAX_WAITING_OF_A_KIND + RESERVED_THREADS,
+            maxRequests
+                + WAITING_KINDS * MAX_WAITING_OF_A_KIND
+                + (1 + WAITING_KINDS) * Places.RESERVED
+                + RESERVED_THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
@@ -64,9 +66,9 @@ public final class RequestWorkers {
     handle(exchange, placesFor(exchange));
   }
 
-  private void handle(Exchange exchange, Semaphore free) {
+  private void handle(Exchange exchange, Places free) {
     boolean limited = !exchange.isHealthCheck();
-    if (limited && !free.tryAcquire()) {
+    if (limited && !free.tryTake(exchange)) {
       if (free.equals(outcomePlaces)) {
         // Those who wait for an absent node must not keep messages from the others.
         exchange.forbidWaiting();
@@ -76,7 +78,7 @@ public final class RequestWorkers {
       }
       return;
     }
-    Runnable release = limited ? free::release : () -> {};
+    Runnable release = limited ? () -> free.release(exchange) : () -> {};
     try {
       threads.execute(
           () -> handler.apply(exchange).addListener((ChannelFuture sent) -> release.run()));
@@ -86,7 +88,7 @@ public final class RequestWorkers {
     }
   }
 
-  private Semaphore placesFor(Exchange exchange) {
+  private Places placesFor(Exchange exchange) {
     String path = exchange.path();
     if (exchange.method().equals("POST") && path.startsWith("/api/v1/locks/")) {
       return lockPlaces;

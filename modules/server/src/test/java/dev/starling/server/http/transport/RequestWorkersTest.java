@@ -18,7 +18,7 @@ class RequestWorkersTest {
             });
     CountDownLatch end = new CountDownLatch(1);
     AtomicInteger runs = new AtomicInteger();
-    for (int i = 0; i < 250; i++) {
+    for (int i = 0; i < 300; i++) {
       workers.runIfFree(
           () -> {
             runs.incrementAndGet();
@@ -32,8 +32,8 @@ class RequestWorkersTest {
     end.countDown();
     workers.close();
     assertEquals(
-        209,
+        273,
         runs.get(),
-        "one thread for requests, 64 for each kind of waiting and 16 for health checks");
+        "one thread for requests, 64 for each kind of waiting, 4 * 16 reserved and 16 for health checks");
   }
 }
